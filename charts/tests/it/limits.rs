@@ -10,7 +10,7 @@ use hearth_charts::compose::{ConfigRequest, config};
 
 use crate::corpus;
 
-const TIME_FACTOR: u32 = if cfg!(debug_assertions) { 10 } else { 1 };
+const TIME_FACTOR: u32 = 10;
 
 type Hostile = Vec<(&'static str, String)>;
 

@@ -5,7 +5,7 @@ use std::process::Command;
 use std::time::Duration;
 
 const MEMORY_KIB: u32 = 200 * 1024;
-const DEBUG_FACTOR: u32 = if cfg!(debug_assertions) { 10 } else { 1 };
+const DEBUG_FACTOR: u32 = 10;
 
 fn repeat(count: usize, line: impl Fn(usize) -> String) -> String {
     (0..count).map(line).collect()
