@@ -13,6 +13,7 @@ pub(crate) fn unavailable(error: BackendError) -> Unavailable {
 pub(crate) fn step_error(error: BackendError) -> StepError {
     let reason = match &error {
         BackendError::Unavailable(_) => Reason::BackendUnavailable,
+        BackendError::ApprovalRequired(_) => Reason::ApprovalRequired,
         BackendError::Rejected(_)
         | BackendError::Conflict(_)
         | BackendError::NotFound(_)

@@ -7,6 +7,9 @@ pub enum BackendError {
     /// The backend does not accept the request. The same request will fail again.
     #[error("rejected: {0}")]
     Rejected(String),
+    /// The call needs a grant that nobody has approved yet; the text says what to do.
+    #[error("{0}")]
+    ApprovalRequired(String),
     /// The object changed in the meantime, or its name or address is taken.
     #[error("conflict: {0}")]
     Conflict(String),

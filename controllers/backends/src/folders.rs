@@ -67,6 +67,8 @@ pub enum FolderState {
     Absent,
     /// Apps must not get it; the text says why and what to do.
     Unsafe(String),
+    /// Its path was not read, because nobody has approved it yet; the text says what to do.
+    Unapproved(String),
     Present {
         /// The mount point of its file system.
         disk: String,

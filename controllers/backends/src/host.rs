@@ -24,6 +24,11 @@ pub trait Host: Send + Sync {
     /// The device or directory of devices at a path, or with a final `*` all that match, sorted. Only character devices
     /// count; a directory that also has a disk is left out.
     async fn find_devices(&self, pattern: &str) -> Result<Vec<Device>, BackendError>;
+
+    /// Returns [`BackendError::ApprovalRequired`] if the machine would refuse a grant of the Container with this UID.
+    async fn check_approval(&self, _uid: &str) -> Result<(), BackendError> {
+        Ok(())
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

@@ -3,13 +3,14 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
+use hearth_backends::BackendError;
 use hearth_backends::containers::{BindMount, ObservedContainer};
 use hearth_backends::folders::{FolderRef, FolderState};
 use hearth_engine::controller::{Desired, Unavailable, Wait};
 use hearth_kinds::container::{PublishedPort, RuntimeOptions};
 use hearth_kinds::folder::split_reference;
-use hearth_kinds::{Container, Folder, HOUSEHOLD, Power};
-use hearth_meta::{Reason, Summary, Timestamp, labels};
+use hearth_kinds::{Container, Folder, HOUSEHOLD, Power, SYSTEM};
+use hearth_meta::{APP_CAPABILITIES, Reason, Summary, Timestamp, labels};
 
 use super::ContainerController;
 use crate::errors::unavailable;
@@ -69,6 +70,7 @@ impl ContainerController {
         let mut grants = ResolvedGrants::default();
         // A dead disk must not keep a container from being stopped.
         if !desired.deleting && desired.object.spec.power == Power::Running {
+            grants.problems.extend(self.find_missing_approval(desired).await?);
             self.add_folders(&mut grants, desired, container).await?;
             self.add_devices(&mut grants, desired, container).await?;
             self.add_ports(&mut grants, desired).await?;
@@ -87,6 +89,20 @@ impl ContainerController {
         self.add_devices(&mut grants, &desired, None).await.ok()?;
         self.add_ports(&mut grants, &desired).await.ok()?;
         grants.fingerprint()
+    }
+
+    async fn find_missing_approval(&self, desired: &Desired<Container>) -> Result<Option<Wait>, Unavailable> {
+        let spec = &desired.object.spec;
+        let has_capability = spec.capabilities.iter().any(|name| !APP_CAPABILITIES.contains(&name.as_str()));
+        if desired.namespace() == SYSTEM || !spec.host_network && !has_capability && spec.devices.is_empty() {
+            return Ok(None);
+        }
+        match self.backends.host.check_approval(desired.uid()).await {
+            Err(BackendError::ApprovalRequired(message)) => {
+                Ok(Some(wait_for_machine(Reason::ApprovalRequired, message, desired.now)))
+            }
+            other => other.map(|()| None).map_err(unavailable),
+        }
     }
 
     async fn add_folders(

@@ -44,7 +44,7 @@ pub(super) fn plan(desired: &Desired<Folder>, observed: &ObservedFolder) -> Plan
         FolderState::Present { is_protected: false, .. } => {
             steps.push(FolderStep::Protect(observed.path.clone()))
         }
-        FolderState::Present { .. } | FolderState::Unsafe(_) => {}
+        FolderState::Present { .. } | FolderState::Unsafe(_) | FolderState::Unapproved(_) => {}
     }
     let unmounted = observed.subfolders.iter().filter(|subfolder| !observed.mounts.contains_key(*subfolder));
     steps.extend(unmounted.map(reference).map(FolderStep::Mount));
@@ -73,6 +73,9 @@ pub(crate) fn find_problem(folder: &Folder, observed: &ObservedFolder) -> Option
     let missing = match &observed.state {
         FolderState::Unsafe(message) => {
             return Some(Blocked { reason: Reason::UnsafePath, message: message.clone() });
+        }
+        FolderState::Unapproved(message) => {
+            return Some(Blocked { reason: Reason::ApprovalRequired, message: message.clone() });
         }
         FolderState::Absent if is_new(folder, observed) => return None,
         FolderState::Absent => format!("the directory {}", observed.path),

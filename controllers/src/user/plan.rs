@@ -20,7 +20,8 @@ pub(super) fn settings(user: &User) -> AccountSettings {
         display_name: user.display_name().to_owned(),
         is_enabled: user.is_active(),
         allows_files: user.spec.allow.contains(&Allow::Files),
-        allows_ssh: user.spec.allow.contains(&Allow::Ssh),
+        // A deletion must not wait for the approval of a key.
+        allows_ssh: user.spec.allow.contains(&Allow::Ssh) && !user.is_terminating(),
         ssh_keys: user.spec.ssh_keys.clone(),
     }
 }
