@@ -120,6 +120,7 @@ mod tests {
             BackendError::Rejected(_) => "rejected",
             BackendError::Conflict(_) => "conflict",
             BackendError::NotFound(_) => "not found",
+            BackendError::ApprovalRequired(_) => "approval required",
             BackendError::Failed(_) => "failed",
         }
     }

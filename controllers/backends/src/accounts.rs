@@ -31,6 +31,12 @@ pub trait Accounts: Send + Sync {
     /// [`check_password`] or the account is disabled, and [`BackendError::NotFound`] if the User has no account.
     async fn set_password(&self, account: &AccountRef, password: &str) -> Result<(), BackendError>;
 
+    /// Like [`Accounts::set_password`], for a person who knows the current password. Only this also replaces the
+    /// password with which they approve grants.
+    async fn change_password(&self, account: &AccountRef, _old: &str, new: &str) -> Result<(), BackendError> {
+        self.set_password(account, new).await
+    }
+
     /// `false` also if the User has no enabled account or no password. The caller throttles attempts. Samba gets a
     /// correct password if it lacks it.
     async fn verify_password(&self, account: &AccountRef, password: &str) -> Result<bool, BackendError>;

@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use crate::folder::STANDARD_FOLDERS;
 use crate::{DriftPolicy, Role, share};
 
-mod ssh_key;
+pub mod ssh_key;
 
 /// Name of a person's own Folder in their Namespace.
 pub const OWN_FOLDER: &str = "files";

@@ -15,7 +15,10 @@ const KEY_TYPES: [(&str, usize); 7] = [
 const MAX_BYTES: usize = 4096;
 
 /// Accepts `TYPE BASE64 [COMMENT]`, without options such as `command=`.
-pub(super) fn check(line: &str) -> Result<(), String> {
+///
+/// # Errors
+/// Describes the problem in one sentence.
+pub fn check(line: &str) -> Result<(), String> {
     if line.contains("PRIVATE KEY") {
         return Err("is a private key; keep it secret and use the file that ends in .pub".into());
     }
