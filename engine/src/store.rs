@@ -142,6 +142,7 @@ struct Inner {
     copies: copies::Copies,
     /// The number of commits of this process.
     commits: AtomicU64,
+    committed: tokio::sync::watch::Sender<()>,
     /// Events that were recorded and are not committed yet.
     queued_events: AtomicUsize,
     event_log: Mutex<EventLog>,
@@ -250,6 +251,15 @@ impl Store {
     /// with every problem, or a storage error.
     pub async fn restore(&self, object: Object, options: &WriteOptions) -> Result<Arc<Object>, WriteError> {
         self.write(Write::Restore(Box::new(object)), options).await
+    }
+
+    /// Validates and saves the copy of an object of another store, with its UID and generation and without owners. A
+    /// copy without a status keeps the stored one. Another object of its name is replaced without any cleanup.
+    ///
+    /// # Errors
+    /// [`WriteError::Invalid`] with every problem, or a storage error.
+    pub async fn mirror(&self, copy: Object, options: &WriteOptions) -> Result<Arc<Object>, WriteError> {
+        self.write(Write::Mirror(Box::new(copy)), options).await
     }
 
     /// Updates an object. `change` gets the current object and returns the new one. It runs inside the write, so it
@@ -388,6 +398,11 @@ impl Store {
     /// [`Expired`] if the changes since `from` are no longer kept. List again and watch from there.
     pub fn watch(&self, query: Query, from: Option<u64>) -> Result<Watch, Expired> {
         watch::start(&self.inner.state, query, from)
+    }
+
+    /// Signals every commit, also one of only events or of the observe-only mode.
+    pub fn watch_commits(&self) -> tokio::sync::watch::Receiver<()> {
+        self.inner.committed.subscribe()
     }
 
     pub fn is_closed(&self) -> bool {

@@ -89,7 +89,7 @@ impl StepError {
 }
 
 /// A step of `Controller::preview`, as shown to people.
-#[derive(Clone, Debug, PartialEq)]
+#[derive(Clone, Debug, PartialEq, serde::Serialize, serde::Deserialize)]
 pub struct PreviewedStep {
     /// See [`Step::description`].
     pub description: String,

@@ -7,6 +7,7 @@ use std::sync::PoisonError;
 use std::sync::atomic::Ordering;
 
 use hearth_meta::{ObjectRef, Timestamp};
+use serde::{Deserialize, Serialize};
 use sqlx::Row;
 use sqlx::sqlite::SqliteRow;
 use tokio::sync::oneshot;
@@ -25,7 +26,7 @@ pub(super) const MAX_EVENTS: i64 = 10_000;
 /// How many commits with events the [`EventLog`] covers. An older cursor reads all events again.
 const LOG_LENGTH: usize = 1024;
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum EventKind {
     Normal,
     Warning,
@@ -42,7 +43,7 @@ impl EventKind {
 }
 
 /// An event to record.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct NewEvent {
     /// The object that the event is about.
     pub about: ObjectRef,

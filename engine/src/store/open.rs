@@ -105,6 +105,7 @@ impl Store {
             measure_space,
             copies: Copies::default(),
             commits: AtomicU64::new(0),
+            committed: tokio::sync::watch::Sender::new(()),
             queued_events: AtomicUsize::new(0),
             event_log: Mutex::default(),
             slow_validations: SlowValidations::default(),

@@ -22,6 +22,7 @@ use crate::object::{Key, Object};
 
 mod admission;
 mod delete;
+mod mirror;
 mod restore;
 mod write;
 
@@ -97,6 +98,7 @@ impl<'a> Stage<'a> {
         match write {
             Write::Create(object) => self.create(*object, options),
             Write::Restore(object) => self.restore(*object, options),
+            Write::Mirror(copy) => self.mirror(*copy, options),
             Write::Update { key, change } => {
                 let old = self.find(&key)?;
                 let new = change(&old)?;

@@ -229,6 +229,7 @@ fn publish(inner: &Inner, batch: Batch) {
     for intent in batch.intents {
         state.intents.insert(intent.uid.clone(), intent);
     }
+    inner.committed.send_replace(());
 }
 
 /// A batch that is ready to be committed.

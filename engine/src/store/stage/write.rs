@@ -19,6 +19,8 @@ pub(in crate::store) enum Write {
     Create(Box<Object>),
     /// Creates an object with its previous UID, generation and status.
     Restore(Box<Object>),
+    /// Creates or replaces the copy of an object of another store.
+    Mirror(Box<Object>),
     Update {
         key: Key,
         change: Edit,
@@ -43,7 +45,7 @@ pub(in crate::store) enum Write {
 impl Write {
     pub(in crate::store) fn kind(&self) -> &str {
         match self {
-            Self::Create(object) | Self::Restore(object) => &object.kind,
+            Self::Create(object) | Self::Restore(object) | Self::Mirror(object) => &object.kind,
             Self::Update { key, .. } | Self::UpdateStatus { key, .. } | Self::RemoveFinalizer { key, .. } => {
                 &key.kind
             }
@@ -56,6 +58,7 @@ impl Write {
         match self {
             Self::Create(object) => Some(Self::Create(object.clone())),
             Self::Restore(object) => Some(Self::Restore(object.clone())),
+            Self::Mirror(copy) => Some(Self::Mirror(copy.clone())),
             Self::Update { key, change } => Some(Self::Update { key: key.clone(), change: change.clone() }),
             Self::UpdateStatus { .. } | Self::Delete { .. } | Self::RemoveFinalizer { .. } => None,
         }
