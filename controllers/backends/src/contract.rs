@@ -34,6 +34,7 @@ pub mod volumes;
 pub mod folders;
 pub mod shares;
 pub mod host;
+pub mod host_config;
 mod files;
 mod mounted_files;
 

@@ -11,6 +11,9 @@ use kube::CustomResourceExt;
 use serde_json::Value;
 
 use crate::catalog_source::{self, CatalogSource};
+use crate::host_file::{self, HostFile};
+use crate::host_package::{self, HostPackage};
+use crate::host_unit::{self, HostUnit};
 use crate::network::Pool;
 use crate::permissions::rules as grants;
 use crate::share::{self, Share};
@@ -36,7 +39,7 @@ impl Default for Settings {
 }
 
 pub fn all(settings: &Settings) -> Vec<KindInfo> {
-    own_kinds(settings).into_iter().chain(people_kinds()).chain(core_kinds()).collect()
+    own_kinds(settings).into_iter().chain(people_kinds()).chain(host_kinds()).chain(core_kinds()).collect()
 }
 
 fn own_kinds(settings: &Settings) -> Vec<KindInfo> {
@@ -133,6 +136,26 @@ fn people_kinds() -> [KindInfo; 2] {
     ]
 }
 
+fn host_kinds() -> [KindInfo; 3] {
+    [
+        KindInfo {
+            validate: |new, old| validate_typed(new, old, host_file::validate),
+            finalizers: vec![finalizer("hostfile")],
+            ..info::<HostFile>(&[])
+        },
+        KindInfo {
+            validate: |new, old| validate_typed(new, old, host_package::validate),
+            finalizers: vec![finalizer("hostpackage")],
+            ..info::<HostPackage>(&[])
+        },
+        KindInfo {
+            validate: |new, old| validate_typed(new, old, host_unit::validate),
+            finalizers: vec![finalizer("hostunit")],
+            ..info::<HostUnit>(&[])
+        },
+    ]
+}
+
 fn core_kinds() -> [KindInfo; 2] {
     [
         KindInfo {
@@ -164,6 +187,9 @@ pub fn crds() -> Vec<CustomResourceDefinition> {
         crd::<CatalogSource>(),
         crd::<User>(),
         crd::<Share>(),
+        crd::<HostFile>(),
+        crd::<HostPackage>(),
+        crd::<HostUnit>(),
     ]
 }
 

@@ -84,6 +84,8 @@ reasons! {
     Stalled: Retrying, "Check the network; the step is retried automatically";
     /// The backend could not be read. Its state is unknown, so nothing is changed.
     BackendUnavailable was "CannotSee": Retrying, "Check that the backend named in the message is running";
+    /// The host agent does not answer. Apps keep running, and changes to the machine wait.
+    AgentUnavailable: Retrying, "Run `systemctl status hearth-agent` at the machine";
     /// The image could not be pulled.
     ImagePullFailed was "PullFailed": Retrying, "Check the name of the image and the network";
     /// The health check is failing.
@@ -104,6 +106,10 @@ reasons! {
     Paused: NeedsInput, "Resume with `hearth resume KIND/NAME`, or with `hearth resume --all` if everything is paused";
     /// The store is an older copy or belongs to another server. Nothing is changed until a person approves it.
     ObserveOnly: NeedsInput, "Review the differences with `hearth recover status`, then approve with `hearth recover accept`";
+    /// The host agent refused the object: it is older than the agent's copy, comes from another store, or is not allowed.
+    AgentRefused: NeedsInput, "Read the message; if the store was restored or replaced on purpose, run `hearth agent adopt` as root at the machine";
+    /// It asks for access to the machine that the host agent allows only after an admin approved it.
+    ApprovalRequired: NeedsInput, "Approve it with an admin's password, or run `hearth agent approve` as root at the machine";
     /// A resource with this name exists and is not managed by Hearth.
     NotManaged was "NotOurs": NeedsInput, "Rename one of the two, or remove the other if nothing needs it; `hearth recover status` lists what can be adopted";
     /// The data directory, or the marker that identifies it, is missing. The disk may not be mounted.

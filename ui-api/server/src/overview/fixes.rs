@@ -92,6 +92,7 @@ impl Situation<'_> {
             R::InvalidSpec | R::NameConflict | R::PortUnavailable | R::DeviceMissing | R::FolderMissing | R::DataNotWritable | R::ImageNotPresent => vec![self.configure()],
             // A person has to act on the machine, or to review more than a button can show.
             R::ConflictingWriters | R::ObserveOnly | R::NotManaged | R::DataMissing | R::DiskFull | R::UnsafePath
+            | R::AgentUnavailable | R::AgentRefused | R::ApprovalRequired
             // Nothing is wrong, or it only takes time.
             | R::InSync | R::AllServicesHealthy | R::Stopped | R::Completed | R::Applying | R::Pulling | R::Starting
             | R::DependencyNotReady | R::WaitingForInstallSlot | R::Removing => Vec::new(),

@@ -1,0 +1,72 @@
+//! Configuration files, systemd units and packages of the machine.
+//!
+//! No method takes a path, a name or a text: their arguments can only come from the tables in `hearth_kinds`.
+
+use async_trait::async_trait;
+pub use hearth_kinds::host_file::AllowedFile;
+pub use hearth_kinds::host_package::AllowedPackage;
+pub use hearth_kinds::host_unit::AllowedUnit;
+
+use crate::BackendError;
+
+#[async_trait]
+pub trait HostConfig: Send + Sync {
+    async fn inspect_file(&self, file: AllowedFile) -> Result<ObservedFile, BackendError>;
+
+    /// Replaces the file atomically and makes its program read it.
+    async fn write_file(&self, file: AllowedFile) -> Result<(), BackendError>;
+
+    async fn remove_file(&self, file: AllowedFile) -> Result<(), BackendError>;
+
+    async fn inspect_unit(&self, unit: AllowedUnit) -> Result<ObservedUnit, BackendError>;
+
+    /// Enables and starts, or disables and stops. Returns [`BackendError::Rejected`] unless the unit is loaded.
+    async fn set_unit_enabled(&self, unit: AllowedUnit, enabled: bool) -> Result<(), BackendError>;
+
+    async fn inspect_package(&self, package: &AllowedPackage) -> Result<ObservedPackage, BackendError>;
+
+    /// Installs the version that the machine's sources offer, unless the package is satisfied. It never removes or
+    /// downgrades a package, and goes on if the caller dies. After an interruption of dpkg it returns
+    /// [`BackendError::Conflict`], unless it may `repair` that first.
+    async fn install_package(&self, package: &AllowedPackage, repair: bool) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ObservedFile {
+    /// Empty if it is not a regular file that only its owner can write.
+    pub content: Option<String>,
+    /// A write or removal ended before the program read the change. Repeating it repairs that.
+    pub needs_reload: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ObservedUnit {
+    Absent,
+    /// Root has forbidden it to start.
+    Masked,
+    /// The name leads to this other unit.
+    Alias(String),
+    Loaded {
+        is_enabled: bool,
+        is_active: bool,
+    },
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ObservedPackage {
+    /// `None` unless it is completely installed.
+    pub version: Option<String>,
+    /// Whether it is installed in at least the minimum version.
+    pub is_satisfied: bool,
+    pub dpkg: DpkgState,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+pub enum DpkgState {
+    #[default]
+    Idle,
+    /// Hearth or another program is installing packages.
+    Busy,
+    /// An installation of any package ended halfway.
+    Interrupted,
+}

@@ -1,0 +1,126 @@
+//! `HostPackage`: a Debian package from a fixed list that is installed. It is never removed or downgraded.
+
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::DriftPolicy;
+use crate::host_unit::find_listed;
+
+/// No package here may offer a shell, add a setuid program for mounting (as ntfs-3g does), or restart Docker.
+const PACKAGES: [&str; 7] = [
+    "avahi-daemon",
+    "hearth",
+    "samba",
+    "samba-vfs-modules",
+    "smartmontools",
+    "systemd-timesyncd",
+    "unattended-upgrades",
+];
+const MAX_VERSION_LENGTH: usize = 64;
+
+/// Desired state of the Debian package with the name of the object: `avahi-daemon`, `hearth`, `samba`,
+/// `samba-vfs-modules`, `smartmontools`, `systemd-timesyncd` or `unattended-upgrades`. Deleting the object leaves the
+/// package installed.
+#[derive(CustomResource, Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "HostPackage",
+    plural = "hostpackages",
+    singular = "hostpackage",
+    status = "HostPackageStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Version","type":"string","jsonPath":".status.version","description":"Installed version"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct HostPackageSpec {
+    /// A version older than this is upgraded to the one that the machine's package sources offer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub min_version: Option<String>,
+    /// What happens when the package is removed or downgraded outside Hearth.
+    #[serde(default = "DriftPolicy::report")]
+    pub drift_policy: DriftPolicy,
+}
+
+/// Observed state of a HostPackage.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct HostPackageStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// The installed version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
+    /// The last request for a reconcile that was answered. A new one allows finishing an interrupted installation.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_handled_reconcile_at: Option<String>,
+}
+
+impl HasCommonStatus for HostPackageStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+/// A package that Hearth may install. Backends accept no other name.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct AllowedPackage {
+    name: &'static str,
+    min_version: Option<String>,
+}
+
+impl AllowedPackage {
+    /// # Errors
+    /// If the package is not listed, or the version is malformed.
+    pub fn new(name: &str, min_version: Option<&str>) -> Result<Self, Problem> {
+        let name = *find_listed(&PACKAGES, |package| package, name)?;
+        if !min_version.is_none_or(is_version) {
+            return Err(Problem::new(
+                "spec.minVersion",
+                "must be a Debian version, such as 1.2.0 or 2:4.17.12-1",
+            ));
+        }
+        Ok(Self { name, min_version: min_version.map(str::to_owned) })
+    }
+
+    pub fn name(&self) -> &'static str {
+        self.name
+    }
+
+    pub fn min_version(&self) -> Option<&str> {
+        self.min_version.as_deref()
+    }
+}
+
+fn is_version(text: &str) -> bool {
+    let (epoch, version) = text.split_once(':').unwrap_or(("0", text));
+    text.len() <= MAX_VERSION_LENGTH
+        && epoch.parse::<u16>().is_ok()
+        && version.starts_with(|c: char| c.is_ascii_digit())
+        && !version.ends_with('-')
+        && version.chars().all(|c| c.is_ascii_alphanumeric() || ".+~-".contains(c))
+}
+
+impl HostPackage {
+    /// # Errors
+    /// If the object is invalid.
+    pub fn package(&self) -> Result<AllowedPackage, Problem> {
+        AllowedPackage::new(
+            self.metadata.name.as_deref().unwrap_or_default(),
+            self.spec.min_version.as_deref(),
+        )
+    }
+}
+
+pub(crate) fn validate(new: &HostPackage, _old: Option<&HostPackage>) -> Vec<Problem> {
+    new.package().err().into_iter().collect()
+}
