@@ -1,8 +1,10 @@
 //! All controllers of a process, on one store.
 
 use std::sync::Arc;
+use std::time::Duration;
 
 use hearth_meta::{FieldDiff, Problem};
+use serde::{Deserialize, Serialize};
 use serde_json::Value;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
@@ -17,6 +19,18 @@ use crate::store::Store;
 
 /// Concurrent reconciles per controller.
 const WORKERS: usize = 4;
+
+const IDLE_POLL_INTERVAL: Duration = Duration::from_millis(2);
+
+/// What [`Engine::resync`] did.
+#[derive(Clone, Copy, Debug, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Resync {
+    /// Whether it ended before the timeout.
+    pub is_idle: bool,
+    pub reconciles: u64,
+    pub steps: u64,
+}
 
 /// Runs controllers. Clones share the same state.
 #[derive(Clone)]
@@ -113,6 +127,23 @@ impl Engine {
     /// Reconciles every object now.
     pub fn reconcile_all(&self) {
         self.runners.iter().for_each(|runner| runner.enqueue_every_key());
+    }
+
+    /// Reconciles every object now, and waits until that is done.
+    pub async fn resync(&self, timeout: Duration) -> Resync {
+        let clock = self.store.clock();
+        let (started, before) = (clock.elapsed(), self.diagnostics());
+        self.reconcile_all();
+        let mut is_idle = self.is_idle();
+        while !is_idle && clock.elapsed().saturating_sub(started) < timeout {
+            clock.sleep(IDLE_POLL_INTERVAL).await;
+            is_idle = self.is_idle();
+        }
+        let after = self.diagnostics();
+        let since = |count: fn(&Diagnostics) -> u64| -> u64 {
+            after.iter().map(count).sum::<u64>().saturating_sub(before.iter().map(count).sum())
+        };
+        Resync { is_idle, reconciles: since(|one| one.reconciles), steps: since(|one| one.steps) }
     }
 
     /// Whether every change was processed, and no reconcile is running or due. Events that a backend has not
