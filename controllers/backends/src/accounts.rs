@@ -4,6 +4,7 @@
 
 use async_trait::async_trait;
 use hearth_kinds::User;
+use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 
@@ -42,7 +43,7 @@ pub trait Accounts: Send + Sync {
     async fn verify_password(&self, account: &AccountRef, password: &str) -> Result<bool, BackendError>;
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountRef {
     pub name: String,
     /// `metadata.uid` of the User.
@@ -58,7 +59,7 @@ impl From<&User> for AccountRef {
     }
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct AccountSettings {
     pub display_name: String,
     pub is_enabled: bool,
@@ -67,7 +68,7 @@ pub struct AccountSettings {
     pub ssh_keys: Vec<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum AccountState {
     Absent,
     /// An account or group of this name exists that Hearth did not create.
@@ -80,14 +81,14 @@ pub enum AccountState {
 }
 
 /// What a User keeps even without an account.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Reservation {
     pub uid: u32,
     pub home: String,
     pub archive_path: String,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ObservedAccount {
     pub settings: AccountSettings,
     /// The parts that contradict `settings`, in words, such as a Samba account that is enabled although the account is not.

@@ -1,5 +1,8 @@
 //! Errors of backend calls.
-#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error)]
+
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Debug, PartialEq, Eq, thiserror::Error, Serialize, Deserialize)]
 pub enum BackendError {
     /// No response, or an invalid one. The state is unknown, and the call may have taken effect.
     #[error("unavailable: {0}")]

@@ -1,6 +1,7 @@
 //! File systems of the machine: their free space, and what running containers still have mounted of them.
 
 use async_trait::async_trait;
+use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 use crate::containers::ObservedContainer;
@@ -20,7 +21,7 @@ pub trait FileSystems: Send + Sync {
 }
 
 /// The space of a file system.
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Space {
     pub free_bytes: u64,
     pub total_bytes: u64,

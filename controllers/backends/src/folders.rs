@@ -9,6 +9,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use async_trait::async_trait;
+use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 
@@ -36,7 +37,7 @@ pub trait Folders: Send + Sync {
     fn mount_path(&self, folder: &FolderRef, subfolder: &str) -> String;
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct FolderRef {
     pub namespace: String,
     pub name: String,
@@ -51,7 +52,7 @@ impl FolderRef {
     }
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ObservedFolder {
     /// Where the directory is or would be.
     pub path: String,
@@ -62,7 +63,7 @@ pub struct ObservedFolder {
     pub mounts: BTreeMap<String, bool>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum FolderState {
     Absent,
     /// Apps must not get it; the text says why and what to do.

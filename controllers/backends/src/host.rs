@@ -4,6 +4,7 @@ use std::net::{IpAddr, Ipv4Addr};
 
 use async_trait::async_trait;
 use hearth_kinds::permissions::Protocol;
+use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 
@@ -31,7 +32,7 @@ pub trait Host: Send + Sync {
     }
 }
 
-#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Listener {
     /// Unspecified if it listens on every address.
     pub address: IpAddr,
@@ -40,7 +41,7 @@ pub struct Listener {
 }
 
 /// A device, or a directory of devices such as `/dev/dri`.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Device {
     pub path: String,
     /// The groups that may use it, sorted and without root's.

@@ -5,6 +5,7 @@ use std::net::Ipv4Addr;
 
 use async_trait::async_trait;
 use futures::stream::BoxStream;
+use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 
@@ -25,7 +26,7 @@ pub trait Names: Send + Sync {
 }
 
 /// All names that this process has published.
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ObservedNames {
     /// Why no name can be published, and what a person can do about it. While this is set, there are no names.
     pub problem: Option<String>,
@@ -34,7 +35,7 @@ pub struct ObservedNames {
     pub names: BTreeMap<String, PublishedName>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PublishedName {
     /// It leads to these addresses of this machine, sorted.
     Published(Vec<Ipv4Addr>),

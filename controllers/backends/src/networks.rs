@@ -5,6 +5,7 @@ use std::fmt;
 
 use async_trait::async_trait;
 use hearth_kinds::network::Subnet;
+use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 use crate::containers::NetworkAttachment;
@@ -52,7 +53,7 @@ pub struct UsedRange {
     pub user: RangeUser,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum RangeUser {
     /// A network of the engine, by name.
     Network(String),

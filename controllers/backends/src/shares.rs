@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use async_trait::async_trait;
+use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 
@@ -21,7 +22,7 @@ pub trait Shares: Send + Sync {
     async fn list_connections(&self) -> Result<Vec<Connection>, BackendError>;
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ShareConfig {
     /// The uid of the Share, and the lineage of its store.
     pub uid: String,
@@ -34,7 +35,7 @@ pub struct ShareConfig {
     pub time_machine: bool,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ObservedShares {
     pub samba: SambaState,
     /// Whether the modules for Time Machine are installed.
@@ -45,7 +46,7 @@ pub struct ObservedShares {
     pub foreign: BTreeSet<String>,
 }
 
-#[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SambaState {
     /// Nothing is shared, and nothing can be read or written.
     #[default]
@@ -54,7 +55,7 @@ pub enum SambaState {
     Running,
 }
 
-#[derive(Clone, Debug, Default, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ObservedShare {
     pub config: ShareConfig,
     /// Settings that every share needs and that were changed by hand, such as `guest ok`.
@@ -63,14 +64,14 @@ pub struct ObservedShare {
     pub is_in_effect: bool,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ChangedSetting {
     pub name: String,
     pub desired: String,
     pub observed: Option<String>,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct Connection {
     pub share: String,
     pub user: String,

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::fmt;
 
 use async_trait::async_trait;
+use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 use crate::archive::Archive;
@@ -81,7 +82,7 @@ pub trait Volumes: Send + Sync {
 }
 
 /// Configuration and secrets that are mounted into a container as files. Never printed.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MountedFiles {
     /// The name of the instance's directory.
     pub instance: String,
@@ -90,7 +91,7 @@ pub struct MountedFiles {
     pub files: Vec<MountedFile>,
 }
 
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
 pub struct MountedFile {
     pub bytes: Vec<u8>,
     /// 9 permission bits.
@@ -111,7 +112,7 @@ impl fmt::Debug for MountedFiles {
 }
 
 /// Identifies a persistent data directory of an app.
-#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Hash, Serialize, Deserialize)]
 pub struct DataDir {
     /// The name of the instance's directory.
     pub instance: String,
@@ -119,7 +120,7 @@ pub struct DataDir {
     pub path: String,
 }
 
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum DataDirState {
     Absent,
     /// Something other than a directory, such as a link or a file; the text is for display.
@@ -128,7 +129,7 @@ pub enum DataDirState {
 }
 
 /// A data directory as found on the disk.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ObservedDataDir {
     /// `None` if Hearth did not create the directory, or its data was replaced.
     pub marker: Option<String>,
@@ -142,7 +143,7 @@ pub struct ObservedDataDir {
 }
 
 /// A data directory as listed.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ListedDataDir {
     pub data_dir: DataDir,
     pub marker: String,

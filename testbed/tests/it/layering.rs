@@ -23,6 +23,24 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
     ("hearth-avahi", BACKEND, &[]),
     // The fake backends simulate operations that take time, with the engine's clock.
     ("hearth-fake", &["hearth-meta", "hearth-kinds", "hearth-backends", "hearth-engine"], &[]),
+    ("hearth-agent-client", &["hearth-meta", "hearth-kinds", "hearth-backends", "hearth-engine"], &[]),
+    ("hearth-gate", BACKEND, &["hearth-docker"]),
+    (
+        "hearth-agent",
+        &[
+            "hearth-meta",
+            "hearth-kinds",
+            "hearth-engine",
+            "hearth-backends",
+            "hearth-controllers",
+            "hearth-docker",
+            "hearth-linux",
+            "hearth-avahi",
+            "hearth-agent-client",
+            "hearth-gate",
+        ],
+        &["hearth-fake"],
+    ),
     ("hearth-server", LIBRARIES, &[]),
     (
         "hearth-simulation",
@@ -49,6 +67,8 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
             "hearth-charts",
             "hearth-server",
             "hearth-simulation",
+            "hearth-agent",
+            "hearth-agent-client",
         ],
         &["hearth-backends", "hearth-fake"],
     ),
@@ -70,17 +90,31 @@ const LIBRARIES: &[&str] = &[
     "hearth-linux",
     "hearth-avahi",
     "hearth-fake",
+    "hearth-agent-client",
 ];
 
 /// External crates that only some crates may use: those that do I/O, and `anyhow`, whose errors callers cannot match.
 const RESTRICTED: &[(&str, &[&str])] = &[
-    ("anyhow", &["hearth-server", "hearth-cli"]),
-    ("axum", &["hearth-wire", "hearth-server", "hearth-simulation"]),
+    ("anyhow", &["hearth-agent", "hearth-server", "hearth-cli"]),
+    (
+        "axum",
+        &[
+            "hearth-agent",
+            "hearth-agent-client",
+            "hearth-gate",
+            "hearth-wire",
+            "hearth-server",
+            "hearth-simulation",
+        ],
+    ),
     ("bollard", &["hearth-docker"]),
-    ("hyper", &["hearth-docker", "hearth-server"]),
+    ("hyper", &["hearth-agent", "hearth-agent-client", "hearth-gate", "hearth-docker", "hearth-server"]),
     ("notify", &["hearth-server"]),
     ("reqwest", &["hearth-caddy"]),
-    ("rustix", &["hearth-linux", "hearth-avahi", "hearth-engine", "hearth-server", "hearth-cli"]),
+    (
+        "rustix",
+        &["hearth-agent", "hearth-linux", "hearth-avahi", "hearth-engine", "hearth-server", "hearth-cli"],
+    ),
     ("rustls", &["hearth-server", "hearth-cli"]),
     ("sqlx", &["hearth-engine"]),
     ("zbus", &["hearth-avahi"]),

@@ -55,6 +55,7 @@ mod dashboard;
 mod pause;
 mod reconcile;
 mod recover;
+mod agent;
 mod doctor;
 mod support;
 mod person;
@@ -135,6 +136,7 @@ struct GlobalOptions {
 #[derive(Debug, Subcommand)]
 enum Command {
     Serve(hearth_server::serve::ServeOptions),
+    Agent(agent::Agent),
     Token(token::Token),
     Backup(backup::Backup),
     #[command(flatten)]
@@ -252,8 +254,9 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
         }
     };
     let cli = match cli {
-        // The server creates its own runtime.
+        // The server and the agent create their own runtimes.
         Cli { command: Command::Serve(options), .. } => return hearth_server::serve::run(options),
+        Cli { command: Command::Agent(args), .. } if args.command.is_none() => return agent::serve(&args),
         cli => cli,
     };
     let out = Output::standard(cli.globals.color, cli.globals.quiet, cli.globals.no_input);
@@ -356,6 +359,7 @@ async fn dispatch(cli: Cli, now: Option<Timestamp>, out: &Output) -> Outcome {
     };
     match cli.command {
         Command::Serve(_) => Err(Failure::usage("`hearth serve` cannot run inside another command")),
+        Command::Agent(args) => agent::run(args, out).await,
         Command::Token(args) => {
             // For tokens, `--namespace` is what the token gives access to.
             let connection = ConnectionOptions { namespace: None, ..connection };

@@ -27,6 +27,8 @@ pub struct Config {
     pub lan_listen: Option<SocketAddr>,
     /// The address of Docker.
     pub docker: String,
+    /// The socket of the agent. With it, the server does not access the machine itself.
+    pub agent: Option<PathBuf>,
     /// The HTTP port of the apps.
     pub edge_http_port: u16,
     /// The HTTPS port of the apps.
@@ -115,6 +117,7 @@ impl Config {
             listen,
             lan_listen,
             docker,
+            agent: options.agent,
             edge_http_port,
             edge_https_port,
             route_ports: route_ports.unwrap_or(DEFAULT_PORTS),

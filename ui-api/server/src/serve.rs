@@ -45,6 +45,9 @@ pub struct ServeOptions {
     /// Address of Docker [default: unix:///var/run/docker.sock].
     #[arg(long, env = "HEARTH_DOCKER", hide_env_values = true, value_name = "ADDRESS")]
     pub docker: Option<String>,
+    /// Socket of the agent, through which a server without privileges reaches the machine [default: none].
+    #[arg(long, env = "HEARTH_AGENT", hide_env_values = true, value_name = "SOCKET")]
+    pub agent: Option<PathBuf>,
     /// HTTP port of the apps [default: 80].
     #[arg(long, env = "HEARTH_EDGE_HTTP_PORT", hide_env_values = true, value_name = "PORT")]
     pub edge_http_port: Option<u16>,

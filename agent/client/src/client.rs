@@ -1,0 +1,125 @@
+//! [`Client`]: requests to the agent.
+
+use std::fmt::Display;
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::body::{Body, to_bytes};
+use hearth_backends::BackendError;
+use hyper::header::{CONTENT_TYPE, HOST};
+use hyper::{Method, Request};
+use hyper_util::rt::TokioIo;
+use serde::Serialize;
+use serde::de::{DeserializeOwned, IgnoredAny};
+use tokio::net::UnixStream;
+
+use crate::{HEALTH_PATH, MAX_BODY_BYTES, PROTOCOL, PROTOCOL_HEADER};
+
+/// How often the agent's health is checked while a request is open.
+const PROBE_INTERVAL: Duration = Duration::from_secs(1);
+/// Long enough for a machine that is swapping, short enough for a person who is signing in.
+const PROBE_TIMEOUT: Duration = Duration::from_secs(7);
+
+/// A client of the agent.
+///
+/// Every request has its own connection, so a restarted agent is reached at once. A request has no time limit, since
+/// deleting data takes as long as the disk needs. It fails when the agent stops answering health checks.
+#[derive(Clone, Debug)]
+pub struct Client {
+    socket: Arc<Path>,
+}
+
+impl Client {
+    /// It does not connect yet, so the agent need not be running.
+    pub fn new(socket: impl Into<PathBuf>) -> Self {
+        Self { socket: socket.into().into() }
+    }
+
+    pub async fn get<R: DeserializeOwned>(&self, path: &str) -> Result<R, BackendError> {
+        self.send(Method::GET, path, Body::empty()).await
+    }
+
+    pub async fn post<T: Serialize, R: DeserializeOwned>(
+        &self,
+        path: &str,
+        body: &T,
+    ) -> Result<R, BackendError> {
+        self.send(Method::POST, path, encode(body)?.into()).await
+    }
+
+    pub async fn check_health(&self) -> Result<(), BackendError> {
+        let probe = self.exchange::<IgnoredAny>(Method::GET, HEALTH_PATH, Body::empty());
+        tokio::time::timeout(PROBE_TIMEOUT, probe).await.map_err(|_| unavailable("timed out"))?.map(drop)
+    }
+
+    pub(crate) async fn send<R: DeserializeOwned>(
+        &self,
+        method: Method,
+        path: &str,
+        body: Body,
+    ) -> Result<R, BackendError> {
+        tokio::select! {
+            biased;
+            result = Box::pin(self.exchange(method, path, body)) => result,
+            () = Box::pin(self.frozen()) => Err(unavailable("timed out")),
+        }
+    }
+
+    /// Resolves when a health check times out. A refused one does not count: a stopping agent completes open requests.
+    async fn frozen(&self) {
+        loop {
+            tokio::time::sleep(PROBE_INTERVAL).await;
+            let probe = self.exchange::<IgnoredAny>(Method::GET, HEALTH_PATH, Body::empty());
+            if tokio::time::timeout(PROBE_TIMEOUT, probe).await.is_err() {
+                return;
+            }
+        }
+    }
+
+    async fn exchange<R: DeserializeOwned>(
+        &self,
+        method: Method,
+        path: &str,
+        body: Body,
+    ) -> Result<R, BackendError> {
+        let request = Request::builder()
+            .method(method)
+            .uri(path)
+            .header(HOST, "agent")
+            .header(CONTENT_TYPE, "application/json")
+            .header(PROTOCOL_HEADER, PROTOCOL)
+            .body(body)
+            .map_err(|error| BackendError::Rejected(format!("invalid request {path}: {error}")))?;
+        let stream = UnixStream::connect(&self.socket).await.map_err(|error| unavailable(error.kind()))?;
+        let (mut sender, connection) =
+            hyper::client::conn::http1::handshake(TokioIo::new(stream)).await.map_err(unavailable)?;
+        // Dropping the set closes the connection.
+        let mut tasks = tokio::task::JoinSet::new();
+        tasks.spawn(connection);
+        let (head, body) = sender.send_request(request).await.map_err(unavailable)?.into_parts();
+        let body = to_bytes(Body::new(body), MAX_BODY_BYTES).await.map_err(unavailable)?;
+        if head.status.is_success() {
+            return serde_json::from_slice(&body).map_err(|_| unavailable("invalid response"));
+        }
+        Err(serde_json::from_slice(&body)
+            .unwrap_or_else(|_| unavailable(format!("{} for {path}", head.status))))
+    }
+}
+
+pub(crate) fn encode(body: &impl Serialize) -> Result<Vec<u8>, BackendError> {
+    match serde_json::to_vec(body) {
+        Ok(bytes) if bytes.len() <= MAX_BODY_BYTES => Ok(bytes),
+        Ok(_) => Err(BackendError::Rejected(format!(
+            "the agent accepts at most {} MiB at once",
+            MAX_BODY_BYTES >> 20
+        ))),
+        Err(error) => Err(BackendError::Rejected(format!("cannot encode the request: {error}"))),
+    }
+}
+
+fn unavailable(cause: impl Display) -> BackendError {
+    BackendError::Unavailable(format!(
+        "the agent does not answer ({cause}); see `systemctl status hearth-agent`"
+    ))
+}

@@ -1,0 +1,17 @@
+//! The protocol between the server and the agent, and its client: JSON over HTTP on a UNIX socket.
+#![forbid(unsafe_code)]
+
+mod client;
+
+pub use client::Client;
+
+/// The major version of the protocol. A server and an agent work together only if theirs are equal.
+pub const PROTOCOL: u32 = 1;
+/// The header in which every request names its [`PROTOCOL`].
+pub const PROTOCOL_HEADER: &str = "hearth-protocol";
+/// The file name of the agent's socket in its runtime directory.
+pub const SOCKET_NAME: &str = "agent.sock";
+/// Answers at once, whatever the protocol of the caller.
+pub const HEALTH_PATH: &str = "/healthz";
+/// The limit of a JSON body. The largest is a package of 16 MiB with its rendered files, in Base64.
+pub const MAX_BODY_BYTES: usize = 32 << 20;

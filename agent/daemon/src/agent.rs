@@ -1,0 +1,91 @@
+//! [`Agent`]: the state that all parts of the agent share.
+
+use std::sync::Arc;
+
+use anyhow::Context;
+use hearth_backends::{Accounts, Containers, FileSystems, Folders, Host, Names, Networks, Shares, Volumes};
+use hearth_engine::{OpenOptions, Store, SystemClock};
+use hearth_kinds::Settings;
+
+use crate::Config;
+
+pub struct Agent {
+    pub config: Config,
+    /// Copies of what the server has declared.
+    pub store: Store,
+    pub backends: Backends,
+}
+
+impl Agent {
+    /// Opens the agent's state and starts nothing. The store's lock keeps a second agent out.
+    pub async fn open(config: Config, backends: Backends) -> anyhow::Result<Arc<Self>> {
+        let settings = Settings { network_pool: config.network_pool, ..Settings::default() };
+        let (kinds, clock) = (hearth_kinds::all(&settings), Arc::new(SystemClock::start()));
+        let options = OpenOptions { data_dir: config.agent_dir(), kinds, clock };
+        let store = Store::open(options).await.context("opening the agent's store")?;
+        Ok(Arc::new(Self { config, store, backends }))
+    }
+}
+
+/// All backends of the agent.
+#[derive(Clone)]
+pub struct Backends {
+    pub containers: Arc<dyn Containers>,
+    pub networks: Arc<dyn Networks>,
+    pub names: Arc<dyn Names>,
+    pub volumes: Arc<dyn Volumes>,
+    pub folders: Arc<dyn Folders>,
+    pub shares: Arc<dyn Shares>,
+    pub accounts: Arc<dyn Accounts>,
+    pub host: Arc<dyn Host>,
+    pub file_systems: Arc<dyn FileSystems>,
+}
+
+impl Backends {
+    /// The backends of this machine. None of its services needs to be running.
+    pub fn connect(config: &Config) -> anyhow::Result<Self> {
+        let docker = Arc::new(hearth_docker::Docker::connect(&config.docker)?);
+        Ok(Self {
+            containers: docker.clone(),
+            networks: docker,
+            names: Arc::new(hearth_avahi::Avahi::new(None)),
+            volumes: Arc::new(hearth_linux::LinuxVolumes::new(config.instances_dir())?),
+            folders: Arc::new(hearth_linux::LinuxFolders::new(
+                config.data_dir.clone(),
+                config.folder_mounts(),
+            )),
+            shares: Arc::new(hearth_linux::Samba),
+            accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir)),
+            host: Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses }),
+            file_systems: Arc::new(hearth_linux::LinuxFileSystems),
+        })
+    }
+
+    /// The backends of a simulated machine.
+    pub fn simulated<M>(machine: M) -> Self
+    where
+        M: Containers
+            + Networks
+            + Names
+            + Volumes
+            + Folders
+            + Shares
+            + Accounts
+            + Host
+            + FileSystems
+            + 'static,
+    {
+        let machine = Arc::new(machine);
+        Self {
+            containers: machine.clone(),
+            networks: machine.clone(),
+            names: machine.clone(),
+            volumes: machine.clone(),
+            folders: machine.clone(),
+            shares: machine.clone(),
+            accounts: machine.clone(),
+            host: machine.clone(),
+            file_systems: machine,
+        }
+    }
+}

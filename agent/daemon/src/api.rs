@@ -1,0 +1,62 @@
+//! The API on the agent's socket.
+
+use std::sync::Arc;
+
+use axum::extract::{DefaultBodyLimit, Request};
+use axum::http::StatusCode;
+use axum::middleware::map_request;
+use axum::response::{IntoResponse, Response};
+use axum::routing::get;
+use axum::{Json, Router};
+use hearth_agent_client::{HEALTH_PATH, MAX_BODY_BYTES, PROTOCOL, PROTOCOL_HEADER};
+use hearth_backends::BackendError;
+
+use crate::Agent;
+
+mod connections;
+
+pub use connections::{Peer, serve};
+
+/// All routes.
+pub fn router(agent: Arc<Agent>) -> Router {
+    Router::new()
+        .layer(map_request(check_protocol))
+        .layer(DefaultBodyLimit::max(MAX_BODY_BYTES))
+        .route(HEALTH_PATH, get(async || Json("ok")))
+        .with_state(agent)
+}
+
+pub type Reply<T> = Result<Json<T>, ApiError>;
+
+/// An error that the client returns unchanged.
+#[derive(Debug)]
+pub struct ApiError(pub BackendError);
+
+impl From<BackendError> for ApiError {
+    fn from(error: BackendError) -> Self {
+        Self(error)
+    }
+}
+
+impl IntoResponse for ApiError {
+    fn into_response(self) -> Response {
+        let status = match self.0 {
+            BackendError::Unavailable(_) => StatusCode::SERVICE_UNAVAILABLE,
+            BackendError::Rejected(_) | BackendError::ApprovalRequired(_) => StatusCode::FORBIDDEN,
+            BackendError::Conflict(_) => StatusCode::CONFLICT,
+            BackendError::NotFound(_) => StatusCode::NOT_FOUND,
+            BackendError::Failed(_) => StatusCode::INTERNAL_SERVER_ERROR,
+        };
+        (status, Json(self.0)).into_response()
+    }
+}
+
+/// A request without the header, such as one from curl, is taken as one of this protocol.
+async fn check_protocol(request: Request) -> Result<Request, ApiError> {
+    match request.headers().get(PROTOCOL_HEADER) {
+        Some(other) if *other != PROTOCOL.to_string() => Err(ApiError(BackendError::Unavailable(format!(
+            "the agent uses protocol {PROTOCOL}, not {other:?}; run the same version of Hearth on both sides"
+        )))),
+        _ => Ok(request),
+    }
+}

@@ -1,0 +1,15 @@
+//! `hearth agent`: the root service on the host. It keeps the machine while the server is away, and does for the server
+//! what needs privileges. It trusts nothing that comes from the server.
+//!
+//! [`run()`] wires all parts, which share one [`Agent`].
+#![forbid(unsafe_code)]
+
+mod agent;
+pub mod api;
+mod config;
+mod run;
+pub mod socket;
+
+pub use agent::{Agent, Backends};
+pub use config::{Account, Config};
+pub use run::run;

@@ -1,0 +1,63 @@
+//! The composition root: starts all parts of the agent, and stops them in order.
+
+use std::time::Duration;
+
+use anyhow::Context;
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
+
+use crate::{Agent, Backends, Config, api, socket};
+
+/// Each costs memory, but a few that hang on a dead disk must not block a sign-in.
+const BLOCKING_THREADS: usize = 16;
+
+/// Runs the agent until SIGTERM or SIGINT.
+pub fn run(config: Config) -> anyhow::Result<()> {
+    let filter =
+        tracing_subscriber::EnvFilter::try_new(&config.log).context("log: write a level such as info")?;
+    tracing_subscriber::fmt().with_env_filter(filter).with_ansi(false).with_writer(std::io::stderr).init();
+    let runtime = tokio::runtime::Builder::new_current_thread()
+        .max_blocking_threads(BLOCKING_THREADS)
+        .enable_all()
+        .build()
+        .context("starting the runtime")?;
+    let result = runtime.block_on(serve(config));
+    runtime.shutdown_timeout(Duration::from_secs(1));
+    result
+}
+
+async fn serve(config: Config) -> anyhow::Result<()> {
+    let mut terminated = signal(SignalKind::terminate())?;
+    let mut interrupted = signal(SignalKind::interrupt())?;
+    let backends = Backends::connect(&config)?;
+    let agent = Agent::open(config, backends).await?;
+    let config = &agent.config;
+    let stop = CancellationToken::new();
+    let mut tasks = JoinSet::new();
+
+    let listener = socket::bind(&config.agent_socket(), config.account.gid)?;
+    tasks.spawn(api::serve(api::router(agent.clone()), listener, stop.clone()));
+
+    tracing::info!(socket = %config.agent_socket().display(), "serving");
+    let result = tokio::select! {
+        _ = terminated.recv() => Ok(()),
+        _ = interrupted.recv() => Ok(()),
+        error = first_panic(&mut tasks) => Err(error).context("a task of the agent failed"),
+    };
+    tracing::info!("stopping");
+    stop.cancel();
+    while tasks.join_next().await.is_some() {}
+    agent.store.close().await;
+    result
+}
+
+/// An agent that has lost one of its parts exits, so that it is restarted.
+async fn first_panic(tasks: &mut JoinSet<()>) -> tokio::task::JoinError {
+    while let Some(result) = tasks.join_next().await {
+        if let Err(error) = result {
+            return error;
+        }
+    }
+    std::future::pending().await
+}

@@ -1,0 +1,84 @@
+//! `hearth agent`: runs the agent, or talks to it as root.
+
+use std::io::Write;
+use std::path::PathBuf;
+use std::process::ExitCode;
+
+use anyhow::anyhow;
+use clap::{Args, Subcommand};
+use hearth_agent::{Account, Config};
+use hearth_server::serve::ServeOptions;
+
+use super::exit::{Failure, Outcome};
+use super::output::Output;
+
+/// Run the root service that keeps the machine and launches the server.
+#[derive(Debug, Args)]
+pub(crate) struct Agent {
+    /// File with the settings of `hearth serve` [default: /etc/hearth/hearth.toml].
+    #[arg(long, env = "HEARTH_CONFIG", hide_env_values = true, global = true, value_name = "FILE")]
+    config: Option<PathBuf>,
+    /// Folder with all data of Hearth and its apps [default: /var/lib/hearth].
+    #[arg(long, global = true, value_name = "DIR")]
+    data_dir: Option<PathBuf>,
+    /// Folder with the sockets of the agent.
+    #[arg(long, global = true, default_value = "/run/hearth", value_name = "DIR")]
+    run_dir: PathBuf,
+    /// Account of the server, by name or as UID:GID.
+    #[arg(long, default_value = "hearth", value_name = "ACCOUNT")]
+    account: String,
+    /// Executable of the proxy Caddy.
+    #[arg(long, default_value = "/usr/lib/hearth/caddy", value_name = "FILE")]
+    caddy: PathBuf,
+    /// Do not launch the server; it is started separately with `hearth serve --agent`.
+    #[arg(long)]
+    no_launch: bool,
+    #[command(subcommand)]
+    pub(crate) command: Option<AgentCommand>,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum AgentCommand {}
+
+impl Agent {
+    fn config(&self) -> anyhow::Result<Config> {
+        let options = ServeOptions {
+            config: self.config.clone(),
+            data_dir: self.data_dir.clone(),
+            ..ServeOptions::default()
+        };
+        let settings = hearth_server::config::Config::resolve(options)
+            .map_err(|problems| anyhow!(problems.join("; ")))?;
+        Ok(Config {
+            data_dir: settings.data_dir,
+            run_dir: self.run_dir.clone(),
+            docker: settings.docker,
+            account: Account::find(&self.account)?,
+            caddy: self.caddy.clone(),
+            launches_server: !self.no_launch,
+            name_prefix: settings.name_prefix,
+            listen: settings.listen,
+            lan_listen: settings.lan_listen,
+            edge_http_port: settings.edge_http_port,
+            edge_https_port: settings.edge_https_port,
+            route_ports: settings.route_ports,
+            network_pool: settings.network_pool,
+            manifests: settings.manifests,
+            log: settings.log,
+        })
+    }
+}
+
+/// Runs the agent until it is stopped.
+pub(crate) fn serve(args: &Agent) -> ExitCode {
+    let Err(error) = args.config().and_then(hearth_agent::run) else { return ExitCode::SUCCESS };
+    // Without standard error, the exit code still reports the failure.
+    let _ = writeln!(std::io::stderr(), "error: {error:#}");
+    ExitCode::FAILURE
+}
+
+pub(crate) async fn run(args: Agent, _out: &Output) -> Outcome {
+    match args.command {
+        None => Err(Failure::usage("`hearth agent` cannot run inside another command")),
+    }
+}
