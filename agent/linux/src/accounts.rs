@@ -25,9 +25,13 @@ use passwd::Entry;
 use record::Record;
 use samba::SambaAccount;
 
+/// The 64 characters that a User may have, at four bytes each.
+const MAX_DISPLAY_NAME_BYTES: usize = 256;
+
 pub struct LinuxAccounts {
     /// Contains one directory of folders for each namespace.
     folders: PathBuf,
+    allows_ssh_passwords: bool,
 }
 
 /// Setting a password also unlocks it, so it must not overlap with disabling. Half a change would also look like drift.
@@ -38,7 +42,34 @@ fn lock() -> MutexGuard<'static, ()> {
 
 impl LinuxAccounts {
     pub fn new(data_dir: &Path) -> Self {
-        Self { folders: data_dir.join("folders") }
+        Self { folders: data_dir.join("folders"), allows_ssh_passwords: true }
+    }
+
+    /// SSH then accepts only keys, so that the right to set passwords gives no shell.
+    pub fn without_ssh_passwords(self) -> Self {
+        Self { allows_ssh_passwords: false, ..self }
+    }
+
+    /// Whether Hearth has ever created an account on this machine.
+    ///
+    /// # Errors
+    /// [`BackendError::Unavailable`] if the records cannot be read.
+    pub fn has_records() -> Result<bool, BackendError> {
+        Ok(!record::load_all()?.is_empty())
+    }
+
+    /// Must precede both a new password and a new shell, but never keeps an account from being disabled.
+    async fn restrict_ssh(&self, account: &AccountRef, when_ssh_is: bool) -> Result<(), BackendError> {
+        if self.allows_ssh_passwords {
+            return Ok(());
+        }
+        let account = account.clone();
+        run_blocking(move || {
+            let _lock = lock();
+            let has_ssh = find_entry(&account)?.is_some_and(|entry| entry.allows_ssh);
+            if has_ssh == when_ssh_is { ssh::forbid_passwords() } else { Ok(()) }
+        })
+        .await
     }
 }
 
@@ -50,6 +81,10 @@ impl Accounts for LinuxAccounts {
     }
 
     async fn ensure(&self, account: &AccountRef, settings: &AccountSettings) -> Result<(), BackendError> {
+        check_settings(settings).map_err(BackendError::Rejected)?;
+        if settings.allows_ssh {
+            self.restrict_ssh(account, false).await?;
+        }
         let (account, settings) = (account.clone(), settings.clone());
         run_blocking(move || ensure(&account, &settings)).await
     }
@@ -59,6 +94,7 @@ impl Accounts for LinuxAccounts {
         run_blocking(move || {
             let _lock = lock();
             let record = Record::find(&account.name)?.ok_or_else(|| not_managed(&account))?;
+            record::check_owner(&account.owner)?;
             Record { owner: account.owner, ..record }.save()
         })
         .await
@@ -71,6 +107,7 @@ impl Accounts for LinuxAccounts {
 
     async fn set_password(&self, account: &AccountRef, password: &str) -> Result<(), BackendError> {
         check_password(password).map_err(BackendError::Rejected)?;
+        self.restrict_ssh(account,  true).await?;
         let (account, password) = (account.clone(), password.to_owned());
         run_blocking(move || set_password(&account, &password)).await
     }
@@ -78,6 +115,18 @@ impl Accounts for LinuxAccounts {
     async fn verify_password(&self, account: &AccountRef, password: &str) -> Result<bool, BackendError> {
         let (account, password) = (account.clone(), password.to_owned());
         run_blocking(move || verify_password(&account, &password)).await
+    }
+}
+
+/// Each value becomes part of one line in a file of the system.
+fn check_settings(settings: &AccountSettings) -> Result<(), String> {
+    let name = &settings.display_name;
+    if name.len() > MAX_DISPLAY_NAME_BYTES || name.contains(|c: char| c == ':' || c.is_control()) {
+        return Err("the display name must be one short line without a colon".into());
+    }
+    match settings.ssh_keys.iter().any(|key| key.contains(char::is_control)) {
+        true => Err("an SSH key must be one line".into()),
+        false => Ok(()),
     }
 }
 
@@ -165,6 +214,10 @@ fn ensure(account: &AccountRef, settings: &AccountSettings) -> Result<(), Backen
     }
     if is_new {
         passwd::create(&record)?;
+    }
+    // Earlier keys must not work for a moment when SSH is switched on.
+    if settings.allows_ssh {
+        ssh::save_keys(&record.name, &settings.ssh_keys)?;
     }
     passwd::update(&record.name, &load_entry()?, settings)?;
     let entry = load_entry()?;

@@ -11,6 +11,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use hearth_backends::folders::{FolderRef, FolderState, ObservedFolder};
 use hearth_backends::{BackendError, Folders};
+use hearth_meta::name::check_dns_label;
 use rustix::fs::{Mode, XattrFlags};
 use rustix::io::Errno;
 
@@ -48,6 +49,7 @@ impl LinuxFolders {
         folder: &FolderRef,
         work: impl FnOnce(&Self, &FolderRef) -> Result<T, BackendError> + Send + 'static,
     ) -> Result<T, BackendError> {
+        check_names(folder)?;
         let (folders, folder) = (self.clone(), folder.clone());
         run_blocking(move || work(&folders, &folder)).await
     }
@@ -149,6 +151,16 @@ impl Folders for LinuxFolders {
 
     fn mount_path(&self, folder: &FolderRef, subfolder: &str) -> String {
         self.mounts.path(&folder.mount_name(subfolder)).display().to_string()
+    }
+}
+
+fn check_names(folder: &FolderRef) -> Result<(), BackendError> {
+    check_dns_label(&folder.namespace).and(check_dns_label(&folder.name)).map_err(BackendError::Rejected)?;
+    match &folder.path {
+        Some(path) if !path.starts_with('/') || path.split('/').any(|name| name == "..") => {
+            Err(BackendError::Rejected(format!("the path {path:?} must be absolute and without ..")))
+        }
+        _ => Ok(()),
     }
 }
 

@@ -24,6 +24,7 @@ mod deletion;
 pub(crate) mod directory;
 pub(crate) mod error;
 mod files;
+mod former_parents;
 mod marker;
 mod mounted_files;
 mod package;
@@ -78,6 +79,7 @@ pub struct LinuxVolumes {
 struct Disk {
     root: PathBuf,
     marker: Marker,
+    former_parents: Option<PathBuf>,
 }
 
 impl LinuxVolumes {
@@ -91,7 +93,14 @@ impl LinuxVolumes {
         create_root(&root)?;
         let directory = Directory::open_root(&root).map_setup_error("open", &root)?;
         let marker = Marker::detect(&directory)?;
-        Ok(Self { disk: Arc::new(Disk { root, marker }) })
+        Ok(Self { disk: Arc::new(Disk { root, marker, former_parents: None }) })
+    }
+
+    /// For a caller that is not trusted: a path that once led to a data directory never becomes one itself.
+    /// `directory` keeps the list of those paths.
+    pub fn with_former_parents(self, directory: PathBuf) -> Self {
+        let (root, marker) = (self.disk.root.clone(), self.disk.marker);
+        Self { disk: Arc::new(Disk { root, marker, former_parents: Some(directory) }) }
     }
 
     /// Completes deletions that were interrupted when the process died. Call it once at the start of the server. It may

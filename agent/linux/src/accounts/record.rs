@@ -29,6 +29,7 @@ impl Record {
     /// Reserves an ID and a home directory. The account is created afterwards, so a crash never makes it foreign.
     pub(super) fn create(AccountRef { name, owner }: &AccountRef) -> Result<Self, BackendError> {
         hearth_kinds::user::check_name(name).map_err(BackendError::Rejected)?;
+        check_owner(owner)?;
         let homes = std::fs::read_dir("/home").into_iter().flatten();
         let home_owners: Vec<_> = homes.filter_map(|home| Some(home.ok()?.metadata().ok()?.uid())).collect();
         let mut uid = load_all()?.iter().map(|record| record.uid + 1).fold(FIRST_UID, u32::max);
@@ -60,7 +61,15 @@ impl Record {
     }
 }
 
-fn load_all() -> Result<Vec<Record>, BackendError> {
+/// With a colon or a line break, an owner could add a record for any name and path.
+pub(super) fn check_owner(owner: &str) -> Result<(), BackendError> {
+    match hearth_meta::name::check_dns_label(owner) {
+        Ok(()) if owner != RETIRED => Ok(()),
+        _ => Err(BackendError::Rejected(format!("the owner {owner:?} is not the UID of a User"))),
+    }
+}
+
+pub(super) fn load_all() -> Result<Vec<Record>, BackendError> {
     let invalid =
         |line: &str| BackendError::Unavailable(format!("{line:?} in {RECORDS} is not UID:NAME:OWNER:HOME"));
     files::load(RECORDS)?.lines().map(|line| Record::parse(line).ok_or_else(|| invalid(line))).collect()

@@ -14,6 +14,7 @@ use super::program::run;
 
 const KEYS: &str = "/etc/hearth/ssh-keys";
 const RULES: &str = "/etc/ssh/sshd_config.d/hearth.conf";
+const KEYS_ONLY_RULES: &str = "/etc/ssh/sshd_config.d/hearth-keys-only.conf";
 const KILL_ATTEMPTS: usize = 20;
 const KILL_INTERVAL: Duration = Duration::from_millis(50);
 
@@ -33,6 +34,16 @@ pub(super) fn is_configured() -> Result<bool, BackendError> {
 /// Writes the rules even without an SSH server, which may be installed later.
 pub(super) fn configure() -> Result<(), BackendError> {
     files::save(RULES, &rules())?;
+    reload()
+}
+
+pub(super) fn forbid_passwords() -> Result<(), BackendError> {
+    let rules = format!("# Written by Hearth.\nMatch Group {PEOPLE_GROUP}\n    AuthenticationMethods publickey\n");
+    files::save(KEYS_ONLY_RULES, &rules)?;
+    reload()
+}
+
+fn reload() -> Result<(), BackendError> {
     let Ok(pid) = files::load("/run/sshd.pid")?.trim().parse::<i32>() else { return Ok(()) };
     if files::load(format!("/proc/{pid}/comm"))? == "sshd\n" {
         // sshd would exit if it reloaded a configuration that somebody has left invalid.

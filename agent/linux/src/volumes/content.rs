@@ -55,6 +55,9 @@ fn unpack_entries(reader: impl Read, into: &Path, owner: Option<(u32, u32)>) -> 
         };
         // Without a trailing slash, with which `lchown` would follow a link.
         let path: PathBuf = into.join(name).components().collect();
+        if path.ancestors().take_while(|part| *part != into).any(Path::is_symlink) {
+            return Err(io::Error::other(format!("{} leads through a link", path.display())));
+        }
         if path == into {
             fs::set_permissions(into, Permissions::from_mode(mode | 0o700))?;
         } else {
@@ -113,7 +116,9 @@ mod tests {
     #[test]
     fn hostile_archive_changes_nothing_outside() {
         let link = (EntryType::Symlink, "link", "../outside");
-        let cases: [&[_]; 6] = [
+        let cases: [&[_]; 8] = [
+            &[link, (EntryType::Directory, "link", "")],
+            &[link, (EntryType::Link, "hard", "link/file")],
             &[(EntryType::Regular, "../outside/file", "")],
             &[link, (EntryType::Regular, "link/file", "")],
             &[link, (EntryType::Directory, "link/", "")],

@@ -91,6 +91,7 @@ impl Disk {
             }
             Lookup::Directory(directory) => return self.check_marker(&directory, data_dir, marker),
         }
+        self.check_never_parent(data_dir)?;
         let hidden = format!("{UNFINISHED_PREFIX}{name}");
         rustix::fs::mkdirat(parent.fd(), &hidden, private_mode())
             .map_write_error("create directory", &parent.path_of(name))?;
@@ -165,6 +166,7 @@ impl Disk {
             }
             Lookup::Directory(directory) => {
                 self.check_marker(&directory, data_dir, marker)?;
+                self.record_parents(data_dir)?;
                 deletion::mark_deleted(parent, name)?;
             }
         }
@@ -196,6 +198,9 @@ impl Disk {
         match self.marker.read(&directory)? {
             Some(found) if found == to => Ok(()),
             found if found.as_deref() == from => {
+                if found.is_none() {
+                    self.check_no_parent(&directory, data_dir)?;
+                }
                 self.marker.replace(&directory, to)?;
                 directory.sync()
             }
@@ -207,6 +212,16 @@ impl Disk {
                 )))
             }
         }
+    }
+
+    /// The app of a parent could replace the data directories in it by links.
+    fn check_no_parent(&self, directory: &Directory, data_dir: &DataDir) -> Result<(), BackendError> {
+        let mut inner = Vec::new();
+        self.list_in(directory, &data_dir.instance, &mut Vec::new(), &mut inner)?;
+        if !inner.is_empty() {
+            return Err(BackendError::Rejected(format!("{} contains other data directories", describe(data_dir))));
+        }
+        self.check_never_parent(data_dir)
     }
 
     pub(super) fn list_instances(&self) -> Result<Vec<String>, BackendError> {

@@ -167,3 +167,22 @@ async fn removal_keeps_files_away_from_later_accounts() {
         "test -d /run/data/folders/anna.removed-3001/files; test $(stat -c %u:%a /home/anna) = 0:700"
     ));
 }
+
+#[tokio::test]
+async fn caller_gets_neither_records_nor_ssh_by_password() {
+    if !private_host::enter(&[]) {
+        return;
+    }
+    let accounts = accounts().without_ssh_passwords();
+    let forged = AccountRef { owner: "first:/home/anna\n3999:../../cron.d/job:first".into(), ..anna() };
+    accounts.ensure(&forged, &files_only()).await.unwrap_err();
+    assert!(!LinuxAccounts::has_records().unwrap());
+    accounts.ensure(&anna(), &AccountSettings { allows_ssh: true, ..files_only() }).await.unwrap();
+    accounts.adopt(&forged).await.unwrap_err();
+
+    assert!(succeeds("mkdir -p /run/sshd; ssh-keygen -q -t ed25519 -N '' -f /run/host-key"));
+    for (user, methods) in [("anna", "publickey"), ("root", "any")] {
+        let settings = format!("/usr/sbin/sshd -T -h /run/host-key -C user={user}");
+        assert!(succeeds(&format!("{settings} | grep -x 'authenticationmethods {methods}'")), "{user}");
+    }
+}

@@ -1,6 +1,7 @@
 //! Contract tests in a temporary directory, and tests that need a real disk.
 
 mod crash;
+mod hostile_caller;
 
 use std::collections::BTreeMap;
 use std::fs::Permissions;
