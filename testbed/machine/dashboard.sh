@@ -65,6 +65,7 @@ run_browser_tests() {
     case $1 in
     quick) options+=('--grep-invert=@long|@real') ;;
     all) options+=(--grep-invert=@long) ;;
+    box) options+=(--grep=@box) ;;
     esac
     HEARTH_TEST_BINARY=$TARGET_DIR/debug/hearth PLAYWRIGHT_JUNIT_OUTPUT_FILE=$BROWSER_REPORT \
         npm --prefix "$DASHBOARD" run --silent e2e -- "${options[@]}" && return

@@ -1,7 +1,7 @@
 """Reads the test runners' reports: how many tests ran on which backend, which
 were the slowest, and whether every real suite really ran.
 
-    summary.py RUST.xml BROWSER.xml CHECKS_PASSED CHECKS_FAILED --quick|--all|--long
+    summary.py RUST.xml BROWSER.xml CHECKS_PASSED CHECKS_FAILED --quick|--all|--long|--box
 
 Ends with "N passed, N failed" on its own line; exits 1 if anything failed, a
 real suite ran no test, or a real test printed that it was skipped.
@@ -13,6 +13,7 @@ import sys
 import xml.etree.ElementTree as xml
 
 SLOWEST = 20
+BOX_SUITE = "package in a box"
 
 # The first pattern that matches "BINARY TEST" names the suite.
 REAL_SUITES = {
@@ -24,6 +25,7 @@ REAL_SUITES = {
     "accounts": r"\S+ \S*real_accounts",
     "samba": r"\S+ \S*real_samba",
     "full disk": r"hearth-engine\S* \S*real_full_disk",
+    BOX_SUITE: r"box\S*\.e2e\.ts ",
     "browser, real machine": r"real\S*\.e2e\.ts ",
     "browser, fake machine": r"\S+\.e2e\.ts ",
 }
@@ -45,7 +47,8 @@ def cases_in(reports):
         yield from (case for case in xml.parse(report).iter("testcase") if case.find("skipped") is None)
 
 
-def main(reports, passed, failed, quick):
+def main(reports, passed, failed, mode):
+    required = {"--quick": [], "--box": [BOX_SUITE]}.get(mode, REAL_SUITES)
     counts = {name: [0, 0] for name in REAL_SUITES | OTHER_SUITES}
     complaints, times = [], []
     for case in cases_in(reports):
@@ -55,7 +58,7 @@ def main(reports, passed, failed, quick):
         is_bad = case.find("failure") is not None or case.find("error") is not None
         counts[suite][is_bad] += 1
         output = "".join(case.itertext())
-        if suite in REAL_SUITES and not quick and re.search(r"(^|\.\.\. )skipped: ", output, re.MULTILINE):
+        if suite in required and re.search(r"(^|\.\.\. )skipped: ", output, re.MULTILINE):
             complaints.append(f"{test} was skipped")
 
     print(f"\nThe {SLOWEST} slowest tests:")
@@ -64,7 +67,7 @@ def main(reports, passed, failed, quick):
     print("\nTests per backend:")
     for suite, (good, bad) in counts.items():
         print(f"    {suite:<34}{good:>5} passed {bad:>4} failed")
-        if suite in REAL_SUITES and not quick and good + bad == 0:
+        if suite in required and good + bad == 0:
             complaints.append(f"the real suite '{suite}' ran no test")
     print(f"    {'checks (format, lints, docs, ...)':<34}{passed:>5} passed {failed:>4} failed")
     for complaint in complaints:
@@ -77,4 +80,4 @@ def main(reports, passed, failed, quick):
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:3], int(sys.argv[3]), int(sys.argv[4]), sys.argv[5] == "--quick"))
+    sys.exit(main(sys.argv[1:3], int(sys.argv[3]), int(sys.argv[4]), sys.argv[5]))

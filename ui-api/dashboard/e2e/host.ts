@@ -35,7 +35,20 @@ export class Program {
   }
 }
 
-export class Host {
+export abstract class Computer {
+  /** Starts a shell script as root. */
+  abstract start(script: string): Program;
+
+  /** Runs a shell script and returns its output. Fails if the script does. */
+  async run(script: string): Promise<string> {
+    const program = this.start(script);
+    program.process.stdin.end();
+    if ((await program.exitCode) !== 0) throw new Error(`${program.output.trim()}\nfrom: ${script}`);
+    return program.output.trim();
+  }
+}
+
+export class Host extends Computer {
   private readonly init: Program;
 
   /** `directory` is where commands run. The host ends with this process at the latest. */
@@ -44,6 +57,7 @@ export class Host {
     readonly address: string,
     readonly directory: string,
   ) {
+    super();
     const script = 'export -p >/run/environment; echo started; cat';
     this.init = new Program(PRIVATE_HOST, ['--network', '--name', name, 'sh', '-c', script]);
   }
@@ -63,18 +77,9 @@ export class Host {
     return [`--target=${this.pid}`, '--mount', '--uts', '--ipc', '--net', processes];
   }
 
-  /** Starts a shell script as root. */
   start(script: string): Program {
     const prelude = `. /run/environment; unset DOCKER_HOST; export no_proxy='*'; cd '${this.directory}'`;
     return new Program('nsenter', [...this.namespaces, 'sh', '-ec', `${prelude}\n${script}`]);
-  }
-
-  /** Runs a shell script and returns its output. Fails if the script does. */
-  async run(script: string): Promise<string> {
-    const program = this.start(script);
-    program.process.stdin.end();
-    if ((await program.exitCode) !== 0) throw new Error(`${program.output.trim()}\nfrom: ${script}`);
-    return program.output.trim();
   }
 
   async remove(): Promise<void> {

@@ -1,16 +1,34 @@
 /** A household's story, seen from a second computer: Anna sets up the server, Ben joins and leaves, and Cleo pries. */
 import type { Page } from '@playwright/test';
-import { expect, heading, newDevice, test, tile } from './browser';
-import type { Host } from './host';
-import { HAS_REAL_MACHINE, WEB_IMAGE } from './real-machine';
-import { DASHBOARD, eventually, plugIn, type TwoHosts, withTwoHosts } from './two-hosts';
+import { expect, heading, test, tile } from './browser';
+import {
+  DASHBOARD,
+  DIARY,
+  eventually,
+  expectSignInRequired,
+  installDiary,
+  invite,
+  LETTER,
+  openDiary,
+  passwordField,
+  passwordOf,
+  press,
+  setUp,
+  signIn,
+  smbclient,
+  useShares,
+} from './household';
+import { HAS_REAL_MACHINE } from './real-machine';
+import { plugIn, type TwoHosts, withTwoHosts } from './two-hosts';
 
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 
 test('a person joins and leaves a household of two hosts', { tag: '@real' }, async ({ launchOptions }) => {
   test.slow();
   await withTwoHosts(launchOptions, async (hosts) => {
-    const anna = await test.step('Anna sets up the server', () => setUp(hosts));
+    const url = await hosts.hearth.waitFor(/(?<=first admin, open )\S+(?= )/);
+    const code = await hosts.hearth.waitFor(/(?<=setup code )\S+(?=\n)/);
+    const anna = await test.step('Anna sets up the server', () => setUp(hosts, url, code));
     const ben = await test.step('Ben is invited', () => invite(hosts, anna, 'Ben', ['Photos']));
     const cleo = await test.step('Cleo is invited', () => invite(hosts, anna, 'Cleo', []));
     await test.step('Ben installs an app', () => installDiary(ben));
@@ -25,28 +43,13 @@ test('a person joins and leaves a household of two hosts', { tag: '@real' }, asy
   });
 });
 
-const DIARY = 'http://diary.local/';
-const LETTER = 'Dear diary';
 const SSH = 'ssh -F none -o StrictHostKeyChecking=no -o UserKnownHostsFile=/dev/null -o IdentityAgent=none';
 const SSH_WITH_KEY = `${SSH} -o BatchMode=yes -i key ben@hearth.local`;
-
-const passwordOf = (name: string) => `süßes Geheimnis of ${name.toLowerCase()}`;
-const smbclient = (name: string, share: string) => `smbclient //hearth.local/${share} -U '${name}%${passwordOf(name)}'`;
-const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
-const passwordField = (page: Page) => page.getByLabel('Password', { exact: true });
-const navigation = (page: Page) => page.getByRole('navigation', { name: 'Main' });
 
 function sshWithPassword(name: string): string {
   return `printf '#!/bin/sh\\necho ${passwordOf(name)}' >/run/askpass; chmod +x /run/askpass
     SSH_ASKPASS=/run/askpass SSH_ASKPASS_REQUIRE=force \\
     ${SSH} -o PubkeyAuthentication=no -o NumberOfPasswordPrompts=1 ${name}@hearth.local`;
-}
-
-/** Opens the address in a browser profile of its own. */
-async function open({ browser }: TwoHosts, url: string): Promise<Page> {
-  const page = await (await newDevice(browser, url)).newPage();
-  await page.goto(url);
-  return page;
 }
 
 /** The answer to a request with the session of the page. */
@@ -59,69 +62,6 @@ function ask(page: Page, path: string, method = 'GET'): Promise<{ status: number
     },
     { path, method },
   );
-}
-
-async function signIn(page: Page, name: string): Promise<void> {
-  await page.getByLabel('Name', { exact: true }).fill(name);
-  await passwordField(page).fill(passwordOf(name));
-  await press(page, 'Sign in');
-}
-
-async function setUp(hosts: TwoHosts): Promise<Page> {
-  const page = await open(hosts, await hosts.hearth.waitFor(/(?<=first admin, open )\S+(?= )/));
-  await page.getByLabel('Setup code').fill(await hosts.hearth.waitFor(/(?<=setup code )\S+(?=\n)/));
-  await page.getByLabel('Your name').fill('Anna');
-  await passwordField(page).fill(passwordOf('anna'));
-  await press(page, 'Start');
-  await press(page, 'I have saved it');
-  await expect(navigation(page)).toBeVisible();
-  return page;
-}
-
-async function invite(hosts: TwoHosts, admin: Page, name: string, folders: string[]): Promise<Page> {
-  const sheet = admin.getByRole('dialog');
-  await navigation(admin).getByRole('link', { name: 'People' }).click();
-  await press(admin, 'Invite a person');
-  await sheet.getByLabel('Name').fill(name);
-  for (const folder of folders) await sheet.getByLabel(folder).check();
-  await press(admin, 'Create the link');
-  const page = await open(hosts, (await sheet.getByText('#invite=').textContent()) ?? '');
-  await press(admin, 'Done');
-  await passwordField(page).fill(passwordOf(name));
-  await press(page, 'Join');
-  await expect(navigation(page)).toBeVisible();
-  return page;
-}
-
-async function installDiary(ben: Page): Promise<void> {
-  const web = { image: `${WEB_IMAGE}:1`, expose: [8080], environment: { NAME: 'diary' }, volumes: ['./data:/data'] };
-  await ben.getByRole('link', { name: 'Add an app' }).click();
-  await ben.getByLabel('Compose file').fill(JSON.stringify({ name: 'diary', services: { web } }));
-  await press(ben, 'See what it needs');
-  await press(ben, 'Install Diary');
-  await expect(tile(ben, 'Diary')).toContainText('Working');
-}
-
-async function openDiary(hosts: TwoHosts): Promise<Page> {
-  await expectSignInRequired(hosts.laptop);
-  const page = await open(hosts, DIARY);
-  await signIn(page, 'Ben');
-  await expect(page.getByText('Hello from diary')).toBeVisible();
-  await expect(page).toHaveURL(DIARY);
-  return page;
-}
-
-function expectSignInRequired(laptop: Host): Promise<void> {
-  const request = `curl --no-progress-meter --include --max-time 2 --header 'Remote-User: ben' ${DIARY}`;
-  return eventually(async () => expect(await laptop.run(request)).toContain('HTTP/1.1 401'));
-}
-
-async function useShares({ laptop }: TwoHosts): Promise<void> {
-  await laptop.run(`echo '${LETTER}' >letter.txt`);
-  for (const share of ['ben', 'photos']) {
-    await eventually(() => laptop.run(`${smbclient('ben', share)} -c 'put letter.txt'`));
-    expect(await laptop.run(`${smbclient('ben', share)} -c 'get letter.txt -'`)).toContain(LETTER);
-  }
 }
 
 async function useSsh({ laptop, server }: TwoHosts, anna: Page, ben: Page): Promise<void> {

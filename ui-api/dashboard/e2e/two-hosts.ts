@@ -2,17 +2,16 @@
  * A server and a laptop with a cable between them. The server runs Hearth on its usual ports, with a Docker, Avahi, Samba
  * and sshd of its own. The laptop finds it by mDNS alone.
  */
-import { chmodSync, mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { chmodSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
-import { type Browser, chromium, expect, type LaunchOptions } from '@playwright/test';
+import type { Browser, LaunchOptions } from '@playwright/test';
 import { Host, type Program } from './host';
+import { DASHBOARD, eventually, startBrowser } from './household';
 import { docker, WEB_IMAGE } from './real-machine';
 import { BINARY, run } from './server';
 
 const { HEARTH_TEST_CADDY_IMAGE = '' } = process.env;
-
-export const DASHBOARD = 'http://hearth.local';
 
 export interface TwoHosts {
   server: Host;
@@ -39,7 +38,7 @@ export async function withTwoHosts(options: LaunchOptions, use: (hosts: TwoHosts
       echo $$ >/run/hearth.pid
       exec '${BINARY}' serve --data-dir "$PWD/data" --caddy-image ${HEARTH_TEST_CADDY_IMAGE}`);
     await hearth.waitFor(/ serving /);
-    browser = await startBrowser(laptop, options);
+    browser = await startBrowser(`nsenter ${laptop.namespaces.join(' ')}`, directory, options);
     await eventually(() => laptop.run(`curl --fail --max-time 2 ${DASHBOARD}/healthz`));
     await use({ server, hearth, laptop, browser });
   } finally {
@@ -50,10 +49,6 @@ export async function withTwoHosts(options: LaunchOptions, use: (hosts: TwoHosts
     rmSync(directory, { recursive: true });
   }
 }
-
-/** Repeats the attempt until it succeeds. */
-export const eventually = (attempt: () => Promise<unknown>) =>
-  expect(attempt).toPass({ intervals: [100], timeout: 90_000 });
 
 /** Without a daemon of its own, the socket in the host is still that of this machine. */
 const REMOVE_CONTAINERS = `
@@ -85,14 +80,4 @@ async function startDocker(server: Host): Promise<void> {
     server.run('host-service start docker'),
   ]);
   await server.run('docker load --input images.tar');
-}
-
-function startBrowser(laptop: Host, { executablePath, args }: LaunchOptions): Promise<Browser> {
-  const launcher = join(laptop.directory, 'browser');
-  const script = `#!/bin/sh\nexec nsenter ${laptop.namespaces.join(' ')} '${executablePath}' "$@"\n`;
-  writeFileSync(launcher, script, { mode: 0o755 });
-  return chromium.launch({
-    executablePath: launcher,
-    args: args?.filter((flag) => !flag.startsWith('--host-resolver-rules')),
-  });
 }

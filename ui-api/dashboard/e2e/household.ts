@@ -1,0 +1,113 @@
+/** What people do with a real server from their laptop, which finds it by mDNS. */
+import { writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { type Browser, chromium, type LaunchOptions, type Page } from '@playwright/test';
+import { expect, newDevice, tile } from './browser';
+import type { Computer } from './host';
+import { WEB_IMAGE } from './real-machine';
+
+export interface Client {
+  laptop: Computer;
+  /** Runs on the laptop. */
+  browser: Browser;
+}
+
+export const DASHBOARD = 'http://hearth.local';
+export const DIARY = 'http://diary.local/';
+export const LETTER = 'Dear diary';
+
+export const passwordOf = (name: string) => `süßes Geheimnis of ${name.toLowerCase()}`;
+export const smbclient = (name: string, share: string) =>
+  `smbclient //hearth.local/${share} -U '${name}%${passwordOf(name)}'`;
+export const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
+export const passwordField = (page: Page) => page.getByLabel('Password', { exact: true });
+const navigation = (page: Page) => page.getByRole('navigation', { name: 'Main' });
+
+/** Repeats the attempt until it succeeds. */
+export const eventually = (attempt: () => Promise<unknown>) =>
+  expect(attempt).toPass({ intervals: [100], timeout: 90_000 });
+
+/** `enter` is a command that runs a program on the laptop. */
+export function startBrowser(
+  enter: string,
+  directory: string,
+  { executablePath, args }: LaunchOptions,
+): Promise<Browser> {
+  const launcher = join(directory, 'browser');
+  const script = `#!/bin/sh\nexec ${enter} '${executablePath}' "$@"\n`;
+  writeFileSync(launcher, script, { mode: 0o755 });
+  return chromium.launch({
+    executablePath: launcher,
+    args: args?.filter((flag) => !flag.startsWith('--host-resolver-rules')),
+  });
+}
+
+/** Opens the address in a browser profile of its own. */
+async function open({ browser }: Client, url: string): Promise<Page> {
+  const page = await (await newDevice(browser, url)).newPage();
+  await page.goto(url);
+  return page;
+}
+
+export async function signIn(page: Page, name: string): Promise<void> {
+  await page.getByLabel('Name', { exact: true }).fill(name);
+  await passwordField(page).fill(passwordOf(name));
+  await press(page, 'Sign in');
+}
+
+export async function setUp(client: Client, url: string, code: string): Promise<Page> {
+  const page = await open(client, url);
+  await page.getByLabel('Setup code').fill(code);
+  await page.getByLabel('Your name').fill('Anna');
+  await passwordField(page).fill(passwordOf('anna'));
+  await press(page, 'Start');
+  await press(page, 'I have saved it');
+  await expect(navigation(page)).toBeVisible();
+  return page;
+}
+
+export async function invite(client: Client, admin: Page, name: string, folders: string[]): Promise<Page> {
+  const sheet = admin.getByRole('dialog');
+  await navigation(admin).getByRole('link', { name: 'People' }).click();
+  await press(admin, 'Invite a person');
+  await sheet.getByLabel('Name').fill(name);
+  for (const folder of folders) await sheet.getByLabel(folder).check();
+  await press(admin, 'Create the link');
+  const page = await open(client, (await sheet.getByText('#invite=').textContent()) ?? '');
+  await press(admin, 'Done');
+  await passwordField(page).fill(passwordOf(name));
+  await press(page, 'Join');
+  await expect(navigation(page)).toBeVisible();
+  return page;
+}
+
+export async function installDiary(ben: Page): Promise<void> {
+  const web = { image: `${WEB_IMAGE}:1`, expose: [8080], environment: { NAME: 'diary' }, volumes: ['./data:/data'] };
+  await ben.getByRole('link', { name: 'Add an app' }).click();
+  await ben.getByLabel('Compose file').fill(JSON.stringify({ name: 'diary', services: { web } }));
+  await press(ben, 'See what it needs');
+  await press(ben, 'Install Diary');
+  await expect(tile(ben, 'Diary')).toContainText('Working');
+}
+
+export async function openDiary(client: Client): Promise<Page> {
+  await expectSignInRequired(client.laptop);
+  const page = await open(client, DIARY);
+  await signIn(page, 'Ben');
+  await expect(page.getByText('Hello from diary')).toBeVisible();
+  await expect(page).toHaveURL(DIARY);
+  return page;
+}
+
+export function expectSignInRequired(laptop: Computer): Promise<void> {
+  const request = `curl --no-progress-meter --include --max-time 2 --header 'Remote-User: ben' ${DIARY}`;
+  return eventually(async () => expect(await laptop.run(request)).toContain('HTTP/1.1 401'));
+}
+
+export async function useShares({ laptop }: Client): Promise<void> {
+  await laptop.run(`echo '${LETTER}' >letter.txt`);
+  for (const share of ['ben', 'photos']) {
+    await eventually(() => laptop.run(`${smbclient('ben', share)} -c 'put letter.txt'`));
+    expect(await laptop.run(`${smbclient('ben', share)} -c 'get letter.txt -'`)).toContain(LETTER);
+  }
+}
