@@ -1,6 +1,7 @@
 //! The protocol between the server and the agent, and its client: JSON over HTTP on a UNIX socket.
 #![forbid(unsafe_code)]
 
+pub mod approvals;
 mod client;
 
 pub use client::Client;

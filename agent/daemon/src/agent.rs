@@ -7,13 +7,15 @@ use hearth_backends::{Accounts, Containers, FileSystems, Folders, Host, Names, N
 use hearth_engine::{OpenOptions, Store, SystemClock};
 use hearth_kinds::Settings;
 
-use crate::Config;
+use crate::approvals::Approvals;
+use crate::{Config, policy};
 
 pub struct Agent {
     pub config: Config,
     /// Copies of what the server has declared.
     pub store: Store,
     pub backends: Backends,
+    pub(crate) approvals: Approvals,
 }
 
 impl Agent {
@@ -23,7 +25,10 @@ impl Agent {
         let (kinds, clock) = (hearth_kinds::all(&settings), Arc::new(SystemClock::start()));
         let options = OpenOptions { data_dir: config.agent_dir(), kinds, clock };
         let store = Store::open(options).await.context("opening the agent's store")?;
-        Ok(Arc::new(Self { config, store, backends }))
+        let is_new_machine = hearth_linux::LinuxAccounts::has_records() == Ok(false);
+        let approvals = Approvals::open(&config.agent_dir(), store.clone(), is_new_machine)?;
+        let backends = policy::guard(backends, &approvals);
+        Ok(Arc::new(Self { config, store, backends, approvals }))
     }
 }
 
@@ -49,13 +54,16 @@ impl Backends {
             containers: docker.clone(),
             networks: docker,
             names: Arc::new(hearth_avahi::Avahi::new(None)),
-            volumes: Arc::new(hearth_linux::LinuxVolumes::new(config.instances_dir())?),
+            volumes: Arc::new(
+                hearth_linux::LinuxVolumes::new(config.instances_dir())?
+                    .with_former_parents(config.agent_dir().join("former-parents")),
+            ),
             folders: Arc::new(hearth_linux::LinuxFolders::new(
                 config.data_dir.clone(),
                 config.folder_mounts(),
             )),
             shares: Arc::new(hearth_linux::Samba),
-            accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir)),
+            accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir).without_ssh_passwords()),
             host: Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses }),
             file_systems: Arc::new(hearth_linux::LinuxFileSystems),
         })

@@ -20,6 +20,7 @@ pub use connections::{Peer, serve};
 /// All routes.
 pub fn router(agent: Arc<Agent>) -> Router {
     Router::new()
+        .merge(crate::approvals::api::routes())
         .layer(map_request(check_protocol))
         .layer(DefaultBodyLimit::max(MAX_BODY_BYTES))
         .route(HEALTH_PATH, get(async || Json("ok")))

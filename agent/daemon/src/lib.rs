@@ -6,7 +6,9 @@
 
 mod agent;
 pub mod api;
+mod approvals;
 mod config;
+mod policy;
 mod run;
 pub mod socket;
 

@@ -38,7 +38,8 @@ pub(super) fn configure() -> Result<(), BackendError> {
 }
 
 pub(super) fn forbid_passwords() -> Result<(), BackendError> {
-    let rules = format!("# Written by Hearth.\nMatch Group {PEOPLE_GROUP}\n    AuthenticationMethods publickey\n");
+    let rules =
+        format!("# Written by Hearth.\nMatch Group {PEOPLE_GROUP}\n    AuthenticationMethods publickey\n");
     files::save(KEYS_ONLY_RULES, &rules)?;
     reload()
 }

@@ -219,7 +219,10 @@ impl Disk {
         let mut inner = Vec::new();
         self.list_in(directory, &data_dir.instance, &mut Vec::new(), &mut inner)?;
         if !inner.is_empty() {
-            return Err(BackendError::Rejected(format!("{} contains other data directories", describe(data_dir))));
+            return Err(BackendError::Rejected(format!(
+                "{} contains other data directories",
+                describe(data_dir)
+            )));
         }
         self.check_never_parent(data_dir)
     }

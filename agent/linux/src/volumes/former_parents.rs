@@ -30,7 +30,9 @@ impl Disk {
                 data_dir.path,
                 record.display()
             ))),
-            Err(error) => Err(BackendError::Unavailable(format!("cannot read {}: {error}", record.display()))),
+            Err(error) => {
+                Err(BackendError::Unavailable(format!("cannot read {}: {error}", record.display())))
+            }
         }
     }
 

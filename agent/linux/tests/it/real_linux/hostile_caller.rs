@@ -14,7 +14,8 @@ fn is_rejected<T>(result: Result<T, BackendError>) -> bool {
 async fn parent_of_data_directory_never_becomes_one() {
     let Some(Fixture { directory, volumes }) = fixture() else { return };
     let volumes = volumes.with_former_parents(directory.path().join("parents"));
-    let [top, middle, inner] = ["a", "a/b", "a/b/c"].map(|path| DataDir { instance: "app".into(), path: path.into() });
+    let [top, middle, inner] =
+        ["a", "a/b", "a/b/c"].map(|path| DataDir { instance: "app".into(), path: path.into() });
     volumes.create(&inner, MARKER, None, None, None).await.unwrap();
     assert!(is_rejected(volumes.adopt(&top, None, MARKER).await));
 
@@ -30,7 +31,8 @@ async fn parent_of_data_directory_never_becomes_one() {
 async fn folder_names_cannot_leave_their_directory() {
     let directory = TempDir::new().unwrap();
     let folders = LinuxFolders::new(directory.path().join("data"), directory.path().join("mounts"));
-    for (namespace, name, path) in [("/", "etc", None), ("a", "../..", None), ("a", "b", Some("/mnt/../etc"))] {
+    for (namespace, name, path) in [("/", "etc", None), ("a", "../..", None), ("a", "b", Some("/mnt/../etc"))]
+    {
         let folder = FolderRef { namespace: namespace.into(), name: name.into(), path: path.map(Into::into) };
         assert!(is_rejected(folders.inspect(&folder, &[].into()).await), "{folder:?}");
     }

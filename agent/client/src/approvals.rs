@@ -1,0 +1,103 @@
+//! The grants that come near root on the host, and the messages that approve them.
+
+use hearth_engine::Object;
+use hearth_kinds::permissions::{CapabilityGrant, DeviceGrant, HOST_NETWORK_SENTENCE};
+use hearth_meta::{APP_CAPABILITIES, DeviceClass, ObjectRef, canonical_capability};
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// Returns [`Listing`].
+pub const LIST_PATH: &str = "/v1/approvals/list";
+/// Takes [`Approval`]. A wrong password is `Rejected`, and a grant that is not declared is a `Conflict`.
+pub const APPROVE_PATH: &str = "/v1/approvals/approve";
+/// Takes [`ApproverChange`], from root only.
+pub const APPROVER_PATH: &str = "/v1/approvals/approver";
+/// The reason of the event that the agent records on an object whose grant was approved.
+pub const APPROVED: &str = "Approved";
+
+/// One privilege of one object.
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct Grant {
+    pub object: ObjectRef,
+    pub uid: String,
+    pub privilege: Privilege,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Privilege {
+    HostNetwork,
+    Capability(String),
+    UsbDevice(String),
+    HostPath(String),
+    SshKey(String),
+}
+
+#[derive(Debug, Serialize, Deserialize)]
+pub struct Listing {
+    pub approved: Vec<Grant>,
+    pub pending: Vec<Grant>,
+    /// The people whose password approves.
+    pub approvers: Vec<String>,
+}
+
+/// Names each grant, so that nothing is approved that was declared after a person read the list.
+#[derive(Serialize, Deserialize)]
+pub struct Approval {
+    pub grants: Vec<Grant>,
+    /// Root needs none.
+    pub password: Option<String>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub struct ApproverChange {
+    pub name: String,
+    /// `None` removes the approver.
+    pub password: Option<String>,
+}
+
+impl Grant {
+    /// The grants of an object that need approval.
+    pub fn list(object: &Object) -> Vec<Self> {
+        let grant =
+            |privilege| Self { object: object.key().reference(), uid: object.uid().into(), privilege };
+        privileges(&object.kind, object.spec()).into_iter().map(grant).collect()
+    }
+
+    /// A shell is as good as root, so no password that passes through the server approves one.
+    pub fn needs_root(&self) -> bool {
+        matches!(self.privilege, Privilege::SshKey(_))
+    }
+
+    /// For the person who decides. It contains text that the server chose.
+    pub fn sentence(&self) -> String {
+        match self.privilege.clone() {
+            Privilege::HostNetwork => HOST_NETWORK_SENTENCE.into(),
+            Privilege::Capability(name) => CapabilityGrant { name, service: None }.sentence(),
+            Privilege::UsbDevice(path) => DeviceGrant { path, service: None }.sentence(),
+            Privilege::HostPath(path) => format!("Apps and shares can be given everything in {path}."),
+            Privilege::SshKey(key) => {
+                format!("This key gets a shell, which can take over the machine: {key}")
+            }
+        }
+    }
+}
+
+fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
+    let list = |field: &str| spec[field].as_array().into_iter().flatten().filter_map(Value::as_str);
+    match kind {
+        "Container" => {
+            let capabilities = list("capabilities").map(canonical_capability);
+            let capabilities = capabilities.filter(|name| !APP_CAPABILITIES.contains(&name.as_str()));
+            let devices = list("devices").filter(|path| DeviceClass::of(path) == Some(DeviceClass::Usb));
+            let mut all = Vec::from_iter((spec["hostNetwork"] == true).then_some(Privilege::HostNetwork));
+            all.extend(capabilities.map(Privilege::Capability));
+            all.extend(devices.map(|path| Privilege::UsbDevice(path.into())));
+            all
+        }
+        "Folder" => Vec::from_iter(spec["path"].as_str().map(|path| Privilege::HostPath(path.into()))),
+        "User" if list("allow").any(|way| way == "SSH") => {
+            list("sshKeys").map(|key| Privilege::SshKey(key.into())).collect()
+        }
+        _ => Vec::new(),
+    }
+}

@@ -1,0 +1,175 @@
+//! The grants that a person has approved, and who may approve.
+//!
+//! The server can declare admins and set their passwords, so neither proves anything. The agent keeps passwords of its
+//! own: the first one that was set on a new machine, and those that root adds. Replacing one takes the old one, or root.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::sync::Arc;
+
+use hearth_agent_client::approvals::{APPROVED, Grant, Listing, Privilege};
+use hearth_backends::BackendError;
+use hearth_backends::accounts::check_password;
+use hearth_engine::store::{EventKind, NewEvent};
+use hearth_engine::{Object, Store};
+use hearth_kinds::SYSTEM;
+
+use crate::policy::Throttle;
+
+pub(crate) mod api;
+mod password_hash;
+mod record;
+
+use password_hash::PasswordHash;
+use record::RecordFile;
+
+pub(crate) const HOW_TO_APPROVE: &str =
+    "An admin must approve this in the dashboard, or with `sudo hearth agent approve` on the server";
+pub(crate) const HOW_TO_APPROVE_SSH: &str =
+    "SSH works only with approved keys; add a key, then run `sudo hearth agent approve` on the server";
+
+/// Clones share their state.
+#[derive(Clone)]
+pub(crate) struct Approvals {
+    store: Store,
+    record: Arc<RecordFile>,
+    throttle: Arc<Throttle>,
+}
+
+impl Approvals {
+    /// Only on a new machine does the first password make an approver.
+    pub(crate) fn open(directory: &Path, store: Store, is_new_machine: bool) -> anyhow::Result<Self> {
+        let record = RecordFile::open(directory.join("approvals.json"), is_new_machine)?;
+        Ok(Self { store, record: Arc::new(record), throttle: Arc::default() })
+    }
+
+    /// Fails unless every grant of the object is approved.
+    pub(crate) fn check(&self, object: &Object) -> Result<(), BackendError> {
+        let mut missing = Grant::list(object);
+        missing.retain(|grant| !self.is_approved(&grant.privilege, |approved| approved == grant));
+        if missing.is_empty() {
+            return Ok(());
+        }
+        let sentences: Vec<_> = missing.iter().map(Grant::sentence).collect();
+        Err(BackendError::ApprovalRequired(format!("{} {HOW_TO_APPROVE}", sentences.join(" "))))
+    }
+
+    pub(crate) fn is_approved(&self, privilege: &Privilege, is_holder: impl Fn(&Grant) -> bool) -> bool {
+        self.record.read().approved.iter().any(|grant| grant.privilege == *privilege && is_holder(grant))
+    }
+
+    pub(crate) fn list(&self) -> Listing {
+        let record = self.record.read();
+        let (approved, pending) =
+            self.declared().into_iter().partition(|grant| record.approved.contains(grant));
+        Listing { approved, pending, approvers: record.approvers.keys().cloned().collect() }
+    }
+
+    /// The gate has its own rule for the proxy, and nothing else in `system` can be approved.
+    fn declared(&self) -> BTreeSet<Grant> {
+        let grants = self.store.all().into_iter().flat_map(|object| Grant::list(&object));
+        grants.filter(|grant| grant.object.namespace.as_deref() != Some(SYSTEM)).collect()
+    }
+
+    pub(crate) async fn approve_with_password(
+        &self,
+        grants: &[Grant],
+        password: &str,
+    ) -> Result<(), BackendError> {
+        if grants.iter().any(Grant::needs_root) {
+            return Err(BackendError::ApprovalRequired(HOW_TO_APPROVE_SSH.into()));
+        }
+        let Some(name) = self.find_approver(password, None).await? else {
+            let names = self.list().approvers.join(" or ");
+            let problem = match names.as_str() {
+                "" => "No password can approve yet".to_owned(),
+                _ => format!("This is not the approval password of {names}"),
+            };
+            return Err(BackendError::Rejected(format!(
+                "{problem}. To set one, run `sudo hearth agent approver NAME` on the server"
+            )));
+        };
+        self.approve(grants, &name).await
+    }
+
+    pub(crate) async fn approve(&self, grants: &[Grant], approver: &str) -> Result<(), BackendError> {
+        let declared = self.declared();
+        if !grants.iter().all(|grant| declared.contains(grant)) {
+            return Err(BackendError::Conflict("the grants have changed; review them again".into()));
+        }
+        self.record.update(|record| record.approved.extend(grants.iter().cloned()))?;
+        tracing::info!(approver, ?grants, "approved");
+        for grant in grants {
+            let (about, uid) = (grant.object.clone(), grant.uid.clone());
+            let message = format!("Approved by {approver}: {}", grant.sentence());
+            let (kind, reason, reporter) = (EventKind::Normal, APPROVED.into(), "agent".into());
+            self.store.record_event(NewEvent { about, uid, kind, reason, message, reporter }).await;
+        }
+        Ok(())
+    }
+
+    /// A grant that is removed and declared again needs a new approval.
+    pub(crate) fn revoke_undeclared(&self) -> Result<(), BackendError> {
+        let is_declared = |grant: &Grant| {
+            self.store.by_uid(&grant.uid).is_some_and(|object| Grant::list(&object).contains(grant))
+        };
+        self.record.update(|record| record.approved.retain(is_declared))
+    }
+
+    /// For root.
+    pub(crate) async fn set_approver(&self, name: &str, password: &str) -> Result<(), BackendError> {
+        hearth_kinds::user::check_name(name).and(check_password(password)).map_err(BackendError::Rejected)?;
+        let hash = PasswordHash::new(password).await?;
+        self.record.update(|record| record.set_approver(name, hash))
+    }
+
+    pub(crate) fn remove_approver(&self, name: &str) -> Result<(), BackendError> {
+        self.record.update(|record| drop(record.approvers.remove(name)))
+    }
+
+    /// Does nothing once there has been an approver.
+    pub(crate) async fn ensure_first_approver(&self, name: &str, password: &str) -> Result<(), BackendError> {
+        if !self.record.read().awaits_first_approver {
+            return Ok(());
+        }
+        let hash = PasswordHash::new(password).await?;
+        self.record.update(|record| {
+            if record.awaits_first_approver {
+                record.set_approver(name, hash);
+            }
+        })
+    }
+
+    /// Does nothing unless `old` is the password of this approver.
+    pub(crate) async fn change_password(&self, name: &str, old: &str, new: &str) -> Result<(), BackendError> {
+        let before = self.record.read();
+        if !before.approvers.contains_key(name) || self.find_approver(old, Some(name)).await?.is_none() {
+            return Ok(());
+        }
+        let hash = PasswordHash::new(new).await?;
+        self.record.update(|record| {
+            // Root may have replaced it meanwhile.
+            if record.approvers.get(name) == before.approvers.get(name) {
+                record.set_approver(name, hash);
+            }
+        })
+    }
+
+    async fn find_approver(
+        &self,
+        password: &str,
+        only: Option<&str>,
+    ) -> Result<Option<String>, BackendError> {
+        let attempt = self.throttle.begin().await;
+        for (name, hash) in &self.record.read().approvers {
+            if only.is_none_or(|only| only == name) && hash.matches(password).await? {
+                attempt.succeed();
+                return Ok(Some(name.clone()));
+            }
+        }
+        Ok(None)
+    }
+}
+
+#[cfg(test)]
+mod tests;

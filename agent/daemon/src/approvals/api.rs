@@ -1,0 +1,46 @@
+//! The routes for approvals.
+
+use std::sync::Arc;
+
+use axum::extract::State;
+use axum::routing::{get, post};
+use axum::{Extension, Json, Router};
+use hearth_agent_client::approvals::{APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange, LIST_PATH};
+
+use crate::Agent;
+use crate::api::{Peer, Reply};
+
+pub(crate) fn routes() -> Router<Arc<Agent>> {
+    Router::new()
+        .route(LIST_PATH, get(async |State(agent): State<Arc<Agent>>| Json(agent.approvals.list())))
+        .route(APPROVE_PATH, post(approve))
+        .route(APPROVER_PATH, post(change_approver))
+}
+
+async fn approve(
+    State(agent): State<Arc<Agent>>,
+    Extension(peer): Extension<Peer>,
+    Json(approval): Json<Approval>,
+) -> Reply<()> {
+    match &approval.password {
+        Some(password) => agent.approvals.approve_with_password(&approval.grants, password).await?,
+        None => {
+            peer.require_root()?;
+            agent.approvals.approve(&approval.grants, "root").await?;
+        }
+    }
+    Ok(Json(()))
+}
+
+async fn change_approver(
+    State(agent): State<Arc<Agent>>,
+    Extension(peer): Extension<Peer>,
+    Json(ApproverChange { name, password }): Json<ApproverChange>,
+) -> Reply<()> {
+    peer.require_root()?;
+    match password {
+        Some(password) => agent.approvals.set_approver(&name, &password).await?,
+        None => agent.approvals.remove_approver(&name)?,
+    }
+    Ok(Json(()))
+}

@@ -1,0 +1,80 @@
+//! The file with approvals and approvers. It is not in the store, which the server fills.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::fs::{self, File};
+use std::io::{self, ErrorKind, Write as _};
+use std::os::unix::fs::OpenOptionsExt as _;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use anyhow::Context as _;
+use hearth_agent_client::approvals::Grant;
+use hearth_backends::BackendError;
+use serde::{Deserialize, Serialize};
+
+use super::PasswordHash;
+
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Record {
+    pub(super) approved: BTreeSet<Grant>,
+    pub(super) approvers: BTreeMap<String, PasswordHash>,
+    /// Never true again, or the server would remove every approver to name a new one.
+    pub(super) awaits_first_approver: bool,
+}
+
+impl Record {
+    pub(super) fn set_approver(&mut self, name: &str, hash: PasswordHash) {
+        self.approvers.insert(name.to_owned(), hash);
+        self.awaits_first_approver = false;
+    }
+
+    fn save(&self, path: &Path) -> io::Result<()> {
+        let unfinished = path.with_extension("new");
+        let mut file =
+            File::options().write(true).create(true).truncate(true).mode(0o600).open(&unfinished)?;
+        file.write_all(&serde_json::to_vec_pretty(self)?)?;
+        file.sync_all()?;
+        fs::rename(&unfinished, path)?;
+        File::open(path.parent().unwrap_or(path))?.sync_all()
+    }
+}
+
+pub(super) struct RecordFile {
+    path: PathBuf,
+    current: Mutex<Arc<Record>>,
+}
+
+impl RecordFile {
+    pub(super) fn open(path: PathBuf, is_new_machine: bool) -> anyhow::Result<Self> {
+        let record = match fs::read(&path) {
+            Err(error) if error.kind() == ErrorKind::NotFound => {
+                let record = Record { awaits_first_approver: is_new_machine, ..Record::default() };
+                record.save(&path).map(|()| record)
+            }
+            read => read.and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)),
+        };
+        let record = record.with_context(|| {
+            format!("cannot use {}; if it is damaged, remove it and approve again", path.display())
+        })?;
+        Ok(Self { path, current: Mutex::new(Arc::new(record)) })
+    }
+
+    pub(super) fn read(&self) -> Arc<Record> {
+        self.current.lock().unwrap_or_else(PoisonError::into_inner).clone()
+    }
+
+    /// A change counts once it is on the disk. Changes are rare, and blocking keeps a caller from cancelling half of one.
+    pub(super) fn update(&self, change: impl FnOnce(&mut Record)) -> Result<(), BackendError> {
+        let mut current = self.current.lock().unwrap_or_else(PoisonError::into_inner);
+        let mut new = Record::clone(&current);
+        change(&mut new);
+        if new != **current {
+            let failed =
+                |error| BackendError::Failed(format!("cannot write {}: {error}", self.path.display()));
+            new.save(&self.path).map_err(failed)?;
+            *current = Arc::new(new);
+        }
+        Ok(())
+    }
+}

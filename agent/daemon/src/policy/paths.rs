@@ -1,0 +1,50 @@
+//! The paths of the host that the server may ask about.
+
+use std::path::{Component, Path};
+
+use hearth_agent_client::approvals::Privilege;
+use hearth_backends::BackendError;
+
+use crate::Agent;
+
+/// Any other directory, such as `/etc/ssh`, could be read as a package. The backend follows no link.
+pub(crate) fn check_package(agent: &Agent, path: &str) -> Result<(), BackendError> {
+    check_below(path, &agent.config.data_dir.join("packages"))
+}
+
+pub(crate) fn check_devices(pattern: &str) -> Result<(), BackendError> {
+    check_below(pattern, Path::new("/dev"))
+}
+
+/// Admits data directories, the mounts of folders, and the approved paths of Folders.
+pub(crate) fn check_storage(agent: &Agent, path: &str) -> Result<(), BackendError> {
+    if agent.approvals.is_approved(&Privilege::HostPath(path.to_owned()), |_| true) {
+        return Ok(());
+    }
+    check_below(path, &agent.config.folder_mounts())
+        .or_else(|_| check_below(path, &agent.config.instances_dir()))
+}
+
+fn check_below(path: &str, directory: &Path) -> Result<(), BackendError> {
+    match Path::new(path).strip_prefix(directory) {
+        Ok(rest) if rest.components().all(|part| matches!(part, Component::Normal(_))) => Ok(()),
+        _ => Err(BackendError::Rejected(format!(
+            "the agent does not read {path:?}; use a path in {}",
+            directory.display()
+        ))),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn path_must_stay_below_its_directory() {
+        let check = |path| check_below(path, Path::new("/data/packages"));
+        check("/data/packages/wiki").unwrap();
+        for path in ["/etc/ssh", "/data/packages/../agent", "/data/packages2", "data/packages/wiki", ""] {
+            assert!(check(path).is_err(), "{path}");
+        }
+    }
+}
