@@ -10,7 +10,11 @@ use hearth_charts::compose::{ConfigRequest, config};
 
 use crate::corpus;
 
-const TIME_FACTOR: u32 = 10;
+/// Unoptimised builds get more time.
+fn time_factor() -> u32 {
+    let is_release = std::env::current_exe().unwrap().parent().unwrap().ends_with("release/deps");
+    if is_release { 1 } else { 10 }
+}
 
 type Hostile = Vec<(&'static str, String)>;
 
@@ -193,7 +197,7 @@ fn peak() -> u64 {
 
 #[test]
 fn long_hostile_files_stay_within_time_and_memory_limits() {
-    let allowed = Duration::from_secs(1) * TIME_FACTOR;
+    let allowed = Duration::from_secs(1) * time_factor();
     let mut slow = Vec::new();
     let large = hearth_charts::admit::Value::Plain("x".repeat(100_000));
     let values = BTreeMap::from([("LARGE".to_owned(), large)]);
@@ -249,6 +253,6 @@ fn reads_published_files_within_a_millisecond() {
     let (median, p99) = (times[times.len() / 2], times[times.len() * 99 / 100]);
     println!("{} files: median {median:?}, p99 {p99:?}, most {:?}", times.len(), times[times.len() - 1]);
     if is_corpus {
-        assert!(median < Duration::from_millis(1) * TIME_FACTOR, "{median:?}");
+        assert!(median < Duration::from_millis(1) * time_factor(), "{median:?}");
     }
 }

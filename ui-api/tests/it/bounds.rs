@@ -5,7 +5,6 @@ use std::process::Command;
 use std::time::Duration;
 
 const MEMORY_KIB: u32 = 200 * 1024;
-const DEBUG_FACTOR: u32 = 10;
 
 fn repeat(count: usize, line: impl Fn(usize) -> String) -> String {
     (0..count).map(line).collect()
@@ -73,7 +72,8 @@ fn seconds(text: &str) -> f64 {
 #[test]
 fn malicious_files_stay_within_memory_and_time_limits() {
     let folder = tempfile::tempdir().unwrap();
-    let (limit, mut failures) = (Duration::from_secs(1) * DEBUG_FACTOR, Vec::new());
+    let is_release = env!("CARGO_BIN_EXE_hearth").ends_with("/release/hearth");
+    let (limit, mut failures) = (Duration::from_secs(if is_release { 1 } else { 10 }), Vec::new());
     for (name, text) in malicious_files() {
         let file = folder.path().join("compose.yml");
         std::fs::write(&file, text).unwrap();
