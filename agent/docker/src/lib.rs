@@ -8,6 +8,7 @@
 //! - `error`: converts Docker's errors to `BackendError`.
 //! - `names`: validates names and image references.
 //! - `containers`, `networks`, `images`, `events`: one capability each.
+//! - [`system`]: Hearth's own images and the server's container.
 //!
 //! Requires Docker 20.10 (API 1.41) or newer.
 #![forbid(unsafe_code)]
@@ -20,5 +21,6 @@ mod containers;
 mod networks;
 mod images;
 mod events;
+pub mod system;
 
 pub use client::Docker;

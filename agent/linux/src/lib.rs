@@ -7,6 +7,7 @@
 //! - [`shares`]: folders on the network, through Samba.
 //! - [`host`]: ports in use, the firewall, and devices.
 //! - [`ports`]: which program listens on a port.
+//! - [`transient`]: systemd units for programs that need more than the agent may do.
 //!
 //! This crate makes no decisions: each call does one thing and reports
 //! what it found.
@@ -19,6 +20,7 @@ pub mod host;
 pub mod ports;
 mod program;
 pub mod shares;
+pub mod transient;
 pub mod volumes;
 
 pub use accounts::LinuxAccounts;

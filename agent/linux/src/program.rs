@@ -6,6 +6,8 @@ use std::process::{Command, Output, Stdio};
 
 use hearth_backends::BackendError;
 
+use crate::transient::Unit;
+
 const PATH: &str = "/usr/sbin:/usr/bin:/sbin:/bin";
 /// A program that waits for a lock would otherwise block every sign-in.
 const TIMEOUT: &str = "20s";
@@ -21,6 +23,13 @@ pub(crate) fn run(command: &[&str], input: &str) -> Result<String, BackendError>
         true => Ok(String::from_utf8_lossy(&output.stdout).into_owned()),
         false => Err(failure(command, &output)),
     }
+}
+
+/// Runs a program that must succeed, with the rights of a transient unit.
+pub(crate) fn run_in(unit: &Unit, command: &[&str], input: &str) -> Result<(), BackendError> {
+    let words = unit.command(command);
+    let output = output(&Vec::from_iter(words.iter().map(String::as_str)), input)?;
+    if output.status.success() { Ok(()) } else { Err(failure(command, &output)) }
 }
 
 /// Runs a program that answers yes with the exit code 0, and no with `no_code`.

@@ -2,10 +2,13 @@
 
 use std::fs::{self, File, Permissions};
 use std::io::{self, ErrorKind, Write};
-use std::os::unix::fs::{MetadataExt, PermissionsExt, lchown};
+use std::os::unix::fs::{MetadataExt, PermissionsExt};
 use std::path::Path;
 
 use hearth_backends::BackendError;
+
+use crate::program::run_in;
+use crate::transient::ACCOUNTS;
 
 /// An absent file is empty.
 pub(super) fn load(path: impl AsRef<Path>) -> Result<String, BackendError> {
@@ -48,10 +51,10 @@ pub(super) fn restrict_to_root(path: &Path, owner: u32) -> Result<(), BackendErr
     if !path.symlink_metadata().is_ok_and(|found| found.is_dir() && found.uid() == owner) {
         return Ok(());
     }
-    change(path, || {
-        fs::set_permissions(path, Permissions::from_mode(0o700))?;
-        lchown(path, Some(0), Some(0))
-    })
+    let name = path.to_string_lossy();
+    run_in(&ACCOUNTS, &["chmod", "00700", &name], "")?;
+    run_in(&ACCOUNTS, &["chown", "--no-dereference", "0:0", &name], "")?;
+    change(path, || File::open(path)?.sync_all())
 }
 
 fn change(path: &Path, work: impl FnOnce() -> io::Result<()>) -> Result<(), BackendError> {

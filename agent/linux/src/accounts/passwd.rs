@@ -6,8 +6,9 @@ use hearth_backends::BackendError;
 use hearth_backends::accounts::AccountSettings;
 
 use super::files;
-use super::program::{check, run};
+use super::program::{check, run_in};
 use super::record::Record;
+use crate::transient::ACCOUNTS;
 
 pub(super) const PEOPLE_GROUP: &str = "hearth-people";
 pub(super) const SSH_GROUP: &str = "hearth-ssh";
@@ -82,14 +83,14 @@ pub(super) fn is_taken(name_or_id: &str) -> Result<bool, BackendError> {
 pub(super) fn create(Record { name, uid, home, .. }: &Record) -> Result<(), BackendError> {
     let id = uid.to_string();
     if field(&files::load("/etc/group")?, name, 2) != id {
-        run(&["groupadd", "--gid", &id, name], "")?;
+        run_in(&ACCOUNTS, &["groupadd", "--gid", &id, name], "")?;
     }
     let identity = ["useradd", "--uid", &id, "--gid", &id];
     let home = ["--create-home", "--home-dir", home, "--key", "HOME_MODE=0700"];
     let disabled = ["--password", "!*", "--expiredate", "1", "--shell", NO_SHELL];
     // Processes with subordinate IDs would outlive the account.
     let single_id = ["--key", "SUB_UID_COUNT=0", "--key", "SUB_GID_COUNT=0"];
-    run(&[&identity[..], &single_id, &home, &disabled, &[name]].concat(), "").map(drop)
+    run_in(&ACCOUNTS, &[&identity[..], &single_id, &home, &disabled, &[name]].concat(), "")
 }
 
 pub(super) fn update(name: &str, entry: &Entry, settings: &AccountSettings) -> Result<(), BackendError> {
@@ -99,8 +100,8 @@ pub(super) fn update(name: &str, entry: &Entry, settings: &AccountSettings) -> R
         (SSH_GROUP, entry.allows_ssh, settings.allows_ssh),
     ] {
         if is_member != should_be {
-            run(&["groupadd", "--force", "--system", group], "")?;
-            run(&["gpasswd", if should_be { "--add" } else { "--delete" }, name, group], "")?;
+            run_in(&ACCOUNTS, &["groupadd", "--force", "--system", group], "")?;
+            run_in(&ACCOUNTS, &["gpasswd", if should_be { "--add" } else { "--delete" }, name, group], "")?;
         }
     }
     // A locked password alone leaves SSH keys working.
@@ -111,16 +112,16 @@ pub(super) fn update(name: &str, entry: &Entry, settings: &AccountSettings) -> R
         command.extend(["--shell", if settings.allows_ssh { "/bin/bash" } else { NO_SHELL }]);
     }
     command.push(name);
-    run(&command, "").map(drop)
+    run_in(&ACCOUNTS, &command, "")
 }
 
 /// Keeps the home directory. Without `--force`, a container that runs with the same ID could prevent it.
 pub(super) fn remove(name: &str) -> Result<(), BackendError> {
-    run(&["userdel", "--force", name], "").map(drop)
+    run_in(&ACCOUNTS, &["userdel", "--force", name], "")
 }
 
 pub(super) fn set_password(name: &str, password: &str) -> Result<(), BackendError> {
-    run(&["chpasswd"], &format!("{name}:{password}\n")).map(drop)
+    run_in(&ACCOUNTS, &["chpasswd"], &format!("{name}:{password}\n"))
 }
 
 /// Asks the helper of `pam_unix`, which neither delays nor locks the account after a failure.

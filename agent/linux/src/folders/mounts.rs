@@ -3,15 +3,16 @@
 //! Their mount points are in a tmpfs of their own. So they do not exist after a reboot, or for a Docker that cannot see
 //! the mounts of this process, and no container gets an empty directory instead.
 
-use std::os::fd::AsRawFd;
+use std::os::fd::{AsRawFd, OwnedFd};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use hearth_backends::BackendError;
-use rustix::fs::StatVfsMountFlags;
+use rustix::fs::{Mode, OFlags, StatVfsMountFlags};
 use rustix::io::Errno;
 
 use super::unreadable;
+use crate::transient::{MOUNTS, host_mount_table, host_path};
 use crate::volumes::create_root;
 use crate::volumes::directory::Directory;
 use crate::volumes::error::WriteResultExt;
@@ -35,7 +36,8 @@ impl Mounts {
 
     /// The rest of each name that starts with this prefix.
     pub(super) fn list(&self, prefix: &str) -> Result<Vec<String>, BackendError> {
-        let paths = crate::host::list(&self.root).map_err(|error| unreadable(&self.root, &error))?;
+        let paths =
+            crate::host::list(&host_path(&self.root)).map_err(|error| unreadable(&self.root, &error))?;
         let names = paths.iter().filter_map(|path| path.file_name()?.to_str()?.strip_prefix(prefix));
         Ok(names.map(str::to_owned).collect())
     }
@@ -43,7 +45,9 @@ impl Mounts {
     /// Whether a mount is complete and shows this directory. That of a disconnected disk cannot be read.
     pub(super) fn shows(&self, name: &str, source: &Directory) -> bool {
         let path = self.path(name);
-        let (Ok(mounted), Ok(source)) = (rustix::fs::stat(&path), source.stat()) else { return false };
+        let (Ok(mounted), Ok(source)) = (rustix::fs::stat(host_path(&path)), source.stat()) else {
+            return false;
+        };
         (mounted.st_dev, mounted.st_ino) == (source.st_dev, source.st_ino) && is_protected(&path)
     }
 
@@ -54,9 +58,10 @@ impl Mounts {
         self.ensure_root()?;
         self.remove(name)?;
         let path = self.path(name);
-        create_root(&path)?;
+        create_root(&host_path(&path))?;
+        let opened = reopen_on_host(source)?;
         // The open directory, because an app may have replaced its name by a link since.
-        let source = format!("/proc/{}/fd/{}", std::process::id(), source.fd().as_raw_fd());
+        let source = format!("/proc/{}/fd/{}", std::process::id(), opened.as_raw_fd());
         // Private, so that removing it never unmounts anything at the source.
         run("mount", &["--no-canonicalize", "--bind", "--make-private", &source], &path)?;
         run("mount", &["-o", PROTECTED], &path)
@@ -67,7 +72,7 @@ impl Mounts {
         if mount_points()?.contains(&path) {
             run("umount", &["--no-canonicalize", "--lazy"], &path)?;
         }
-        match rustix::fs::rmdir(&path) {
+        match rustix::fs::rmdir(host_path(&path)) {
             Err(Errno::NOENT) => Ok(()),
             other => other.map_write_error("remove", &path),
         }
@@ -83,9 +88,20 @@ impl Mounts {
     }
 }
 
+/// The kernel binds a directory only in the mount namespace in which it was opened.
+fn reopen_on_host(directory: &Directory) -> Result<OwnedFd, BackendError> {
+    let (path, flags) = (directory.path(), OFlags::PATH | OFlags::DIRECTORY | OFlags::CLOEXEC);
+    let opened = rustix::fs::open(host_path(path), flags, Mode::empty()).map_write_error("open", path)?;
+    let (found, expected) = (rustix::fs::fstat(&opened).map_write_error("open", path)?, directory.stat()?);
+    if (found.st_dev, found.st_ino) != (expected.st_dev, expected.st_ino) {
+        return Err(BackendError::Conflict(format!("{} was replaced while it was mounted", path.display())));
+    }
+    Ok(opened)
+}
+
 pub(super) fn is_protected(path: &Path) -> bool {
     let flags = StatVfsMountFlags::NOSUID | StatVfsMountFlags::NODEV;
-    rustix::fs::statvfs(path).is_ok_and(|found| found.f_flag.contains(flags))
+    rustix::fs::statvfs(host_path(path)).is_ok_and(|found| found.f_flag.contains(flags))
 }
 
 /// Only a mount has options, so any other directory is first mounted onto itself.
@@ -98,7 +114,7 @@ pub(super) fn protect(path: &Path) -> Result<(), BackendError> {
 }
 
 pub(super) fn mount_points() -> Result<Vec<PathBuf>, BackendError> {
-    let file = Path::new("/proc/self/mounts");
+    let file = host_mount_table();
     let table = std::fs::read(file).map_err(|error| unreadable(file, &error))?;
     let unescape = |path: &str| path.replace("\\040", " ").replace("\\134", "\\").into();
     Ok(String::from_utf8_lossy(&table)
@@ -108,15 +124,8 @@ pub(super) fn mount_points() -> Result<Vec<PathBuf>, BackendError> {
         .collect())
 }
 
-#[allow(
-    clippy::disallowed_methods,
-    reason = "mount(8) keeps the other options of a mount when it changes some"
-)]
+/// Unlike the system call, mount(8) keeps the other options of a mount when it changes some.
 fn run(program: &str, arguments: &[&str], path: &Path) -> Result<(), BackendError> {
-    let failed = |why: &str| BackendError::Failed(format!("cannot {program} {}: {why}", path.display()));
-    match std::process::Command::new(program).args(arguments).arg(path).output() {
-        Ok(output) if output.status.success() => Ok(()),
-        Ok(output) => Err(failed(String::from_utf8_lossy(&output.stderr).lines().next().unwrap_or_default())),
-        Err(error) => Err(failed(&error.to_string())),
-    }
+    let path = path.to_string_lossy();
+    crate::program::run_in(&MOUNTS, &[&[program], arguments, &[&*path]].concat(), "")
 }

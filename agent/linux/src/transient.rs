@@ -1,0 +1,90 @@
+//! Transient systemd units, for the few programs that need more than the agent's own unit allows.
+//!
+//! Outside that unit, programs run directly.
+
+use std::path::{Path, PathBuf};
+use std::sync::atomic::{AtomicU64, Ordering};
+
+/// Set by the agent's unit, which has a mount namespace of its own with most of the machine read-only.
+const SANDBOX_VARIABLE: &str = "HEARTH_SANDBOXED";
+
+/// What one kind of operation may do.
+pub struct Unit {
+    /// Part of the unit's name.
+    pub name: &'static str,
+    /// Settings of `systemd.exec(5)`, such as `ProtectHome=yes`.
+    pub properties: &'static [&'static str],
+}
+
+/// Changes the account database and home directories.
+pub(crate) const ACCOUNTS: Unit = Unit {
+    name: "accounts",
+    properties: &[
+        "ProtectSystem=strict",
+        "ReadWritePaths=/etc /home -/var/log -/var/mail",
+        "CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_FOWNER CAP_FSETID CAP_SETUID CAP_SETGID CAP_AUDIT_WRITE",
+        "NoNewPrivileges=yes",
+        "RuntimeMaxSec=20",
+    ],
+};
+
+/// Changes the host's mounts. Any restriction of paths would give it a mount namespace of its own.
+pub(crate) const MOUNTS: Unit = Unit {
+    name: "mounts",
+    properties: &[
+        // CAP_SYS_PTRACE reaches the directory that the agent holds open.
+        "CapabilityBoundingSet=CAP_SYS_ADMIN CAP_SYS_PTRACE CAP_DAC_READ_SEARCH",
+        "NoNewPrivileges=yes",
+        "RestrictAddressFamilies=AF_UNIX",
+        "RuntimeMaxSec=20",
+    ],
+};
+
+impl Unit {
+    /// The command line that runs `command` in this unit, with the caller's standard streams but not its environment.
+    pub fn command(&self, command: &[&str]) -> Vec<String> {
+        match is_sandboxed() {
+            true => self.wrap(command),
+            false => command.iter().map(|word| (*word).to_owned()).collect(),
+        }
+    }
+
+    fn wrap(&self, command: &[&str]) -> Vec<String> {
+        let run = ["systemd-run", "--quiet", "--wait", "--pipe", "--collect", "--setenv=LC_ALL=C.UTF-8"];
+        let mut words = Vec::from(run.map(str::to_owned));
+        static STARTED: AtomicU64 = AtomicU64::new(0);
+        let (name, number) = (self.name, STARTED.fetch_add(1, Ordering::Relaxed));
+        words.push(format!("--unit=hearth-{name}-{}-{number}", std::process::id()));
+        words.extend(self.properties.iter().map(|property| format!("--property={property}")));
+        words.push("--".into());
+        // systemd would expand variables, and so could drop or split an argument.
+        words.extend(command.iter().map(|word| word.replace('$', "$$")));
+        words
+    }
+}
+
+fn is_sandboxed() -> bool {
+    std::env::var_os(SANDBOX_VARIABLE).is_some()
+}
+
+/// An absolute path with the mounts and mount options that Docker sees.
+pub fn host_path(path: &Path) -> PathBuf {
+    match path.strip_prefix("/") {
+        Ok(relative) if is_sandboxed() => Path::new("/proc/1/root").join(relative),
+        _ => path.to_owned(),
+    }
+}
+
+/// The table of the mounts that Docker sees.
+pub(crate) fn host_mount_table() -> &'static Path {
+    Path::new(if is_sandboxed() { "/proc/1/mounts" } else { "/proc/self/mounts" })
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn arguments_are_neither_options_nor_variables() {
+        let words = super::ACCOUNTS.wrap(&["usermod", "--comment", "$UNSET"]);
+        assert_eq!(words[words.len() - 4..], ["--", "usermod", "--comment", "$$UNSET"]);
+    }
+}
