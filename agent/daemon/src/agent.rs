@@ -8,10 +8,12 @@ use hearth_engine::{OpenOptions, Store, SystemClock};
 use hearth_kinds::Settings;
 
 use crate::approvals::Approvals;
+use crate::launch::Launcher;
 use crate::{Config, policy};
 
 pub struct Agent {
     pub config: Config,
+    pub launcher: Launcher,
     /// Copies of what the server has declared.
     pub store: Store,
     pub backends: Backends,
@@ -28,7 +30,7 @@ impl Agent {
         let is_new_machine = hearth_linux::LinuxAccounts::has_records() == Ok(false);
         let approvals = Approvals::open(&config.agent_dir(), store.clone(), is_new_machine)?;
         let backends = policy::guard(backends, &approvals);
-        Ok(Arc::new(Self { config, store, backends, approvals }))
+        Ok(Arc::new(Self { config, launcher: Launcher::default(), store, backends, approvals }))
     }
 }
 

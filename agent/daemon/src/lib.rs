@@ -9,8 +9,12 @@ pub mod api;
 mod approvals;
 mod config;
 mod policy;
+pub mod launch;
+mod probe;
+pub mod recovery;
 mod run;
 pub mod socket;
+mod systemd;
 
 pub use agent::{Agent, Backends};
 pub use config::{Account, Config};

@@ -7,6 +7,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
+use crate::systemd::Notifier;
 use crate::{Agent, Backends, Config, api, socket};
 
 /// Each costs memory, but a few that hang on a dead disk must not block a sign-in.
@@ -38,6 +39,17 @@ async fn serve(config: Config) -> anyhow::Result<()> {
 
     let listener = socket::bind(&config.agent_socket(), config.account.gid)?;
     tasks.spawn(api::serve(api::router(agent.clone()), listener, stop.clone()));
+
+    if config.launches_server {
+        let (agent, stop) = (agent.clone(), stop.clone());
+        tasks.spawn(async move {
+            stop.run_until_cancelled(agent.launcher.run(&agent.config)).await;
+        });
+    }
+    // Not among the tasks: the watchdog must also be fed while they finish.
+    if let Some(notifier) = Notifier::from_environment() {
+        tokio::spawn(notifier.run(config.agent_socket()));
+    }
 
     tracing::info!(socket = %config.agent_socket().display(), "serving");
     let result = tokio::select! {

@@ -23,6 +23,15 @@ pub struct LinuxHost {
     pub lan_addresses: fn() -> io::Result<Vec<Ipv4Addr>>,
 }
 
+/// The name of the time zone: from `TZ`, unless that names a file, or else from the link `/etc/localtime`.
+pub fn time_zone() -> Option<String> {
+    let variable = std::env::var("TZ").ok().filter(|zone| zone.starts_with(char::is_alphabetic));
+    variable.or_else(|| {
+        let file = std::fs::read_link("/etc/localtime").ok()?;
+        Some(file.to_str()?.split_once("zoneinfo/")?.1.trim_start_matches('/').to_owned())
+    })
+}
+
 #[async_trait]
 impl Host for LinuxHost {
     async fn listeners(&self) -> Result<Vec<Listener>, BackendError> {

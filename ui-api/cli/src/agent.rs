@@ -9,7 +9,7 @@ use clap::{Args, Subcommand};
 use hearth_agent::{Account, Config};
 use hearth_server::serve::ServeOptions;
 
-use super::exit::{Failure, Outcome};
+use super::exit::{Exit, Failure, Outcome};
 use super::output::Output;
 
 /// Run the root service that keeps the machine and launches the server.
@@ -38,7 +38,11 @@ pub(crate) struct Agent {
 }
 
 #[derive(Debug, Subcommand)]
-pub(crate) enum AgentCommand {}
+pub(crate) enum AgentCommand {
+    /// Tell the household for five minutes that the agent cannot start.
+    #[command(hide = true)]
+    RecoveryPage,
+}
 
 impl Agent {
     fn config(&self) -> anyhow::Result<Config> {
@@ -69,6 +73,15 @@ impl Agent {
     }
 }
 
+async fn recovery_page(args: &Agent) -> Outcome {
+    // Invalid settings may be the reason why the agent fails.
+    let (data_dir, port) = args
+        .config()
+        .map_or(("/var/lib/hearth".into(), 80), |config| (config.data_dir, config.edge_http_port));
+    let served = hearth_agent::recovery::serve(&data_dir, port).await;
+    served.map(|()| Exit::Done).map_err(|error| Failure::new(Exit::Rejected, error.to_string()))
+}
+
 /// Runs the agent until it is stopped.
 pub(crate) fn serve(args: &Agent) -> ExitCode {
     let Err(error) = args.config().and_then(hearth_agent::run) else { return ExitCode::SUCCESS };
@@ -79,6 +92,7 @@ pub(crate) fn serve(args: &Agent) -> ExitCode {
 
 pub(crate) async fn run(args: Agent, _out: &Output) -> Outcome {
     match args.command {
+        Some(AgentCommand::RecoveryPage) => recovery_page(&args).await,
         None => Err(Failure::usage("`hearth agent` cannot run inside another command")),
     }
 }

@@ -1,6 +1,7 @@
 //! Collects the settings of this server and its machine that apps depend on.
 
 use hearth_controllers::app::AppSettings;
+use hearth_linux::host::time_zone;
 
 use crate::config::Config;
 
@@ -21,13 +22,4 @@ pub fn load(config: &Config) -> AppSettings {
 pub(super) fn host_name() -> Option<String> {
     let name = rustix::system::uname().nodename().to_string_lossy().to_lowercase();
     name.split('.').next().filter(|name| !name.is_empty()).map(str::to_owned)
-}
-
-/// The name of the time zone: from `TZ`, unless that names a file, or else from the link `/etc/localtime`.
-fn time_zone() -> Option<String> {
-    let variable = std::env::var("TZ").ok().filter(|zone| zone.starts_with(char::is_alphabetic));
-    variable.or_else(|| {
-        let file = std::fs::read_link("/etc/localtime").ok()?;
-        Some(file.to_str()?.split_once("zoneinfo/")?.1.trim_start_matches('/').to_owned())
-    })
 }

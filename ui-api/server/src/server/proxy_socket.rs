@@ -2,6 +2,7 @@
 //!
 //! It is not the socket for root: there, the proxy would make every visitor an admin.
 
+use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
 
@@ -22,12 +23,17 @@ pub(super) async fn serve(path: PathBuf, settings: ConnectionSettings, closing: 
                 let stop = closing.child_token();
                 let serving = listen::serve(Listener::Proxy(socket.listener), settings.clone(), stop.clone());
                 let watching = async {
-                    while path.exists() && !closing.is_cancelled() {
+                    let own = inode(&path);
+                    while own.is_some() && inode(&path) == own && !closing.is_cancelled() {
                         pause(&closing).await;
                     }
                     stop.cancel();
                 };
                 tokio::join!(serving, watching);
+                // The agent's recovery page may have taken the server's place.
+                while !closing.is_cancelled() && tokio::net::UnixStream::connect(&path).await.is_ok() {
+                    pause(&closing).await;
+                }
             }
             Some(Err(error)) if !is_reported => {
                 is_reported = true;
@@ -40,6 +46,10 @@ pub(super) async fn serve(path: PathBuf, settings: ConnectionSettings, closing: 
         }
         pause(&closing).await;
     }
+}
+
+fn inode(path: &Path) -> Option<u64> {
+    path.metadata().ok().map(|found| found.ino())
 }
 
 async fn pause(closing: &CancellationToken) {
