@@ -15,6 +15,8 @@
 mod avahi;
 mod lan;
 pub mod names;
+mod reachable;
 
 pub use lan::lan_addresses;
 pub use names::Avahi;
+pub use reachable::reachable_addresses;

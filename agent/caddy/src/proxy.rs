@@ -6,8 +6,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use hearth_backends::BackendError;
 use hearth_backends::proxy::{Listeners, ObservedProxy, Proxy, ProxyRoute};
+use hearth_backends::{BackendError, Host};
+use hearth_kinds::permissions::Protocol;
 use reqwest::header::{ETAG, IF_MATCH, ORIGIN};
 use reqwest::{Client, Method, Response, StatusCode};
 use serde_json::Value;
@@ -39,6 +40,7 @@ pub struct Caddy {
     client: Client,
     listen: Listen,
     certificates: Arc<dyn Certificates>,
+    host: Option<Arc<dyn Host>>,
 }
 
 impl Caddy {
@@ -62,7 +64,22 @@ impl Caddy {
             .map_err(|error| {
                 BackendError::Failed(format!("cannot create a client for the proxy: {}", error_chain(&error)))
             })?;
-        Ok(Self { client, listen, certificates })
+        Ok(Self { client, listen, certificates, host: None })
+    }
+
+    /// For a process in a container, which cannot try the ports of the host itself.
+    pub fn with_host(self, host: Arc<dyn Host>) -> Self {
+        Self { host: Some(host), ..self }
+    }
+
+    /// Those of the ports that a program listens on.
+    async fn ports_in_use(&self, ports: &[u16]) -> Result<Vec<u16>, BackendError> {
+        let ports = ports.iter().copied();
+        let Some(host) = &self.host else { return Ok(ports.filter(|port| is_taken(*port)).collect()) };
+        let listeners = host.listeners().await?;
+        Ok(ports
+            .filter(|&port| listeners.iter().any(|it| (it.port, it.protocol) == (port, Protocol::Tcp)))
+            .collect())
     }
 
     async fn config(&self, routes: &[ProxyRoute], listeners: &Listeners) -> Result<Value, BackendError> {
@@ -82,11 +99,13 @@ impl Caddy {
         Ok(config)
     }
 
-    fn https_port_problem(&self, config: &Value) -> Option<String> {
+    async fn https_port_problem(&self, config: &Value) -> Result<Option<String>, BackendError> {
         let port = self.listen.https_port;
-        (listeners::certificates(config).is_empty() && is_taken(port)).then(|| {
+        let is_blocked =
+            listeners::certificates(config).is_empty() && self.ports_in_use(&[port]).await? == [port];
+        Ok(is_blocked.then(|| {
             format!("another program uses port {port}; stop it, or choose another with `hearth serve --edge-https-port`")
-        })
+        }))
     }
 
     /// Sends a request with Hearth's origin. Caddy rejects it if it has no configuration yet, and then the request is
@@ -167,7 +186,7 @@ impl Proxy for Caddy {
         match self.certificates.series() {
             Ok(series) => {
                 observed.listeners.https_hosts = listeners::https_hosts(&config, &series);
-                observed.https_problem = self.https_port_problem(&config);
+                observed.https_problem = self.https_port_problem(&config).await?;
             }
             Err(error) => observed.https_problem = Some(error.to_string()),
         }
@@ -191,8 +210,9 @@ impl Proxy for Caddy {
     }
 
     async fn find_taken_ports(&self, ports: &[u16]) -> Result<Vec<u16>, BackendError> {
+        let in_use = self.ports_in_use(ports).await?;
         let reserved = [self.listen.http_port, self.listen.https_port];
-        Ok(ports.iter().copied().filter(|port| reserved.contains(port) || is_taken(*port)).collect())
+        Ok(ports.iter().copied().filter(|port| reserved.contains(port) || in_use.contains(port)).collect())
     }
 }
 

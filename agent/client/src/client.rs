@@ -16,6 +16,7 @@ use tokio::net::UnixStream;
 
 use crate::{HEALTH_PATH, MAX_BODY_BYTES, PROTOCOL, PROTOCOL_HEADER};
 
+const NO_ANSWER: &str = "the agent does not answer";
 /// How often the agent's health is checked while a request is open.
 const PROBE_INTERVAL: Duration = Duration::from_secs(1);
 /// Long enough for a machine that is swapping, short enough for a person who is signing in.
@@ -119,7 +120,10 @@ pub(crate) fn encode(body: &impl Serialize) -> Result<Vec<u8>, BackendError> {
 }
 
 fn unavailable(cause: impl Display) -> BackendError {
-    BackendError::Unavailable(format!(
-        "the agent does not answer ({cause}); see `systemctl status hearth-agent`"
-    ))
+    BackendError::Unavailable(format!("{NO_ANSWER} ({cause}); see `systemctl status hearth-agent`"))
+}
+
+/// Whether the agent itself is away, rather than a service behind it.
+pub fn is_agent_away(error: &BackendError) -> bool {
+    matches!(error, BackendError::Unavailable(message) if message.contains(NO_ANSWER))
 }

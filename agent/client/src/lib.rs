@@ -2,9 +2,12 @@
 #![forbid(unsafe_code)]
 
 pub mod approvals;
+mod backends;
+pub mod calls;
 mod client;
 
-pub use client::Client;
+pub use backends::RemoteFolders;
+pub use client::{Client, is_agent_away};
 
 /// The major version of the protocol. A server and an agent work together only if theirs are equal.
 pub const PROTOCOL: u32 = 1;

@@ -2,25 +2,34 @@
 
 use std::sync::Arc;
 
-use axum::extract::{DefaultBodyLimit, Request};
+use axum::body::HttpBody;
+use axum::extract::{DefaultBodyLimit, Request, State};
 use axum::http::StatusCode;
-use axum::middleware::map_request;
+use axum::middleware::{Next, from_fn_with_state, map_request};
 use axum::response::{IntoResponse, Response};
 use axum::routing::get;
 use axum::{Json, Router};
 use hearth_agent_client::{HEALTH_PATH, MAX_BODY_BYTES, PROTOCOL, PROTOCOL_HEADER};
 use hearth_backends::BackendError;
+use tokio::sync::Semaphore;
 
 use crate::Agent;
 
+mod backends;
 mod connections;
 
 pub use connections::{Peer, serve};
 
+/// Requests above this size, or of unknown size, take turns. That bounds the memory and the threads that they hold.
+const LARGE_BODY_BYTES: u64 = 256 << 10;
+const MAX_LARGE_REQUESTS: usize = 4;
+
 /// All routes.
 pub fn router(agent: Arc<Agent>) -> Router {
     Router::new()
+        .merge(backends::routes())
         .merge(crate::approvals::api::routes())
+        .layer(from_fn_with_state(Arc::new(Semaphore::new(MAX_LARGE_REQUESTS)), limit_large_requests))
         .layer(map_request(check_protocol))
         .layer(DefaultBodyLimit::max(MAX_BODY_BYTES))
         .route(HEALTH_PATH, get(async || Json("ok")))
@@ -60,4 +69,10 @@ async fn check_protocol(request: Request) -> Result<Request, ApiError> {
         )))),
         _ => Ok(request),
     }
+}
+
+async fn limit_large_requests(State(slots): State<Arc<Semaphore>>, request: Request, next: Next) -> Response {
+    let is_large = request.body().size_hint().upper().is_none_or(|bytes| bytes > LARGE_BODY_BYTES);
+    let _slot = if is_large { slots.acquire().await.ok() } else { None };
+    next.run(request).await
 }

@@ -34,6 +34,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     let backends = Backends::connect(&config)?;
     let agent = Agent::open(config, backends).await?;
     let config = &agent.config;
+    finish_deletions(config);
     let stop = CancellationToken::new();
     let mut tasks = JoinSet::new();
 
@@ -72,4 +73,14 @@ async fn first_panic(tasks: &mut JoinSet<()>) -> tokio::task::JoinError {
         }
     }
     std::future::pending().await
+}
+
+/// Completes deletions of data that a crash interrupted, in the background.
+fn finish_deletions(config: &Config) {
+    let Ok(volumes) = hearth_linux::LinuxVolumes::new(config.instances_dir()) else { return };
+    std::thread::spawn(move || {
+        for error in volumes.finish_deletions().err().unwrap_or_default() {
+            tracing::warn!(error = %error, "cannot complete a deletion of data; the next start retries");
+        }
+    });
 }

@@ -14,6 +14,7 @@ use hearth_backends::BackendError;
 
 use crate::error::Call;
 use crate::images::ImageCache;
+use crate::networks::host_routes;
 use crate::transport::Transport;
 
 /// For calls that read. Docker responds in milliseconds, but on a machine that is swapping it takes seconds.
@@ -33,6 +34,7 @@ pub struct Docker {
     pub(crate) api: bollard::Docker,
     pub(crate) transport: Transport,
     pub(crate) image_cache: Arc<ImageCache>,
+    pub(crate) host_routes: host_routes::Source,
 }
 
 impl Docker {
@@ -51,7 +53,17 @@ impl Docker {
             return Err(BackendError::Rejected(problem));
         }
         let transport = Transport::new(PathBuf::from(path));
-        Ok(Self { api: api_over(&transport, None)?, transport, image_cache: Arc::default() })
+        Ok(Self {
+            api: api_over(&transport, None)?,
+            transport,
+            image_cache: Arc::default(),
+            host_routes: Arc::new(|| Box::pin(async { host_routes::read() })),
+        })
+    }
+
+    /// For a process in a container, which does not see the routes of the host.
+    pub fn with_host_routes(self, host_routes: host_routes::Source) -> Self {
+        Self { host_routes, ..self }
     }
 
     /// Executes a call that reads, within [`READ_TIMEOUT`].

@@ -1,6 +1,6 @@
 //! [`Networks`] of Docker.
 
-mod host_routes;
+pub mod host_routes;
 #[cfg(test)]
 mod tests;
 
@@ -49,7 +49,7 @@ impl Networks for Docker {
     async fn used_ranges(&self) -> Result<Vec<UsedRange>, BackendError> {
         let mut used = self.network_ranges().await?;
         // Docker creates a network even if the host itself uses its addresses, and then one of both is unreachable.
-        used.extend(host_routes::read()?);
+        used.extend((self.host_routes)().await?);
         Ok(used)
     }
 

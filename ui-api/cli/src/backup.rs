@@ -70,14 +70,16 @@ where
             create(file, out, async |partial| download(&client, partial).await).await
         }
         BackupCommand::Create { file, data_dir: Some(data_dir) } => {
+            let data_dir = crate::server_dir::resolve(&data_dir)?;
             create(file, out, async |partial| archive_data_dir(&data_dir, partial).await).await
         }
         BackupCommand::List { folder: Some(folder), .. } => {
             list(&backup::list_backups(&folder).map_err(file_error)?, out)
         }
-        BackupCommand::List { data_dir: Some(data_dir), .. } => {
-            list(&backup::list_store_copies(&data_dir).map_err(file_error)?, out)
-        }
+        BackupCommand::List { data_dir: Some(data_dir), .. } => list(
+            &backup::list_store_copies(&crate::server_dir::resolve(&data_dir)?).map_err(file_error)?,
+            out,
+        ),
         BackupCommand::List { .. } => {
             let answer = connect().await?.get(COPIES_PATH).await?;
             list(

@@ -4,7 +4,6 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use clap::{Args, ValueEnum};
-use hearth_server::config::Config;
 use hearth_server::doctor::{Check, CheckStatus, check_data_dir, to_value};
 use hearth_server::serve::ServeOptions;
 use hearth_server::server::VERSION;
@@ -62,7 +61,7 @@ async fn check_offline(args: &Doctor) -> Result<Vec<Check>, Failure> {
         docker: args.docker.clone(),
         ..ServeOptions::default()
     };
-    let config = Config::resolve(options).map_err(|problems| Failure::usage(problems.join("; ")))?;
+    let config = crate::server_dir::load_config(options)?;
     Ok(check_data_dir(&config).await)
 }
 

@@ -56,6 +56,7 @@ mod pause;
 mod reconcile;
 mod recover;
 mod agent;
+mod server_dir;
 mod doctor;
 mod support;
 mod person;

@@ -107,6 +107,7 @@ async fn connect(connection: &ConnectionOptions<'_>) -> Result<Client, Failure> 
 pub(super) async fn run(args: Recover, connection: &ConnectionOptions<'_>, out: &Output) -> Outcome {
     match args.command {
         RecoverCommand::Status(Status { data_dir: Some(dir), output }) => {
+            let dir = crate::server_dir::resolve(&dir)?;
             print_offline_status(&dir, output, out).await
         }
         RecoverCommand::Status(Status { output, .. }) => {
@@ -192,7 +193,7 @@ fn print_adoption(answer: &Value, out: &Output) -> Exit {
 }
 
 async fn rebuild_store(args: Rebuild, out: &Output) -> Outcome {
-    let config = Config::resolve(args.settings).map_err(|problems| Failure::usage(problems.join("; ")))?;
+    let config = crate::server_dir::load_config(args.settings)?;
     let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
     let failed = |error: anyhow::Error| {
         let next = format!("hearth recover status --data-dir {}", config.data_dir.display());

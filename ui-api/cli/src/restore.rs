@@ -45,9 +45,10 @@ pub(super) struct Restore {
 }
 
 pub(super) async fn run(args: &Restore, out: &Output) -> Outcome {
+    let data_dir = crate::server_dir::resolve(&args.data_dir)?;
     let is_copy = is_sqlite_file(&args.file)?;
-    let store_error = |error| store_error(error, &args.data_dir);
-    let replacement = Replacement::begin(&args.data_dir)
+    let store_error = |error| store_error(error, &data_dir);
+    let replacement = Replacement::begin(&data_dir)
         .map_err(store_error)
         .map_err(|failure| failure.hint("stop the server first, then try again"))?;
     let (at, source_type) = if is_copy {
@@ -64,13 +65,13 @@ pub(super) async fn run(args: &Restore, out: &Output) -> Outcome {
     })?;
     let at = Timestamp::from_second(at.as_second()).unwrap_or(at);
     print_source(args, &info, source_type, at, out);
-    let question = format!("this replaces the store in {} with this {source_type}", args.data_dir.display());
+    let question = format!("this replaces the store in {} with this {source_type}", data_dir.display());
     if !args.yes {
         prompt::confirm(&question, "add --yes to confirm", out).await?;
     }
     let why = format!("Restored from a {source_type} of {at}");
     let aside = replacement.install(&why, SystemClock::start().now()).await.map_err(store_error)?;
-    out.line(&format!("restored {} from the {source_type} of {at}", args.data_dir.display()));
+    out.line(&format!("restored {} from the {source_type} of {at}", data_dir.display()));
     if aside.is_dir() {
         out.note(&format!("the previous files were moved to {}", aside.display()));
     }

@@ -119,7 +119,8 @@ where
             .hint("choose another name; existing files are never overwritten"));
     }
     let object = build_token(&args, namespace)?;
-    let (token, endpoint) = match &args.data_dir {
+    let data_dir = args.data_dir.as_deref().map(crate::server_dir::resolve).transpose()?;
+    let (token, endpoint) = match &data_dir {
         Some(data_dir) => (create_offline(data_dir, object).await?, Endpoint::from_data_dir(data_dir)),
         None => {
             let client = connect().await?;

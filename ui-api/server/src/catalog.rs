@@ -8,6 +8,7 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
+use hearth_agent_client::Client;
 use hearth_backends::BackendError;
 use hearth_charts::package::{PackageFile, embedded_packages};
 use hearth_controllers::catalog_source::{CatalogCopies, CopyStamp, CopySummary};
@@ -24,6 +25,7 @@ pub mod source;
 #[derive(Clone, Debug)]
 pub struct Catalog {
     folder: PathBuf,
+    agent: Option<Client>,
 }
 
 pub(crate) struct CatalogEntry {
@@ -42,7 +44,12 @@ struct SourceCopy {
 
 impl Catalog {
     pub fn new(data_dir: &Path) -> Self {
-        Self { folder: data_dir.join("catalogs") }
+        Self { folder: data_dir.join("catalogs"), agent: None }
+    }
+
+    /// With an agent, it reads the folders of sources.
+    pub fn with_agent(self, agent: Option<Client>) -> Self {
+        Self { agent, ..self }
     }
 
     /// All packages by name. One whose name is taken is called `NAME.SOURCE`, so that no source replaces a package of
@@ -104,7 +111,7 @@ impl CatalogCopies for Catalog {
     async fn refresh(&self, uid: &str, spec: &CatalogSourceSpec, stamp: CopyStamp) -> Result<(), String> {
         let mut before = self.load(uid).await?.map(|copy| copy.packages).unwrap_or_default();
         let mut copy = SourceCopy { stamp, packages: BTreeMap::new(), rejected: Vec::new() };
-        for (name, entry) in source::read(spec, &before).await? {
+        for (name, entry) in source::read(spec, &before, self.agent.as_ref()).await? {
             match entry {
                 Ok(package) => copy.packages.extend([(name, package)]),
                 Err(reason) => {

@@ -19,6 +19,7 @@
 #![forbid(unsafe_code)]
 
 pub mod credentials;
+pub mod addresses;
 pub mod backup;
 pub mod capacity;
 pub mod catalog;

@@ -4,8 +4,10 @@ use std::io::{IsTerminal, Write};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::sync::Arc;
+use std::time::Duration;
 
 use anyhow::Context;
+use hearth_agent_client::Client;
 use hearth_controllers::app::{RECORD, Record};
 use hearth_engine::store::OpenError;
 use hearth_engine::{Clock, Engine, Object, OpenOptions, Store, SystemClock, WriteError, WriteOptions};
@@ -188,12 +190,16 @@ impl RunningServer {
         backends: wiring::Backends,
     ) -> anyhow::Result<Self> {
         let store = open(config, clock).await?;
+        if let Some(socket) = config.agent.as_ref().filter(|_| store.initial_resource_version() == 0) {
+            wait_for_agent(&Client::new(socket)).await;
+        }
         observe_only_if_store_lost(&store, &backends).await?;
         create_namespaces(&store).await?;
         if let Err(error) = WebAuthority::new(&config.data_dir).ensure_root() {
             tracing::warn!(error = format!("{error:#}"), "apps are served without HTTPS");
         }
-        let catalog = Arc::new(Catalog::new(&config.data_dir));
+        let catalog =
+            Arc::new(Catalog::new(&config.data_dir).with_agent(config.agent.as_ref().map(Client::new)));
         let controllers = wiring::start_controllers(&store, backends, catalog, config).await?;
         let options = ServerOptions {
             listen: config.listen,
@@ -201,7 +207,7 @@ impl RunningServer {
             containers: controllers.containers(),
             engine: Some(controllers.engine()),
             manifests: controllers.manifests(),
-            machine: Some(controllers.machine(config)),
+            machine: Some(controllers.machine(config).await),
             proxy: wiring::proxy_access(config),
             ..ServerOptions::new(store.clone(), config.data_dir.clone())
         };
@@ -267,6 +273,18 @@ pub async fn create_namespaces(store: &Store) -> anyhow::Result<()> {
         }
     }
     Ok(())
+}
+
+/// Only the agent can tell a new store from a lost one, so the very first start fails if it stays away.
+async fn wait_for_agent(agent: &Client) {
+    let answers = async {
+        while let Err(error) = agent.check_health().await {
+            tracing::warn!(error = %error, "a new store waits for the agent");
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+    };
+    // The next call reports the failure.
+    let _ = tokio::time::timeout(Duration::from_secs(20), answers).await;
 }
 
 /// If the store is empty but the machine has apps, the old store was probably lost. Then the server only observes until a

@@ -117,6 +117,7 @@ pub struct ServerOptions {
 pub struct ProxyAccess {
     /// The socket on which the proxy reaches this server. Its folder may be created later.
     pub socket: PathBuf,
+    pub socket_mode: u32,
     /// The port of the proxy.
     pub port: u16,
 }
@@ -164,10 +165,12 @@ impl Server {
         let certificate = |file: &str, names| ServerCertificate::open(authority.clone(), file, names, now);
         let own = certificate("server.pem", Box::new(local_names))?;
         let mut listeners = vec![Listener::Network(listener, Arc::new(own))];
+        let addresses = machine.as_ref().map(|machine| machine.addresses.clone()).unwrap_or_default();
         let mut lan_address = None;
         if let Some(listen) = lan_listen {
             let (listener, address) = bind(listen, "--lan-listen").await?;
-            let names = Box::new(move || lan_names(listen.ip()));
+            let addresses = addresses.clone();
+            let names = Box::new(move || lan_names(listen.ip(), &addresses));
             listeners.push(Listener::Network(listener, Arc::new(certificate("lan.pem", names)?)));
             lan_address = Some(address);
         }
@@ -184,17 +187,17 @@ impl Server {
         let closing = CancellationToken::new();
         let tokens = Tokens::new(store.clone(), credential, closing.clone());
         tokio::spawn(tokens.clone().watch_revocations());
-        let app_sessions = AppSessions::open(&store, &tokens, &data_dir, proxy.as_ref().map(|it| it.port))?;
+        let port = proxy.as_ref().map(|proxy| proxy.port);
+        let app_sessions = AppSessions::open(&store, &tokens, &data_dir, port, addresses.clone())?;
         let api = ApiServer::new(store.clone(), Arc::new(tokens.clone()), VERSION, closing.clone())
             .with_yaml(YamlFormat { parse: yaml_documents, write: hearth_charts::yaml::to_string })
             // Objects that this field manager applied are deleted with their file, so no client may use its name.
             .with_reserved_managers(&[MANAGER])
             .with_views(kubernetes_views::views());
-        let dashboard = proxy
-            .as_ref()
-            .map_or(DashboardAddress::Api(address), |proxy| DashboardAddress::Proxy(proxy.port));
+        let dashboard =
+            port.map_or(DashboardAddress::Api(address), |port| DashboardAddress::Proxy(addresses, port));
         let accounts = machine.as_ref().map(|machine| machine.backends.accounts.clone());
-        let sign_in = SignInState::new(&store, accounts, dashboard, &data_dir)?;
+        let sign_in = SignInState::new(&store, accounts, dashboard.clone(), &data_dir)?;
         let setup = sign_in::setup::ensure_code(&sign_in).map(|code| (dashboard.url(), code));
         let state = ServerState {
             containers,
@@ -216,9 +219,7 @@ impl Server {
         let serve = |listener| tokio::spawn(listen::serve(listener, settings.clone(), closing.clone()));
         let mut running: Vec<JoinHandle<()>> = listeners.into_iter().map(serve).collect();
         running.extend(
-            proxy.map(|proxy| {
-                tokio::spawn(proxy_socket::serve(proxy.socket, settings.clone(), closing.clone()))
-            }),
+            proxy.map(|proxy| tokio::spawn(proxy_socket::serve(proxy, settings.clone(), closing.clone()))),
         );
         Ok(Self { address, lan_address, socket, kubeconfig, setup, closing, running })
     }
@@ -266,7 +267,7 @@ impl Server {
 
 /// The network listeners work without it.
 fn open_root_socket(data_dir: &Path) -> Option<Socket> {
-    let opened = listen::open_socket(&data_dir.join(SOCKET));
+    let opened = listen::open_socket(&data_dir.join(SOCKET), 0o600);
     let report = |error: &anyhow::Error| {
         let error = format!("{error:#}");
         tracing::warn!(error, "cannot open the socket for root; commands on this machine need a token");

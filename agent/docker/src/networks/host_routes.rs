@@ -1,7 +1,9 @@
 //! The address ranges of the machine's own networks, such as the home network, a VPN or bridges of Podman.
 
 use std::net::Ipv4Addr;
+use std::sync::Arc;
 
+use futures::future::BoxFuture;
 use hearth_backends::BackendError;
 use hearth_backends::networks::{RangeUser, UsedRange};
 use hearth_kinds::network::Subnet;
@@ -9,7 +11,11 @@ use hearth_kinds::network::Subnet;
 /// The kernel's IPv4 routes. In a container these are the container's own, and nothing of the host is known.
 const ROUTES: &str = "/proc/net/route";
 
-pub(super) fn read() -> Result<Vec<UsedRange>, BackendError> {
+/// Returns the ranges of the host.
+pub type Source = Arc<dyn Fn() -> BoxFuture<'static, Result<Vec<UsedRange>, BackendError>> + Send + Sync>;
+
+/// The ranges that this process has routes to.
+pub fn read() -> Result<Vec<UsedRange>, BackendError> {
     let routes = std::fs::read_to_string(ROUTES);
     let routes =
         routes.map_err(|error| BackendError::Unavailable(format!("cannot read {ROUTES}: {error}")))?;

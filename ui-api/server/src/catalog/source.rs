@@ -1,9 +1,11 @@
 //! Reads the packages of a folder, or of an index on a web server. Each entry has a result of its own.
 
-use std::collections::BTreeMap;
-use std::path::{Path, PathBuf};
+use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use futures::{Stream, StreamExt, TryStreamExt, stream};
+use hearth_agent_client::Client;
+use hearth_backends::Volumes;
 use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
 use hearth_engine::controller::join_problems;
 use hearth_kinds::CatalogSourceSpec;
@@ -47,12 +49,43 @@ struct IndexEntry {
     digests: BTreeMap<String, String>,
 }
 
-pub(super) async fn read(spec: &CatalogSourceSpec, before: &Packages) -> Result<Vec<Entry>, String> {
+pub(super) async fn read(
+    spec: &CatalogSourceSpec,
+    before: &Packages,
+    agent: Option<&Client>,
+) -> Result<Vec<Entry>, String> {
     if let Some(url) = &spec.url {
         return read_index(url, before).await;
     }
-    let folder = PathBuf::from(spec.folder.clone().unwrap_or_default());
-    tokio::task::spawn_blocking(move || read_folder(&folder)).await.map_err(|error| error.to_string())?
+    let folder = spec.folder.clone().unwrap_or_default();
+    let reading = match agent {
+        Some(agent) => {
+            let files = agent
+                .read_package(&folder)
+                .await
+                .map_err(|error| format!("cannot read {folder}: {error}"))?;
+            tokio::task::spawn_blocking(move || Ok(parse_folder(&files)))
+        }
+        None => tokio::task::spawn_blocking(move || read_folder(folder.as_ref())),
+    };
+    reading.await.map_err(|error| error.to_string())?
+}
+
+/// The packages among all files of a folder.
+fn parse_folder(files: &Files) -> Vec<Entry> {
+    let names: BTreeSet<&str> = files.keys().filter_map(|path| Some(path.split_once('/')?.0)).collect();
+    let package = |name: &str| {
+        let find = |file: &str| match files.get(&format!("{name}/{file}")) {
+            Some(bytes) if bytes.len() <= MAX_FILE_BYTES => Ok((file.to_owned(), bytes.clone())),
+            _ => Err(format!("{name}/{file} must be a regular file of at most 1 MiB")),
+        };
+        check(name, &Files::from([find(PACKAGE_FILE)?, find(COMPOSE_FILE)?]))
+    };
+    names
+        .into_iter()
+        .filter(|name| !name.starts_with('.'))
+        .map(|name| (name.to_owned(), package(name)))
+        .collect()
 }
 
 /// The index with which a web server can publish a folder of packages.

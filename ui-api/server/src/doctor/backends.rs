@@ -18,6 +18,11 @@ const DOCKER_ADVICE: &str = "start it with `systemctl start docker`, and read `j
                              sets its address";
 const PROXY_ADVICE: &str = "see why with `hearth why container/caddy -n system`";
 
+pub(super) fn agent_failure(error: &BackendError) -> Check {
+    let next = "start it with `systemctl restart hearth-agent`, and read `journalctl -u hearth-agent`";
+    Check::failure("agent", format!("the machine cannot be checked or changed: {error}"), next)
+}
+
 /// Also returns what Docker reports about itself.
 pub(super) async fn check_docker(
     containers: &dyn Containers,

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
+use hearth_backends::containers::EngineInfo;
 use hearth_backends::volumes::DataDirState;
 use hearth_backends::{BackendError, FileSystems, Volumes};
 use hearth_engine::store::DiskSpace;
@@ -31,9 +32,22 @@ pub(super) fn check_disk(name: &str, folder: &Path) -> Check {
     }
 }
 
-/// Checks Docker's disk. Its folder may be inaccessible from here, for example from a container.
-pub(super) fn check_docker_disk(root: &Path) -> Check {
-    match DiskSpace::of(root) {
+/// Checks Docker's disk, if Docker has reported its folder.
+pub(super) async fn check_docker_disk(
+    docker: Option<EngineInfo>,
+    file_systems: &dyn FileSystems,
+) -> Option<Check> {
+    let root = docker.map(|docker| docker.data_root).filter(|root| !root.is_empty())?;
+    Some(check_docker_space(root.as_ref(), read_space(file_systems, &root).await))
+}
+
+async fn read_space(file_systems: &dyn FileSystems, path: &str) -> Result<DiskSpace, BackendError> {
+    let found = file_systems.space(path).await?;
+    Ok(DiskSpace { free_bytes: found.free_bytes, total_bytes: found.total_bytes })
+}
+
+fn check_docker_space(root: &Path, space: Result<DiskSpace, BackendError>) -> Check {
+    match space {
         Ok(space) if space.is_low() => {
             let message = format!("{}: no image can be pulled", describe(root, space));
             Check::failure(
@@ -76,9 +90,8 @@ pub(super) async fn check_folder_disks(store: &Store, file_systems: &dyn FileSys
     for folder in &folders {
         if let Some(path) = folder.spec()["path"].as_str()
             && folder.status()["summary"] == "Ready"
-            && let Ok(found) = file_systems.space(path).await
+            && let Ok(space) = read_space(file_systems, path).await
         {
-            let space = DiskSpace { free_bytes: found.free_bytes, total_bytes: found.total_bytes };
             checks.push(check_data_disk(path, space));
         }
     }
@@ -93,8 +106,7 @@ async fn data_disks(
     let mut disks: BTreeMap<String, (String, DiskSpace)> = BTreeMap::new();
     for listed in volumes.list().await? {
         let DataDirState::Present(dir) = volumes.inspect(&listed.data_dir).await? else { continue };
-        let found = file_systems.space(&dir.host_path).await?;
-        let space = DiskSpace { free_bytes: found.free_bytes, total_bytes: found.total_bytes };
+        let space = read_space(file_systems, &dir.host_path).await?;
         let device = dir.id.split(':').next().unwrap_or_default().to_owned();
         let is_lowest = disks.get(&device).is_none_or(|(_, known)| space.free_bytes < known.free_bytes);
         if is_lowest {

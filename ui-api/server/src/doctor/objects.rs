@@ -13,7 +13,7 @@ use crate::serve::manifests::ManifestsStatus;
 const MAX_NAMED: usize = 5;
 
 /// Checks that the proxy is ready, and names the port of the apps.
-pub(super) fn check_app_port(store: &Store, port: u16) -> Check {
+pub(super) fn check_app_port(store: &Store, address: std::net::IpAddr, port: u16) -> Check {
     let advice = "see why with `hearth why container/caddy -n system`";
     let Some(caddy) = store.get(&Key::new("Container", SYSTEM, "caddy")) else {
         let next = "see the proxy's image with `hearth get images`, and `hearth events -n system`";
@@ -31,17 +31,8 @@ pub(super) fn check_app_port(store: &Store, port: u16) -> Check {
             advice,
         );
     }
-    let at = address().map(|address| format!(" of {address}")).unwrap_or_default();
+    let at = if address.is_loopback() { String::new() } else { format!(" of {address}") };
     Check::ok("edge", format!("apps are reachable on port {port}{at}"))
-}
-
-/// The address at which other devices reach this machine: the one that the system would use for an outgoing packet. None is
-/// sent.
-fn address() -> Option<std::net::IpAddr> {
-    let socket = std::net::UdpSocket::bind(("0.0.0.0", 0)).ok()?;
-    socket.connect(("192.0.2.1", 9)).ok()?;
-    let address = socket.local_addr().ok()?.ip();
-    (!address.is_unspecified() && !address.is_loopback()).then_some(address)
 }
 
 pub(super) fn check_objects(store: &Store) -> Check {

@@ -36,10 +36,14 @@ async fn check_backends(config: &Config, clock: &Arc<dyn Clock>) -> Vec<Check> {
             return vec![Check::failure("docker", message, "correct what the message names")];
         }
     };
+    if let Some(socket) = &config.agent
+        && let Err(error) = hearth_agent_client::Client::new(socket).check_health().await
+    {
+        return vec![backends::agent_failure(&error)];
+    }
     let (docker, observed) = backends::check_docker(&*backends.containers, &**clock).await;
-    let root = observed.map(|observed| observed.data_root).filter(|root| !root.is_empty());
     let mut checks = vec![docker, backends::check_proxy(&*backends.proxy, &**clock).await];
-    checks.extend(root.map(|root| disk_space::check_docker_disk(root.as_ref())));
+    checks.extend(disk_space::check_docker_disk(observed, &*backends.file_systems).await);
     let (volumes, file_systems) = (&*backends.volumes, &*backends.file_systems);
     checks.extend(disk_space::check_data_disks(volumes, file_systems, &config.data_dir).await);
     checks

@@ -23,7 +23,18 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
     let clock = &**store.clock();
     let data_dir = store.data_dir();
     let mut checks = Vec::new();
-    if let Some(MachineAccess { backends, http_port, .. }) = parts.machine {
+    let mut machine = parts.machine;
+    if let Some(agent) = machine.and_then(|machine| machine.agent.as_ref()) {
+        match agent.check_health().await {
+            Ok(()) => checks.push(Check::ok("agent", "the agent answered")),
+            Err(error) => {
+                checks.push(backends::agent_failure(&error));
+                // Its other checks would blame Docker and the disks.
+                machine = None;
+            }
+        }
+    }
+    if let Some(MachineAccess { backends, http_port, addresses, .. }) = machine {
         let (docker, proxy, names) = tokio::join!(
             backends::check_docker(&*backends.containers, clock),
             backends::check_proxy(&*backends.proxy, clock),
@@ -31,12 +42,11 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
         );
         let (docker, observed) = docker;
         checks.push(docker);
-        checks.extend([proxy, names, objects::check_app_port(store, *http_port)]);
-        let root = observed.map(|observed| observed.data_root).filter(|root| !root.is_empty());
-        checks.extend(root.map(|root| disk_space::check_docker_disk(root.as_ref())));
+        checks.extend([proxy, names, objects::check_app_port(store, addresses.preferred(), *http_port)]);
+        checks.extend(disk_space::check_docker_disk(observed, &*backends.file_systems).await);
     }
     checks.push(disk_space::check_disk("disk", data_dir));
-    if let Some(MachineAccess { backends: Backends { volumes, file_systems, .. }, .. }) = parts.machine {
+    if let Some(MachineAccess { backends: Backends { volumes, file_systems, .. }, .. }) = machine {
         checks.extend(disk_space::check_data_disks(&**volumes, &**file_systems, data_dir).await);
         checks.extend(disk_space::check_folder_disks(store, &**file_systems).await);
     }

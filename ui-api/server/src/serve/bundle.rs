@@ -11,6 +11,7 @@ use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::container::{ImagePin, Mount, Tmpfs};
 use hearth_kinds::image::Pull;
+use hearth_kinds::volume::Owner;
 use hearth_kinds::{
     Container, ContainerSpec, DataPolicy, Image, ImageSpec, MdnsName, MdnsNameSpec, SYSTEM, Volume,
     VolumeSpec,
@@ -47,14 +48,35 @@ const RESYNC_INTERVAL: Duration = Duration::from_secs(60);
 pub struct Bundle {
     image: String,
     pull: Pull,
+    admin_address: String,
+    /// Of the directory with the sockets, if the server is not root like the proxy.
+    socket_owner: Option<Owner>,
+}
+
+/// The mode of the shared sockets. With an agent, server and proxy are different users, and the directory keeps all
+/// others out.
+pub(super) fn socket_mode(config: &Config) -> u32 {
+    if config.agent.is_some() { 0o666 } else { 0o600 }
+}
+
+/// The address of the admin socket in Caddy's notation.
+pub(super) fn admin_address(config: &Config) -> String {
+    let mode = config.agent.as_ref().map(|_| format!("|{:04o}", socket_mode(config)));
+    format!("unix/{SOCKET_IN_CONTAINER}{}", mode.unwrap_or_default())
 }
 
 impl Bundle {
     pub fn new(config: &Config) -> Self {
+        let is_in_registry = config.caddy_image.as_ref().is_some_and(|image| !image.starts_with("sha256:"));
         Self {
             image: config.caddy_image.clone().unwrap_or_else(|| LOCAL_IMAGE.to_owned()),
             // Nobody owns the default name in public registries, so an image that somebody registers under it must not run.
-            pull: if config.caddy_image.is_some() || config.fake { Pull::IfAbsent } else { Pull::Never },
+            pull: if is_in_registry || config.fake { Pull::IfAbsent } else { Pull::Never },
+            admin_address: admin_address(config),
+            socket_owner: config
+                .agent
+                .as_ref()
+                .map(|_| Owner { uid: rustix::process::geteuid().as_raw(), gid: 0 }),
         }
     }
 
@@ -80,7 +102,7 @@ impl Bundle {
     pub async fn apply(&self, store: &Store) -> anyhow::Result<()> {
         let image = self.image();
         let image_name = image.name().to_owned();
-        for object in [image, volume("data"), volume(SOCKET_DATA_DIR), host_name()] {
+        for object in [image, volume("data", None), volume(SOCKET_DATA_DIR, self.socket_owner), host_name()] {
             apply(store, object).await?;
         }
         super::standard_folders::ensure_used(store).await?;
@@ -89,7 +111,7 @@ impl Bundle {
         let status: Option<Image> = image.typed().ok();
         let pin = status.and_then(|image| image.status?.pinned_id().map(str::to_owned));
         match pin {
-            Some(pin) => apply(store, container(image_name, pin)).await?,
+            Some(pin) => apply(store, container(image_name, pin, &self.admin_address)).await?,
             None => return Ok(()),
         }
         remove_old_network(store).await
@@ -104,7 +126,7 @@ impl Bundle {
     }
 }
 
-fn container(image: String, digest: String) -> Object {
+fn container(image: String, digest: String, admin_address: &str) -> Object {
     let env = |name: &str, value: &str| hearth_kinds::container::EnvVar {
         name: name.into(),
         value: Some(value.into()),
@@ -118,7 +140,7 @@ fn container(image: String, digest: String) -> Object {
     let spec = ContainerSpec {
         image: ImagePin { image, digest },
         env: vec![
-            env("CADDY_ADMIN", &format!("unix/{SOCKET_IN_CONTAINER}")),
+            env("CADDY_ADMIN", admin_address),
             env("XDG_DATA_HOME", "/data"),
             env("XDG_CONFIG_HOME", "/config"),
         ],
@@ -160,10 +182,12 @@ pub fn volume_name(data_dir: &str) -> String {
     format!("{CADDY}-{data_dir}")
 }
 
-fn volume(data_dir: &str) -> Object {
+fn volume(data_dir: &str, owner: Option<Owner>) -> Object {
     let spec = VolumeSpec {
         instance: INSTANCE.into(),
         path: data_dir.into(),
+        owner,
+        mode: owner.map(|_| "0770".into()),
         data_policy: DataPolicy::Retain,
         ..VolumeSpec::default()
     };

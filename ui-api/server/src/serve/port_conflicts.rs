@@ -4,14 +4,14 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use hearth_backends::proxy::{Listeners, ObservedProxy, ProxyRoute};
-use hearth_backends::{BackendError, Proxy};
-use hearth_linux::ports::{Process, find_listener};
+use hearth_backends::{BackendError, Host, Proxy};
+use hearth_kinds::permissions::Protocol;
 
 /// How the kernel reports a taken port.
 const IN_USE: &str = "address already in use";
 
 /// The proxy, with better errors.
-pub(super) struct PortConflicts(pub(super) Arc<dyn Proxy>);
+pub(super) struct PortConflicts(pub(super) Arc<dyn Proxy>, pub(super) Arc<dyn Host>);
 
 #[async_trait]
 impl Proxy for PortConflicts {
@@ -24,7 +24,8 @@ impl Proxy for PortConflicts {
     }
 
     async fn reset(&self, routes: &[ProxyRoute], listeners: &Listeners) -> Result<(), BackendError> {
-        self.0.reset(routes, listeners).await.map_err(|error| explain(error, find_listener))
+        let Err(error) = self.0.reset(routes, listeners).await else { return Ok(()) };
+        Err(explain(error, &*self.1).await)
     }
 
     async fn write(
@@ -33,18 +34,16 @@ impl Proxy for PortConflicts {
         listeners: &Listeners,
         etag: &str,
     ) -> Result<(), BackendError> {
-        self.0.write(routes, listeners, etag).await.map_err(|error| explain(error, find_listener))
+        let Err(error) = self.0.write(routes, listeners, etag).await else { return Ok(()) };
+        Err(explain(error, &*self.1).await)
     }
 }
 
 /// The port is free again once the program has stopped, so the same request may succeed later.
-fn explain(error: BackendError, find_listener: impl Fn(u16) -> Option<Process>) -> BackendError {
+async fn explain(error: BackendError, host: &dyn Host) -> BackendError {
     let text = error.to_string();
     let Some(port) = taken_port(&text) else { return error };
-    let holder = match find_listener(port) {
-        Some(Process { pid, name }) => format!("{name} (process {pid})"),
-        None => "another program".to_owned(),
-    };
+    let holder = host.find_program(port, Protocol::Tcp).await.unwrap_or_else(|| "another program".into());
     BackendError::Failed(format!(
         "port {port} of this machine is used by {holder}; stop it, or give the proxy other ports with \
          `hearth serve --edge-http-port` and `--edge-https-port`"
@@ -59,20 +58,26 @@ fn taken_port(message: &str) -> Option<u16> {
 
 #[cfg(test)]
 mod tests {
-    use super::{BackendError, Process, explain};
+    use hearth_backends::host::Listener;
 
-    #[test]
-    fn error_names_program_that_has_the_port() {
-        let nginx = |port| (port == 80).then(|| Process { pid: 812, name: "nginx".into() });
-        let error = |text: &str| explain(BackendError::Rejected(text.into()), nginx).to_string();
+    use super::{Arc, BackendError, Protocol, explain};
+
+    #[tokio::test]
+    async fn error_names_program_that_has_the_port() {
+        let host = hearth_fake::Machine::new(Arc::new(hearth_engine::SystemClock::start()));
+        host.start_listener(
+            "nginx (process 812)",
+            Listener { address: [0; 4].into(), port: 80, protocol: Protocol::Tcp },
+        );
+        let error = async |text: &str| explain(BackendError::Rejected(text.into()), &host).await.to_string();
         let taken = "loading new config: http app module: start: listening on :80: listen tcp :80: bind: address already in use";
         assert!(
-            error(taken).contains("port 80 of this machine is used by nginx (process 812)"),
+            error(taken).await.contains("port 80 of this machine is used by nginx (process 812)"),
             "{}",
-            error(taken)
+            error(taken).await
         );
         let hidden = "listen tcp4 0.0.0.0:8443: bind: address already in use";
-        assert!(error(hidden).contains("port 8443 of this machine is used by another program"));
-        assert_eq!(error("unknown module"), "rejected: unknown module");
+        assert!(error(hidden).await.contains("port 8443 of this machine is used by another program"));
+        assert_eq!(error("unknown module").await, "rejected: unknown module");
     }
 }

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Context;
+use hearth_agent_client::{Client, RemoteFolders};
 use hearth_backends::{
     Accounts, Containers, Events, FileSystems, Folders, Host, Images, Names, Networks, Proxy, Shares, Volumes,
 };
@@ -21,9 +22,10 @@ use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 use super::app_settings;
-use super::bundle::{self, API_SOCKET_IN_CONTAINER, Bundle, SOCKET_IN_CONTAINER};
+use super::bundle::{self, API_SOCKET_IN_CONTAINER, Bundle};
 use super::manifests::ManifestsFolder;
 use super::port_conflicts::PortConflicts;
+use crate::addresses::Addresses;
 use crate::config::Config;
 use crate::server::{MachineAccess, ProxyAccess, WebAuthority, dashboard_hosts};
 
@@ -77,8 +79,11 @@ impl Controllers {
         Some(self.backends.containers.clone())
     }
 
-    pub fn machine(&self, config: &Config) -> MachineAccess {
+    pub async fn machine(&self, config: &Config) -> MachineAccess {
+        let agent = config.agent.as_ref().map(Client::new);
         MachineAccess {
+            addresses: Addresses::follow(agent.clone()).await,
+            agent,
             backends: self.backends.clone(),
             naming: Naming::new(&config.name_prefix),
             http_port: config.edge_http_port,
@@ -115,8 +120,8 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         return Ok(machine.into());
     }
     let docker = hearth_docker::Docker::connect(&config.docker)?;
-    let socket = proxy_folder(&config.data_dir).join(bundle::SOCKET_NAME);
-    let admin = format!("unix/{SOCKET_IN_CONTAINER}");
+    let socket = proxy_folder(config).join(bundle::SOCKET_NAME);
+    let admin = bundle::admin_address(config);
     let listen = Listen {
         host: String::new(),
         http_port: config.edge_http_port,
@@ -124,25 +129,59 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         admin,
     };
     let certificates = Arc::new(WebAuthority::new(&config.data_dir));
+    let caddy = hearth_caddy::Caddy::new(socket, listen, certificates)?;
+    if let Some(socket) = &config.agent {
+        return Ok(backends_of_agent(config, Client::new(socket), docker, caddy));
+    }
+    let host = Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses });
     Ok(Backends {
         containers: Arc::new(docker.clone()),
         networks: Arc::new(docker.clone()),
         images: Arc::new(docker.clone()),
         events: Arc::new(docker),
-        proxy: Arc::new(PortConflicts(Arc::new(hearth_caddy::Caddy::new(socket, listen, certificates)?))),
+        proxy: Arc::new(PortConflicts(Arc::new(caddy), host.clone())),
         names: Arc::new(hearth_avahi::Avahi::new(None)),
         volumes: Arc::new(hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?),
         folders: Arc::new(hearth_linux::LinuxFolders::new(config.data_dir.clone(), folder_mounts(config))),
         accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir)),
         shares: Arc::new(hearth_linux::Samba),
-        host: Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses }),
+        host,
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
     })
 }
 
+/// The backends of a server that reaches the machine only through the agent and its gate.
+fn backends_of_agent(
+    config: &Config,
+    client: Client,
+    docker: hearth_docker::Docker,
+    caddy: hearth_caddy::Caddy,
+) -> Backends {
+    let agent = Arc::new(client.clone());
+    let folders = Arc::new(RemoteFolders { client: client.clone(), mounts: folder_mounts(config) });
+    let docker = Arc::new(docker.with_host_routes(Arc::new(move || {
+        let client = client.clone();
+        Box::pin(async move { client.interface_ranges().await })
+    })));
+    Backends {
+        containers: docker.clone(),
+        networks: docker.clone(),
+        images: docker.clone(),
+        events: docker,
+        proxy: Arc::new(PortConflicts(Arc::new(caddy.with_host(agent.clone())), agent.clone())),
+        names: agent.clone(),
+        volumes: agent.clone(),
+        folders,
+        accounts: agent.clone(),
+        shares: agent.clone(),
+        host: agent.clone(),
+        file_systems: agent,
+    }
+}
+
 /// Completes deletions of data that a crash interrupted. It runs in the background, since it may take long.
 pub(super) fn finish_deletions(config: &Config) {
-    if config.fake {
+    if config.fake || config.agent.is_some() {
         return;
     }
     let folder = instances(&config.data_dir);
@@ -165,14 +204,20 @@ fn instances(data_dir: &Path) -> PathBuf {
 }
 
 /// The folder with the sockets that this process shares with the proxy.
-fn proxy_folder(data_dir: &Path) -> PathBuf {
+fn proxy_folder(config: &Config) -> PathBuf {
+    // The agent keeps the data of apps beside the server's directory.
+    let data_dir = config.data_dir.parent().filter(|_| config.agent.is_some()).unwrap_or(&config.data_dir);
     instances(data_dir).join(bundle::INSTANCE).join("data").join(bundle::SOCKET_DATA_DIR)
 }
 
 /// How the proxy reaches the API. A simulated one serves no browsers.
 pub(super) fn proxy_access(config: &Config) -> Option<ProxyAccess> {
-    let socket = proxy_folder(&config.data_dir).join(bundle::API_SOCKET_NAME);
-    (!config.fake).then_some(ProxyAccess { socket, port: config.edge_http_port })
+    let socket = proxy_folder(config).join(bundle::API_SOCKET_NAME);
+    (!config.fake).then_some(ProxyAccess {
+        socket,
+        socket_mode: bundle::socket_mode(config),
+        port: config.edge_http_port,
+    })
 }
 
 /// Starts the controllers, and the tasks that apply Hearth's own resources and the manifests folder.

@@ -22,6 +22,7 @@ use subtle::ConstantTimeEq;
 use url::Url;
 
 use super::tokens::Tokens;
+use crate::addresses::Addresses;
 use crate::credentials::{generate_token, hex};
 use crate::private_file;
 
@@ -40,6 +41,7 @@ pub(super) struct AppSessions {
     codes: codes::Codes,
     /// The port at which the proxy serves the dashboard without HTTPS.
     http_port: Option<u16>,
+    addresses: Addresses,
 }
 
 impl AppSessions {
@@ -48,6 +50,7 @@ impl AppSessions {
         tokens: &Tokens,
         data_dir: &Path,
         http_port: Option<u16>,
+        addresses: Addresses,
     ) -> anyhow::Result<Arc<Self>> {
         let key = ensure_key(&data_dir.join(KEY_FILE))?;
         Ok(Arc::new(Self {
@@ -56,6 +59,7 @@ impl AppSessions {
             key,
             codes: codes::Codes::default(),
             http_port,
+            addresses,
         }))
     }
 

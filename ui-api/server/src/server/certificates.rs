@@ -24,6 +24,7 @@ use rustls::server::{ClientHello, ResolvesServerCert};
 use rustls::sign::CertifiedKey;
 use sha2::{Digest, Sha256};
 
+use crate::addresses::Addresses;
 use crate::private_file;
 
 /// Validity of a server certificate; some clients reject longer ones.
@@ -179,10 +180,10 @@ pub(super) fn local_names() -> BTreeSet<String> {
 }
 
 /// The names and addresses under which other devices reach the server on the local network.
-pub(super) fn lan_names(listens: IpAddr) -> BTreeSet<String> {
+pub(super) fn lan_names(listens: IpAddr, addresses: &Addresses) -> BTreeSet<String> {
     let mut names = host_names();
     if listens.is_unspecified() {
-        names.extend(addresses().iter().map(ToString::to_string));
+        names.extend(addresses.list().iter().map(ToString::to_string));
     } else {
         names.insert(listens.to_string());
     }
@@ -204,28 +205,6 @@ fn host_names() -> BTreeSet<String> {
         names.insert(host);
     }
     names
-}
-
-/// Interfaces of containers. No other device uses them, and they change with every app.
-const CONTAINER_INTERFACES: [&str; 4] = ["docker", "br-", "veth", "podman"];
-
-/// The machine's addresses on the local network; empty if they cannot be read.
-fn addresses() -> BTreeSet<IpAddr> {
-    let found = if_addrs::get_if_addrs().unwrap_or_else(|error| {
-        tracing::warn!(error = %error, "cannot read the machine's addresses; its certificate contains only its names");
-        Vec::new()
-    });
-    let is_physical = |name: &str| !CONTAINER_INTERFACES.iter().any(|start| name.starts_with(start));
-    let is_link_local = |ip: &IpAddr| match ip {
-        IpAddr::V4(ip) => ip.is_link_local(),
-        IpAddr::V6(ip) => ip.is_unicast_link_local(),
-    };
-    found
-        .into_iter()
-        .filter(|interface| !interface.is_loopback() && is_physical(&interface.name))
-        .map(|interface| interface.ip())
-        .filter(|ip| !is_link_local(ip))
-        .collect()
 }
 
 fn issue(
@@ -285,7 +264,7 @@ mod tests {
 
     use hearth_meta::{SignedDuration, Timestamp};
 
-    use super::{CertificateAuthority, NameSource, ServerCertificate, lan_names};
+    use super::{Addresses, CertificateAuthority, NameSource, ServerCertificate, lan_names};
 
     fn at(days: i64) -> Timestamp {
         let start: Timestamp = "2026-06-01T00:00:00Z".parse().unwrap();
@@ -334,12 +313,12 @@ mod tests {
 
     #[test]
     fn lan_names_have_listen_address_but_no_loopback() {
-        let one = lan_names([192, 0, 2, 7].into());
+        let one = lan_names([192, 0, 2, 7].into(), &Addresses::Own);
         assert!(
             one.contains("192.0.2.7") && !one.contains("localhost") && !one.contains("127.0.0.1"),
             "{one:?}"
         );
-        let all = lan_names([0, 0, 0, 0].into());
+        let all = lan_names([0, 0, 0, 0].into(), &Addresses::Own);
         assert!(!all.contains("0.0.0.0") && !all.contains("127.0.0.1"), "{all:?}");
     }
 

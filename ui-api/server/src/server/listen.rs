@@ -246,11 +246,11 @@ async fn renew_certificate(certificate: Arc<ServerCertificate>, closing: Cancell
     }
 }
 
-/// Opens a socket that only its owner can use, and replaces one that a crash left.
+/// Opens a socket with this mode, and replaces one that a crash left.
 ///
 /// # Errors
 /// If it cannot be created, or its path is too long.
-pub(super) fn open_socket(path: &Path) -> anyhow::Result<Socket> {
+pub(super) fn open_socket(path: &Path, mode: u32) -> anyhow::Result<Socket> {
     use std::os::unix::fs::PermissionsExt;
     let context = || format!("creating the socket {}", path.display());
     anyhow::ensure!(
@@ -267,7 +267,7 @@ pub(super) fn open_socket(path: &Path) -> anyhow::Result<Socket> {
         _ => {}
     }
     let listener = UnixListener::bind(&temporary).with_context(context)?;
-    std::fs::set_permissions(&temporary, std::fs::Permissions::from_mode(0o600)).with_context(context)?;
+    std::fs::set_permissions(&temporary, std::fs::Permissions::from_mode(mode)).with_context(context)?;
     std::fs::rename(&temporary, path).with_context(context)?;
     Ok(Socket { listener, path: path.to_owned() })
 }

@@ -3,22 +3,24 @@
 //! It is not the socket for root: there, the proxy would make every visitor an admin.
 
 use std::os::unix::fs::MetadataExt;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::time::Duration;
 
 use tokio_util::sync::CancellationToken;
 
+use super::ProxyAccess;
 use super::listen::{self, ConnectionSettings, Listener};
 
 /// How often the folder is checked. The Volume controller creates it, and a person may replace it.
 const CHECK_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Serves the socket whenever its folder exists, until `closing` is cancelled.
-pub(super) async fn serve(path: PathBuf, settings: ConnectionSettings, closing: CancellationToken) {
+pub(super) async fn serve(proxy: ProxyAccess, settings: ConnectionSettings, closing: CancellationToken) {
+    let path = proxy.socket;
     let mut is_reported = false;
     while !closing.is_cancelled() {
         let has_folder = path.parent().is_some_and(Path::is_dir);
-        match has_folder.then(|| listen::open_socket(&path)) {
+        match has_folder.then(|| listen::open_socket(&path, proxy.socket_mode)) {
             Some(Ok(socket)) => {
                 let stop = closing.child_token();
                 let serving = listen::serve(Listener::Proxy(socket.listener), settings.clone(), stop.clone());

@@ -15,6 +15,7 @@ use serde_json::{Value, json};
 use super::pause_warnings::describe;
 use super::state::{Authorized, ServerAccess};
 use super::tokens;
+use crate::addresses::Addresses;
 use crate::recover::adopt::{Adoption, system_resources};
 use crate::recover::inventory::{Inventory, qualified_name, read_inventory};
 use crate::recover::restore::has_secret;
@@ -25,6 +26,9 @@ use crate::serve::wiring::Backends;
 #[derive(Clone)]
 pub struct MachineAccess {
     pub backends: Backends,
+    /// `None` if the server accesses the machine itself.
+    pub agent: Option<hearth_agent_client::Client>,
+    pub addresses: Addresses,
     pub naming: Naming,
     /// The HTTP port of the apps.
     pub http_port: u16,

@@ -13,7 +13,6 @@ use url::Url;
 
 use super::{AppSessions, RETURN_PATH, has_own_host, has_own_port, page_at};
 use crate::credentials::{generate_token, hash_token};
-use crate::server::sign_in::links::lan_address;
 use crate::server::tokens::is_admin;
 use crate::server::{browser, dashboard_hosts};
 use crate::shared_apps::can_open;
@@ -121,11 +120,13 @@ impl Visit<'_> {
                 dashboard.set_host(Some("hearth.local")).ok()?;
             }
             // A device that uses a further host name may not resolve `.local`.
-            Some(_) if has_own_host(self.route, &self.url) => dashboard.set_ip_host(lan_address()).ok()?,
+            Some(_) if has_own_host(self.route, &self.url) => {
+                dashboard.set_ip_host(self.sessions.addresses.preferred()).ok()?
+            }
             // A name that Hearth does not know could lead a code anywhere, so the app is opened by address instead.
             Some(host) if !dashboard_hosts().contains(host) => {
                 let mut by_address = self.url.clone();
-                by_address.set_ip_host(lan_address()).ok()?;
+                by_address.set_ip_host(self.sessions.addresses.preferred()).ok()?;
                 return Some((StatusCode::SEE_OTHER, [(LOCATION, by_address.as_str())]).into_response());
             }
             _ => {}

@@ -4,7 +4,7 @@
 //! session of the admin who made the link.
 
 use std::collections::HashMap;
-use std::net::{IpAddr, Ipv4Addr, SocketAddr, UdpSocket};
+use std::net::SocketAddr;
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
 
@@ -16,6 +16,7 @@ use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::json;
 
 use super::{SignInState, Visitor, internal, passwords, setup, uncached};
+use crate::addresses::Addresses;
 use crate::credentials::{generate_token, hash_token};
 use crate::server::person::{self, Person};
 use crate::server::sessions::{self, Holder};
@@ -39,37 +40,24 @@ struct Link {
 }
 
 /// How browsers reach the dashboard.
-#[derive(Clone, Copy, Debug)]
+#[derive(Clone, Debug)]
 pub(in crate::server) enum DashboardAddress {
     /// Through the proxy, at this port of the machine.
-    Proxy(u16),
+    Proxy(Addresses, u16),
     /// At the address of the API.
     Api(SocketAddr),
 }
 
 impl DashboardAddress {
-    pub(in crate::server) fn url(self) -> String {
+    pub(in crate::server) fn url(&self) -> String {
         match self {
-            Self::Proxy(80) => format!("http://{}", lan_address()),
-            Self::Proxy(port) => format!("http://{}", SocketAddr::new(lan_address(), port)),
+            Self::Proxy(addresses, 80) => format!("http://{}", addresses.preferred()),
+            Self::Proxy(addresses, port) => {
+                format!("http://{}", SocketAddr::new(addresses.preferred(), *port))
+            }
             Self::Api(address) => format!("https://{address}"),
         }
     }
-}
-
-/// The address of this machine on the local network. The default route only chooses among several, because it may be
-/// missing or lead into a VPN.
-pub(in crate::server) fn lan_address() -> IpAddr {
-    let local = Vec::from_iter(hearth_avahi::lan_addresses().into_iter().flatten().map(IpAddr::V4));
-    let preferred = default_route_address().filter(|address| local.is_empty() || local.contains(address));
-    preferred.or(local.first().copied()).unwrap_or(Ipv4Addr::LOCALHOST.into())
-}
-
-/// Connecting a UDP socket sends nothing.
-fn default_route_address() -> Option<IpAddr> {
-    let socket = UdpSocket::bind((Ipv4Addr::UNSPECIFIED, 0)).ok()?;
-    socket.connect(("192.0.2.1", 9)).ok()?;
-    Some(socket.local_addr().ok()?.ip())
 }
 
 impl SignInLinks {

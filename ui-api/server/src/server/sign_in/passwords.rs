@@ -140,6 +140,9 @@ async fn verify<'a>(
         let changes = state.records.load_record(&person)?.password_changes;
         match state.accounts()?.verify_password(&account_of(&person), password).await {
             Ok(is_right) => Ok(is_right.then_some((person, changes))),
+            Err(error) if hearth_agent_client::is_agent_away(&error) => Err(unavailable(
+                "passwords cannot be checked now, because Hearth's agent does not answer; try again in a moment",
+            )),
             Err(error) => {
                 tracing::warn!(error = %error, "cannot check a password");
                 Err(unavailable("passwords cannot be checked now; the server's log says why"))

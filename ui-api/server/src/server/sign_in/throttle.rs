@@ -1,6 +1,6 @@
 //! Slows the guessing of passwords and recovery codes without locking anybody out.
 //!
-//! An attempt is counted before it is checked, so that parallel guesses count, and is given back if it was right.
+//! An attempt is counted before it is checked, so that parallel guesses count, and is given back unless it was wrong.
 //! It counts for its address and for the name. When a name has no attempts left, each address still has a small reserve,
 //! so its owner gets in from any address that did not guess. A browser in which the person has signed in before has
 //! attempts of its own. It gets in even from the attacker's address, which with IPv6 is the whole home network.
@@ -85,9 +85,10 @@ impl Throttle {
         };
         let end = self.clock.elapsed() + FAILURE_DURATION;
         let result = check.await;
-        if matches!(result, Ok(Some(_))) {
+        if !matches!(result, Ok(None)) {
             charges.iter().for_each(|charge| self.give_back(charge));
-        } else {
+        }
+        if !matches!(result, Ok(Some(_))) {
             // Without the name, since people type their password there by mistake.
             if let Attempt::Stranger { peer, .. } = attempt {
                 tracing::info!(?peer, "refused a sign-in");
