@@ -24,3 +24,4 @@ mod events;
 pub mod system;
 
 pub use client::Docker;
+pub use networks::host_routes;

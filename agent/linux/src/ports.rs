@@ -21,12 +21,8 @@ pub struct Process {
     pub name: String,
 }
 
-/// The program that listens on a TCP port. `None` if there is none, or if this process may not see it, for example in a
+/// The program that listens on a port. `None` if there is none, or if this process may not see it, for example in a
 /// container.
-pub fn find_listener(port: u16) -> Option<Process> {
-    find_process(port, Protocol::Tcp)
-}
-
 pub(crate) fn find_process(port: u16, protocol: Protocol) -> Option<Process> {
     let sockets = list_sockets(protocol).ok()?.into_iter().filter(|(listener, _)| listener.port == port);
     let sockets: BTreeSet<String> = sockets.map(|(_, link)| link).collect();
@@ -85,15 +81,15 @@ fn parse_address(text: &str) -> Option<IpAddr> {
 mod tests {
     use std::net::TcpListener;
 
-    use super::{Listener, Protocol, find_listener, parse_sockets};
+    use super::{Listener, Protocol, find_process, parse_sockets};
 
     #[test]
     fn finds_program_by_port() {
         let listener = TcpListener::bind("127.0.0.1:0").unwrap();
         let port = listener.local_addr().unwrap().port();
-        assert_eq!(find_listener(port).map(|process| process.pid), Some(std::process::id()));
+        assert_eq!(find_process(port, Protocol::Tcp).map(|process| process.pid), Some(std::process::id()));
         drop(listener);
-        assert_eq!(find_listener(port), None);
+        assert_eq!(find_process(port, Protocol::Tcp), None);
     }
 
     #[test]

@@ -7,7 +7,6 @@ use std::time::Duration;
 use kube::config::{KubeConfigOptions, Kubeconfig};
 
 use super::exit::{Exit, Failure};
-use super::server_dir;
 
 pub(super) mod address;
 pub(super) mod file;
@@ -30,9 +29,7 @@ pub(super) fn find(option: Option<&Path>) -> PathBuf {
     let user = || user_file().filter(|path| path.is_file() && has_context(path));
     let socket =
         || Some(PathBuf::from(SOCKET)).filter(|path| rustix::process::geteuid().is_root() && is_socket(path));
-    let launched =
-        || Some(server_dir::find(Path::new(SOCKET).parent()?)?.join(hearth_server::server::SOCKET));
-    chosen_file(option).or_else(user).or_else(launched).or_else(socket).unwrap_or_else(|| ADMIN_FILE.into())
+    chosen_file(option).or_else(user).or_else(socket).unwrap_or_else(|| ADMIN_FILE.into())
 }
 
 /// The file to write contexts to: `--kubeconfig`, the environment variable, or the user's own file.
@@ -68,27 +65,7 @@ fn user_file() -> Option<PathBuf> {
 }
 
 pub(super) fn is_socket(path: &Path) -> bool {
-    let metadata = if is_untrusted(path) { path.symlink_metadata() } else { path.metadata() };
-    metadata.is_ok_and(|metadata| metadata.file_type().is_socket())
-}
-
-/// Whether a server that runs as another user can replace the file.
-fn is_untrusted(path: &Path) -> bool {
-    std::path::absolute(path)
-        .is_ok_and(|path| path.parent().is_some_and(|dir| server_dir::resolve(dir).is_err()))
-}
-
-/// A kubeconfig file can name programs to run and files to send, so one that the server can write is never loaded.
-fn untrusted(path: &Path) -> Failure {
-    if !rustix::process::geteuid().is_root() {
-        Failure::new(Exit::NotAllowed, "you are not logged in").hint("use sudo, or `hearth login`")
-    } else if path.ends_with(hearth_server::server::SOCKET) {
-        Failure::new(Exit::Unreachable, "the server is not running")
-            .hint("see why with `systemctl status hearth-agent` and `docker logs hearth-server`")
-    } else {
-        Failure::usage(format!("the server can change {}, so root does not use it", path.display()))
-            .hint("root needs no kubeconfig file on this machine")
-    }
+    std::fs::metadata(path).is_ok_and(|metadata| metadata.file_type().is_socket())
 }
 
 /// Loads a context of a kubeconfig file, with another server address if `server` is set.
@@ -97,10 +74,13 @@ pub(super) async fn load(
     context: Option<&str>,
     server: Option<&str>,
 ) -> Result<kube::Config, Failure> {
-    if is_untrusted(path) {
-        return Err(untrusted(path));
-    }
     let file_name = path.display();
+    // It could name programs to run and files to send.
+    if std::path::absolute(path).is_ok_and(|path| path.parent().is_some_and(crate::server_dir::is_server_dir))
+    {
+        return Err(Failure::usage(format!("the server can change {file_name}, so it is not trusted"))
+            .hint(format!("use {ADMIN_FILE}, which the agent has checked")));
+    }
     match std::fs::metadata(path).map_err(|error| error.kind()) {
         Err(std::io::ErrorKind::NotFound) => {
             let message = format!("there is no kubeconfig file {file_name}");

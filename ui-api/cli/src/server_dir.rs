@@ -11,12 +11,13 @@ use hearth_server::serve::ServeOptions;
 
 use super::exit::Failure;
 
+pub(crate) fn is_server_dir(dir: &Path) -> bool {
+    dir.canonicalize().is_ok_and(|dir| dir.ends_with("server") && dir.with_file_name("agent").is_dir())
+}
+
 /// The server's directory, given itself or its parent; `None` without an agent.
-pub(crate) fn find(data_dir: &Path) -> Option<PathBuf> {
-    let data_dir = data_dir.canonicalize().ok()?;
-    let is_beside_agent =
-        |dir: &PathBuf| dir.ends_with("server") && dir.is_dir() && dir.with_file_name("agent").is_dir();
-    [data_dir.clone(), data_dir.join("server")].into_iter().find(is_beside_agent)
+fn find(data_dir: &Path) -> Option<PathBuf> {
+    [data_dir.to_owned(), data_dir.join("server")].into_iter().find(|dir| is_server_dir(dir))
 }
 
 /// The directory with the store that `--data-dir` means.

@@ -1,4 +1,4 @@
-//! Executes the server's backend calls. The agent's backends decide whether their arguments are allowed.
+//! Executes the server's backend calls. The policy and the backends decide whether their arguments are allowed.
 
 use std::sync::Arc;
 
@@ -13,6 +13,7 @@ use hearth_backends::BackendError;
 use serde::Serialize;
 
 use super::{ApiError, Reply};
+use crate::policy::paths;
 use crate::{Agent, Backends};
 
 pub(super) fn routes() -> Router<Arc<Agent>> {
@@ -24,6 +25,7 @@ pub(super) fn routes() -> Router<Arc<Agent>> {
 
 async fn read(State(agent): State<Arc<Agent>>, Json(call): Json<Read>) -> Result<Response, ApiError> {
     let Backends { volumes, accounts, host, file_systems, folders, shares, names, .. } = &agent.backends;
+    check_path(&agent, &call).await?;
     match call {
         Read::DataDir(data_dir) => reply(volumes.inspect(&data_dir).await),
         Read::DataDirs => reply(volumes.list().await),
@@ -43,11 +45,13 @@ async fn read(State(agent): State<Arc<Agent>>, Json(call): Json<Read>) -> Result
             BackendError::Unavailable(format!("cannot read the network addresses: {error}"))
         })),
         Read::InterfaceRanges => {
-            let ranges = hearth_docker::networks::host_routes::read()?.into_iter();
+            let ranges = hearth_docker::host_routes::read()?.into_iter();
             reply(Ok(Vec::from_iter(ranges.map(|used| (used.range.to_string(), used.user)))))
         }
         Read::Devices { pattern } => reply(host.find_devices(&pattern).await),
-        Read::Approval { uid } => reply(host.check_approval(&uid).await),
+        Read::Approval { uid } => {
+            reply(agent.store.by_uid(&uid).map_or(Ok(()), |object| agent.approvals.check(&object)))
+        }
         Read::Space { path } => reply(file_systems.space(&path).await),
         Read::ReplacedMounts { name, id } => match agent.backends.containers.inspect(&name).await? {
             Some(container) if container.id == id => reply(file_systems.replaced_mounts(&container).await),
@@ -57,6 +61,18 @@ async fn read(State(agent): State<Arc<Agent>>, Json(call): Json<Read>) -> Result
         Read::Shares => reply(shares.read().await),
         Read::ShareConnections => reply(shares.list_connections().await),
         Read::Names => reply(names.read().await),
+    }
+}
+
+async fn check_path(agent: &Agent, call: &Read) -> Result<(), BackendError> {
+    match call {
+        Read::Package { path } => paths::check_package(agent, path),
+        Read::Devices { pattern } => paths::check_devices(pattern),
+        Read::Space { path } => match paths::check_storage(agent, path) {
+            Err(_) if agent.backends.containers.engine_info().await?.data_root == *path => Ok(()),
+            checked => checked,
+        },
+        _ => Ok(()),
     }
 }
 

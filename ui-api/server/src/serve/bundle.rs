@@ -76,7 +76,7 @@ impl Bundle {
             socket_owner: config
                 .agent
                 .as_ref()
-                .map(|_| Owner { uid: rustix::process::geteuid().as_raw(), gid: 0 }),
+                .map(|_| Owner { uid: rustix::process::geteuid().as_raw().into(), gid: 0 }),
         }
     }
 

@@ -167,6 +167,16 @@ mod tests {
     }
 
     #[test]
+    fn attempt_that_could_not_be_checked_is_not_counted() {
+        let ((_, throttle), attempt) = (throttle(), from("192.0.2.1", "ana"));
+        for _ in 0..50 {
+            let check = ready(Err::<Option<()>, _>(super::super::unavailable("the agent is away")));
+            assert!(throttle.run(&attempt, check).now_or_never().is_none(), "it is delayed, not refused");
+        }
+        assert!(throttle.count(&attempt).is_ok());
+    }
+
+    #[test]
     fn limits_an_ipv6_network_across_names() {
         let (_, throttle) = throttle();
         let attempts = (0..100).map(|index| from(&format!("2001:db8::{index}"), &format!("name{index}")));
