@@ -78,7 +78,7 @@ impl Client {
         }
     }
 
-    async fn exchange<R: DeserializeOwned>(
+    pub(crate) async fn exchange<R: DeserializeOwned>(
         &self,
         method: Method,
         path: &str,

@@ -5,9 +5,11 @@ pub mod approvals;
 mod backends;
 pub mod calls;
 mod client;
+pub mod mirror;
 
 pub use backends::RemoteFolders;
 pub use client::{Client, is_agent_away};
+pub use hearth_backends::BackendError;
 
 /// The major version of the protocol. A server and an agent work together only if theirs are equal.
 pub const PROTOCOL: u32 = 1;

@@ -2,13 +2,12 @@
 
 use std::sync::Arc;
 
-use anyhow::Context;
 use hearth_backends::{Accounts, Containers, FileSystems, Folders, Host, Names, Networks, Shares, Volumes};
-use hearth_engine::{OpenOptions, Store, SystemClock};
-use hearth_kinds::Settings;
+use hearth_engine::Store;
 
 use crate::approvals::Approvals;
 use crate::launch::Launcher;
+use crate::mirror::{Mirror, open_store};
 use crate::{Config, policy};
 
 pub struct Agent {
@@ -16,6 +15,7 @@ pub struct Agent {
     pub launcher: Launcher,
     /// Copies of what the server has declared.
     pub store: Store,
+    pub mirror: Mirror,
     pub backends: Backends,
     pub(crate) approvals: Approvals,
 }
@@ -23,14 +23,12 @@ pub struct Agent {
 impl Agent {
     /// Opens the agent's state and starts nothing. The store's lock keeps a second agent out.
     pub async fn open(config: Config, backends: Backends) -> anyhow::Result<Arc<Self>> {
-        let settings = Settings { network_pool: config.network_pool, ..Settings::default() };
-        let (kinds, clock) = (hearth_kinds::all(&settings), Arc::new(SystemClock::start()));
-        let options = OpenOptions { data_dir: config.agent_dir(), kinds, clock };
-        let store = Store::open(options).await.context("opening the agent's store")?;
+        let store = open_store(&config.agent_dir()).await?;
         let is_new_machine = hearth_linux::LinuxAccounts::has_records() == Ok(false);
         let approvals = Approvals::open(&config.agent_dir(), store.clone(), is_new_machine)?;
         let backends = policy::guard(backends, &approvals);
-        Ok(Arc::new(Self { config, launcher: Launcher::default(), store, backends, approvals }))
+        let mirror = Mirror::new(store.clone(), &backends, &config);
+        Ok(Arc::new(Self { config, launcher: Launcher::default(), store, mirror, backends, approvals }))
     }
 }
 

@@ -3,6 +3,7 @@
 use std::net::{Ipv4Addr, SocketAddr};
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
+use std::time::Duration;
 
 use anyhow::Context;
 use hearth_kinds::network::Pool;
@@ -20,6 +21,8 @@ pub struct Config {
     /// The executable of the proxy.
     pub caddy: PathBuf,
     pub launches_server: bool,
+    /// How often everything is reconciled, to find drift.
+    pub resync_interval: Duration,
     pub name_prefix: String,
     pub listen: SocketAddr,
     pub lan_listen: Option<SocketAddr>,
@@ -44,6 +47,7 @@ impl Config {
             },
             caddy: folder.join("caddy"),
             launches_server: false,
+            resync_interval: Duration::from_secs(600),
             name_prefix: "hearth".into(),
             listen: (Ipv4Addr::LOCALHOST, 0).into(),
             lan_listen: None,

@@ -12,6 +12,7 @@ mod policy;
 pub mod launch;
 mod probe;
 pub mod recovery;
+pub mod mirror;
 mod run;
 pub mod socket;
 mod systemd;

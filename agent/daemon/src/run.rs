@@ -38,6 +38,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     let stop = CancellationToken::new();
     let mut tasks = JoinSet::new();
 
+    tasks.spawn(agent.mirror.clone().run(stop.clone()));
     let listener = socket::bind(&config.agent_socket(), config.account.gid)?;
     tasks.spawn(api::serve(api::router(agent.clone()), listener, stop.clone()));
 

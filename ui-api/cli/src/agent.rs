@@ -3,14 +3,18 @@
 use std::io::Write;
 use std::path::PathBuf;
 use std::process::ExitCode;
+use std::time::Duration;
 
 use anyhow::anyhow;
 use clap::{Args, Subcommand};
 use hearth_agent::{Account, Config};
+use hearth_agent_client::{Client, SOCKET_NAME};
 use hearth_server::serve::ServeOptions;
 
 use super::exit::{Exit, Failure, Outcome};
 use super::output::Output;
+
+mod mirror;
 
 /// Run the root service that keeps the machine and launches the server.
 #[derive(Debug, Args)]
@@ -33,6 +37,9 @@ pub(crate) struct Agent {
     /// Do not launch the server; it is started separately with `hearth serve --agent`.
     #[arg(long)]
     no_launch: bool,
+    /// How often everything is checked for manual changes; 10 minutes at the longest.
+    #[arg(long, default_value = "10m", value_parser = hearth_server::duration::parse, value_name = "DURATION")]
+    resync_interval: Duration,
     #[command(subcommand)]
     pub(crate) command: Option<AgentCommand>,
 }
@@ -42,6 +49,12 @@ pub(crate) enum AgentCommand {
     /// Tell the household for five minutes that the agent cannot start.
     #[command(hide = true)]
     RecoveryPage,
+    /// Show the running version, and which store the agent follows.
+    Status,
+    /// Follow the server's store although it was restored or replaced.
+    Adopt,
+    /// Delete what only the agent has after `adopt`, such as shares. Files are kept.
+    Prune,
 }
 
 impl Agent {
@@ -60,6 +73,7 @@ impl Agent {
             account: Account::find(&self.account)?,
             caddy: self.caddy.clone(),
             launches_server: !self.no_launch,
+            resync_interval: self.resync_interval.max(Duration::from_secs(1)),
             name_prefix: settings.name_prefix,
             listen: settings.listen,
             lan_listen: settings.lan_listen,
@@ -90,9 +104,13 @@ pub(crate) fn serve(args: &Agent) -> ExitCode {
     ExitCode::FAILURE
 }
 
-pub(crate) async fn run(args: Agent, _out: &Output) -> Outcome {
+pub(crate) async fn run(args: Agent, out: &Output) -> Outcome {
+    let client = Client::new(args.run_dir.join(SOCKET_NAME));
     match args.command {
         Some(AgentCommand::RecoveryPage) => recovery_page(&args).await,
+        Some(AgentCommand::Status) => mirror::status(&client, out).await,
+        Some(AgentCommand::Adopt) => mirror::adopt(&client, out).await,
+        Some(AgentCommand::Prune) => mirror::prune(&client, out).await,
         None => Err(Failure::usage("`hearth agent` cannot run inside another command")),
     }
 }

@@ -6,6 +6,7 @@
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
+mod agent;
 mod backends;
 mod disk_space;
 mod certificates;

@@ -162,6 +162,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
         }
     }
     merge_proxy_into_docker(&mut issues);
+    merge_into_agent(&mut issues);
     issues.sort_by_key(|issue| (issue.severity, !issue.is_machine_wide));
     Overview { sentence: sentence(objects, &issues, &work), issues, work, shared_apps: Vec::new() }
 }
@@ -230,6 +231,21 @@ fn merge_proxy_into_docker(issues: &mut Vec<Issue>) {
         let id = issues[docker].id.clone();
         let proxy = issues.remove(proxy);
         merge(issues, Issue { id, ..proxy });
+    }
+}
+
+/// The server reaches the whole machine through the agent, so no backend works before the agent does.
+fn merge_into_agent(issues: &mut Vec<Issue>) {
+    let Some(agent) = issues.iter().find(|issue| issue.reason.is_about_agent()) else { return };
+    let (id, message) = (agent.id.clone(), agent.message.clone());
+    let is_consequence = |issue: &mut Issue| match issue.reason {
+        Diagnosis::DockerUnavailable
+        | Diagnosis::ProxyDown
+        | Diagnosis::Status(Reason::BackendUnavailable) => true,
+        _ => issue.id != id && issue.message.contains(&message),
+    };
+    for issue in Vec::from_iter(issues.extract_if(.., is_consequence)) {
+        merge(issues, Issue { id: id.clone(), ..issue });
     }
 }
 

@@ -10,7 +10,7 @@ use crate::resource;
 use crate::serve::manifests::ManifestsStatus;
 
 /// Further objects are only counted.
-const MAX_NAMED: usize = 5;
+pub(super) const MAX_NAMED: usize = 5;
 
 /// Checks that the proxy is ready, and names the port of the apps.
 pub(super) fn check_app_port(store: &Store, address: std::net::IpAddr, port: u16) -> Check {

@@ -2,7 +2,9 @@
 
 use hearth_engine::{Engine, Store};
 
-use super::{Check, ClockReading, backends, certificates, clock, disk_space, objects, store};
+use super::{
+    Check, CheckStatus, ClockReading, agent, backends, certificates, clock, disk_space, objects, store,
+};
 use crate::serve::manifests::ManifestsFolder;
 use crate::serve::wiring::Backends;
 use crate::server::MachineAccess;
@@ -23,17 +25,15 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
     let clock = &**store.clock();
     let data_dir = store.data_dir();
     let mut checks = Vec::new();
-    let mut machine = parts.machine;
-    if let Some(agent) = machine.and_then(|machine| machine.agent.as_ref()) {
-        match agent.check_health().await {
-            Ok(()) => checks.push(Check::ok("agent", "the agent answered")),
-            Err(error) => {
-                checks.push(backends::agent_failure(&error));
-                // Its other checks would blame Docker and the disks.
-                machine = None;
-            }
-        }
+    if let Some(MachineAccess { agent: Some(client), mirror: Some(mirror), .. }) = parts.machine {
+        checks.push(match client.check_health().await {
+            Ok(()) => agent::check_agent(&mirror.state()),
+            Err(error) => backends::agent_failure(&error),
+        });
     }
+    // Without the agent, the checks of the machine and of the controllers would only repeat its failure.
+    let is_connected = checks.iter().all(|check| check.status != CheckStatus::Failure);
+    let machine = parts.machine.filter(|_| is_connected);
     if let Some(MachineAccess { backends, http_port, addresses, .. }) = machine {
         let (docker, proxy, names) = tokio::join!(
             backends::check_docker(&*backends.containers, clock),
@@ -54,8 +54,10 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
     checks.extend(store::check_running_store(store, parts.started.age(clock)));
     checks.extend(certificates::check_files(data_dir, clock.now()));
     checks.extend(parts.manifests.map(|folder| objects::check_manifests(&folder.status())));
-    checks.push(objects::check_objects(store));
-    checks.extend(parts.engine.map(objects::check_controllers));
+    if is_connected {
+        checks.push(objects::check_objects(store));
+        checks.extend(parts.engine.map(objects::check_controllers));
+    }
     checks.extend(objects::check_pauses(store));
     checks.extend(parts.engine.into_iter().flat_map(objects::check_orphans));
     checks

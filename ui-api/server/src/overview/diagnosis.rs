@@ -57,8 +57,14 @@ impl Diagnosis {
             | Self::SambaUnavailable
             | Self::ServerPaused
             | Self::NamespacePaused => true,
-            Self::Status(reason) => matches!(reason, Reason::ObserveOnly | Reason::DiskFull),
+            Self::Status(reason) => {
+                matches!(reason, Reason::ObserveOnly | Reason::DiskFull) || self.is_about_agent()
+            }
         }
+    }
+
+    pub(super) fn is_about_agent(self) -> bool {
+        matches!(self, Self::Status(Reason::AgentUnavailable | Reason::AgentRefused))
     }
 
     /// What to do on the command line.
@@ -88,7 +94,9 @@ impl Diagnosis {
     pub(super) fn severity(self, subject: &Object, cause: &Object) -> Severity {
         match (self, summary_of(subject)) {
             (Self::NamesUnavailable | Self::SambaUnavailable, _) => Severity::Degraded,
-            (Self::DockerUnavailable | Self::ProxyDown, _) => Severity::Failed,
+            (Self::DockerUnavailable | Self::ProxyDown | Self::Status(Reason::AgentUnavailable), _) => {
+                Severity::Failed
+            }
             (Self::Status(Reason::DeviceMissing | Reason::FolderMissing), _) => Severity::NeedsYou,
             (_, Some(Summary::Failed)) => Severity::Failed,
             (_, Some(Summary::Degraded)) if is_main_service_down(subject) => Severity::Failed,

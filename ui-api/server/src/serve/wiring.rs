@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Context;
+use hearth_agent_client::mirror::Mirror;
 use hearth_agent_client::{Client, RemoteFolders};
 use hearth_backends::{
     Accounts, Containers, Events, FileSystems, Folders, Host, Images, Names, Networks, Proxy, Shares, Volumes,
@@ -65,10 +66,22 @@ impl From<Machine> for Backends {
     }
 }
 
+impl Backends {
+    /// Makes the calls that need a declaration wait until the agent has it.
+    fn wait_for(&mut self, mirror: &Mirror) {
+        self.containers = mirror.barrier(self.containers.clone());
+        self.networks = mirror.barrier(self.networks.clone());
+        self.images = mirror.barrier(self.images.clone());
+        self.accounts = mirror.barrier(self.accounts.clone());
+        self.host = mirror.barrier(self.host.clone());
+    }
+}
+
 /// The running controllers.
 pub struct Controllers {
     backends: Backends,
     engine: Engine,
+    mirror: Option<Mirror>,
     manifests: Option<ManifestsFolder>,
     stop: CancellationToken,
     running: Vec<JoinHandle<()>>,
@@ -85,6 +98,7 @@ impl Controllers {
             addresses: Addresses::follow(agent.clone()).await,
             agent,
             backends: self.backends.clone(),
+            mirror: self.mirror.clone(),
             naming: Naming::new(&config.name_prefix),
             http_port: config.edge_http_port,
         }
@@ -226,10 +240,13 @@ pub(super) fn proxy_access(config: &Config) -> Option<ProxyAccess> {
 /// If Hearth's own resources cannot be written to the store.
 pub async fn start_controllers(
     store: &Store,
-    backends: Backends,
+    mut backends: Backends,
     catalog: Arc<dyn CatalogCopies>,
     config: &Config,
 ) -> anyhow::Result<Controllers> {
+    let agent = config.agent.as_ref().map(Client::new);
+    let mirror = agent.map(|agent| Mirror::new(store.clone(), agent));
+    mirror.iter().for_each(|mirror| backends.wait_for(mirror));
     let mut engine = build_engine(store, &backends, config);
     engine.add(CatalogSourceController::new(catalog));
     let bundle = Bundle::new(config);
@@ -242,11 +259,12 @@ pub async fn start_controllers(
     let bundle = tokio::spawn(bundle.keep_applied(store.clone(), stop.clone()));
     let manifests = config.manifests.clone().map(ManifestsFolder::new);
     let folder = manifests.clone().map(|folder| tokio::spawn(folder.run(store.clone(), stop.clone())));
-    let running = [controllers, bundle].into_iter().chain(folder).collect();
-    Ok(Controllers { backends, engine, manifests, stop, running })
+    let mirroring = mirror.clone().map(|mirror| tokio::spawn(mirror.run(stop.clone())));
+    let running = [controllers, bundle].into_iter().chain(folder).chain(mirroring).collect();
+    Ok(Controllers { backends, engine, mirror, manifests, stop, running })
 }
 
-/// Creates the engine with the controllers of the machine.
+/// Creates the engine with the controllers of the machine, except those that an agent runs.
 pub fn build_engine(store: &Store, backends: &Backends, config: &Config) -> Engine {
     let (naming, pool) = (Naming::new(&config.name_prefix), config.network_pool);
     let mut engine = Engine::new(store.clone(), store.epoch().unsigned_abs());
@@ -280,14 +298,16 @@ pub fn build_engine(store: &Store, backends: &Backends, config: &Config) -> Engi
         true => routes,
         false => routes.with_dashboard(dashboard_hosts(), API_SOCKET_IN_CONTAINER),
     });
-    engine.add(FolderController::new(store.clone(), backends.folders.clone()));
-    engine.add(ShareController::new(
-        store.clone(),
-        backends.shares.clone(),
-        backends.folders.clone(),
-        "hearth.local".into(),
-    ));
-    engine.add(MdnsNameController::new(backends.names.clone()));
+    if config.agent.is_none() {
+        engine.add(FolderController::new(store.clone(), backends.folders.clone()));
+        engine.add(ShareController::new(
+            store.clone(),
+            backends.shares.clone(),
+            backends.folders.clone(),
+            "hearth.local".into(),
+        ));
+        engine.add(MdnsNameController::new(backends.names.clone()));
+    }
     let apps = AppController::new(store.clone(), backends.volumes.clone());
     engine.add_with_slots(apps.with_settings(app_settings::load(config)), INSTALL_SLOTS);
     engine.add(UserController::new(store.clone(), backends.accounts.clone()));

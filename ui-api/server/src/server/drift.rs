@@ -13,6 +13,7 @@ use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::logs::unavailable;
 use super::state::{ServerAccess, ServerAuthorizer};
 
 #[derive(Clone, Copy, Debug, Deserialize)]
@@ -139,11 +140,19 @@ impl DriftDecision<'_> {
                 "it does not exist any more, so there is nothing to accept; to agree, delete the object";
             return Err(self.invalid(&[Problem::new("spec", message)]));
         }
-        let engine = self.access.state().engine.as_ref();
-        let accepted =
-            engine.and_then(|engine| engine.accept_changes(object, differences)).ok_or_else(|| {
-                self.failure(WriteError::Conflict("no controller of its kind runs on this server".into()))
-            })?;
+        let state = self.access.state();
+        let accepted = match state.mirror_of(&object.kind) {
+            Some(mirror) => Some(
+                mirror
+                    .accept_changes(object, differences)
+                    .await
+                    .map_err(|error| unavailable(&error.to_string()))?,
+            ),
+            None => state.engine.as_ref().and_then(|engine| engine.accept_changes(object, differences)),
+        };
+        let accepted = accepted.ok_or_else(|| {
+            self.failure(WriteError::Conflict("no controller of its kind runs on this server".into()))
+        })?;
         let spec = accepted.map_err(|problems| self.invalid(&problems))?;
         let (drift_id, generation) = (self.request.drift_id.clone(), object.metadata.generation);
         let change = move |old: &Object| {

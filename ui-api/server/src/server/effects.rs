@@ -22,6 +22,10 @@ const DATA_DIRECTORY: &str = "data directory";
 /// If a backend is unavailable, so that the effects are unknown.
 pub(super) async fn of(access: &ServerAccess, object: &Object) -> Result<Vec<String>, Unavailable> {
     let Some(engine) = &access.state().engine else { return Ok(Vec::new()) };
+    if let Some(mirror) = access.state().mirror_of(&object.kind) {
+        let steps = mirror.preview(object).await.map_err(|error| Unavailable(error.to_string()))?;
+        return Ok(own_effects(object, &steps).into_iter().map(|effect| effect.description).collect());
+    }
     let preview = Preview { store: access.store(), engine };
     let effects = tokio::time::timeout(TIMEOUT, preview.effects_of(object, 0)).await;
     let mut effects = effects

@@ -135,6 +135,6 @@ impl ReadableContainer {
     }
 }
 
-fn unavailable(reason: &str) -> ApiError {
+pub(super) fn unavailable(reason: &str) -> ApiError {
     ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable", reason)
 }

@@ -74,6 +74,20 @@ pub(super) async fn metrics(Authorized(access): Authorized) -> Response {
     if let Some(folder) = &access.state().manifests {
         folder_metrics(&mut text, &folder.status());
     }
+    if let Some(mirror) = access.state().mirror() {
+        let counters = mirror.metrics().await;
+        let is_up = [(String::new(), u64::from(counters.is_some()))];
+        metric(&mut text, "hearth_agent_up", "gauge", "Whether the agent answers", &is_up);
+        for counter in counters.into_iter().flatten() {
+            metric(
+                &mut text,
+                &counter.name,
+                "counter",
+                "Counted by the agent since its start",
+                &counter.samples,
+            );
+        }
+    }
     ([(CONTENT_TYPE, "text/plain; version=0.0.4")], text).into_response()
 }
 

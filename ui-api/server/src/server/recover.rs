@@ -5,6 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use axum::Json;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
+use hearth_agent_client::mirror::Mirror;
 use hearth_controllers::naming::Naming;
 use hearth_engine::{Query, Store, WriteOptions};
 use hearth_kinds::{App, SYSTEM};
@@ -29,6 +30,8 @@ pub struct MachineAccess {
     /// `None` if the server accesses the machine itself.
     pub agent: Option<hearth_agent_client::Client>,
     pub addresses: Addresses,
+    /// `None` without an agent.
+    pub mirror: Option<Mirror>,
     pub naming: Naming,
     /// The HTTP port of the apps.
     pub http_port: u16,

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use axum::Json;
-use hearth_engine::diagnostics::Diagnostics;
+use hearth_engine::engine::Resync;
 use serde_json::{Value, json};
 
 use super::state::Authorized;
@@ -11,29 +11,25 @@ use super::state::Authorized;
 /// Shorter than the timeout of clients, which is one minute.
 const TIMEOUT: Duration = Duration::from_secs(50);
 
-const POLL_INTERVAL: Duration = Duration::from_millis(2);
-
-/// Queues every object for its controller, waits until all are reconciled, and returns the counts.
+/// Queues every object for its controller, also in the agent, waits until all are reconciled, and returns the counts.
 pub(super) async fn reconcile_all(Authorized(access): Authorized) -> Json<Value> {
     let Some(engine) = &access.state().engine else {
         return Json(json!({ "isIdle": true, "reconciles": 0, "steps": 0, "milliseconds": 0 }));
     };
     let clock = access.store().clock();
-    let (started, before) = (clock.elapsed(), engine.diagnostics());
-    engine.reconcile_all();
-    let mut is_idle = engine.is_idle();
-    while !is_idle && clock.elapsed().saturating_sub(started) < TIMEOUT {
-        clock.sleep(POLL_INTERVAL).await;
-        is_idle = engine.is_idle();
-    }
-    let (after, took) = (engine.diagnostics(), clock.elapsed().saturating_sub(started));
-    let since = |count: fn(&Diagnostics) -> u64| -> u64 {
-        after.iter().map(count).sum::<u64>().saturating_sub(before.iter().map(count).sum())
+    let started = clock.elapsed();
+    let agent = async {
+        match access.state().mirror() {
+            // An agent that does not answer is not idle.
+            Some(mirror) => mirror.resync().await.unwrap_or_default(),
+            None => Resync { is_idle: true, ..Resync::default() },
+        }
     };
+    let (own, agent) = tokio::join!(engine.resync(TIMEOUT), agent);
     Json(json!({
-        "isIdle": is_idle,
-        "reconciles": since(|controller| controller.reconciles),
-        "steps": since(|controller| controller.steps),
-        "milliseconds": u64::try_from(took.as_millis()).unwrap_or(u64::MAX),
+        "isIdle": own.is_idle && agent.is_idle,
+        "reconciles": own.reconciles + agent.reconciles,
+        "steps": own.steps + agent.steps,
+        "milliseconds": u64::try_from(clock.elapsed().saturating_sub(started).as_millis()).unwrap_or(u64::MAX),
     }))
 }

@@ -4,6 +4,8 @@ use std::sync::Arc;
 
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
+use hearth_agent_client::mirror::Mirror;
+use hearth_agent_client::mirror::copy::is_run_by_agent;
 use hearth_backends::Containers;
 use hearth_engine::{Engine, Store};
 use hearth_wire::{Access, AccessRequest, ApiError, Authorizer, Caller};
@@ -32,6 +34,17 @@ pub(super) struct ServerState {
     pub(super) started: ClockReading,
     /// Cancelled when the server stops.
     pub(super) closing: CancellationToken,
+}
+
+impl ServerState {
+    pub(super) fn mirror(&self) -> Option<&Mirror> {
+        self.machine.as_ref()?.mirror.as_ref()
+    }
+
+    /// The mirror, if the controller of this kind runs in the agent.
+    pub(super) fn mirror_of(&self, kind: &str) -> Option<&Mirror> {
+        self.mirror().filter(|_| is_run_by_agent(kind))
+    }
 }
 
 pub(super) type ServerAuthorizer = Authorizer<ServerState>;

@@ -1,4 +1,4 @@
-//! The machine as the only Node, with what Docker reports about it.
+//! The machine as the only Node, with what Docker and the agent report about it.
 //!
 //! Unknown fields are omitted, or empty if clients require them. There are no change notifications, so watches poll.
 
@@ -10,9 +10,10 @@ use axum::extract::{Query, State};
 use axum::http::{HeaderMap, Uri};
 use axum::response::Response;
 use futures::{StreamExt, stream};
+use hearth_agent_client::mirror::AgentState;
 use hearth_backends::containers::EngineInfo;
 use hearth_engine::{Key, Object};
-use hearth_meta::{KindInfo, Scope, Timestamp, labels};
+use hearth_meta::{KindInfo, Scope, Time, Timestamp, labels};
 use hearth_wire::{AccessRequest, ApiError, Caller, ComputedObjects, serve_computed};
 use serde_json::{Value, json};
 
@@ -176,6 +177,9 @@ async fn node(access: &ServerAccess) -> Object {
     if capacity != json!({}) {
         (status["capacity"], status["allocatable"]) = (capacity.clone(), capacity);
     }
+    if let Some(mirror) = access.state().mirror() {
+        add_agent(&mut status, &mirror.state());
+    }
     let value = json!({
         "apiVersion": "v1",
         "kind": "Node",
@@ -188,6 +192,25 @@ async fn node(access: &ServerAccess) -> Object {
         "status": status,
     });
     Object::from_value(value).expect("it is an object")
+}
+
+/// Adds the last heartbeat as `agent`, and the condition `AgentReady`.
+fn add_agent(status: &mut Value, agent: &AgentState) {
+    let (is_ready, reason, message) = match (&agent.problem, &agent.heartbeat) {
+        (Some(problem), _) => ("False", problem.reason.as_str(), problem.message.as_str()),
+        (None, Some(_)) => ("True", "AgentResponding", "The agent responds"),
+        (None, None) => ("Unknown", "Connecting", "The agent has not answered yet"),
+    };
+    let mut condition = json!({
+        "type": "AgentReady", "status": is_ready, "reason": reason, "message": message,
+        "lastTransitionTime": Time(agent.since),
+    });
+    if let Some(heartbeat) = &agent.heartbeat {
+        condition["lastHeartbeatTime"] = json!(Time(heartbeat.at));
+        status["nodeInfo"]["bootID"] = json!(heartbeat.boot_id);
+        status["agent"] = json!(heartbeat);
+    }
+    status["conditions"] = json!([status["conditions"][0], condition]);
 }
 
 /// If Docker does not answer, the condition is `Unknown`, not `False`.
@@ -207,7 +230,14 @@ fn condition(failure: Option<&String>, since: Timestamp, now: Timestamp) -> Valu
 fn comparable(node: &Object) -> Value {
     let mut value = node.to_value();
     value["metadata"]["resourceVersion"] = Value::Null;
-    value["status"]["conditions"][0]["lastHeartbeatTime"] = Value::Null;
+    for time in [
+        "/conditions/0/lastHeartbeatTime",
+        "/conditions/1/lastHeartbeatTime",
+        "/agent/at",
+        "/agent/lastContact",
+    ] {
+        value["status"].pointer_mut(time).map(Value::take);
+    }
     value
 }
 

@@ -1,0 +1,97 @@
+//! Writes the statuses of the objects that the agent reconciles: its own, or why there is no current one.
+
+use std::collections::BTreeMap;
+
+use futures::future::join_all;
+use hearth_engine::controller::Blocked;
+use hearth_engine::store::{EventKind, NewEvent};
+use hearth_engine::{Object, Query, Store, WriteError};
+use hearth_meta::condition::with_transition_times;
+use hearth_meta::{CommonStatus, Condition, ConditionStatus, ObjectRef, Reason, ReasonClass, Summary, Time};
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::Mirror;
+use super::copy::KINDS;
+
+/// Both maps have UIDs as keys.
+pub(super) async fn write_statuses(
+    store: &Store,
+    statuses: &BTreeMap<String, Value>,
+    rejected: &BTreeMap<String, String>,
+) {
+    write_each(store, |object| {
+        let status = statuses.get(object.uid());
+        let generation = status.and_then(|status| status["observedGeneration"].as_i64());
+        let observe_only = store.observe_only().filter(|_| generation != object.metadata.generation);
+        let (reason, message) = match (rejected.get(object.uid()), observe_only) {
+            (Some(message), _) => (Reason::InvalidSpec, message.clone()),
+            (None, Some(message)) => (Reason::ObserveOnly, message),
+            // Without a generation it was not reconciled yet.
+            (None, None) => return generation.and(status).cloned(),
+        };
+        Some(blocked_status(store, object, &Blocked { reason, message }))
+    })
+    .await;
+}
+
+/// Records that the agent is silent or refuses this server, also in the status of everything that it reconciles.
+pub(super) async fn report_problem(mirror: &Mirror, problem: Blocked) {
+    set_problem(mirror, Some(problem.clone())).await;
+    write_each(&mirror.store, |object| Some(blocked_status(&mirror.store, object, &problem))).await;
+}
+
+/// Emits one event when a problem begins, and one when it ends.
+pub(super) async fn set_problem(mirror: &Mirror, problem: Option<Blocked>) {
+    if mirror.state.borrow().problem == problem {
+        return;
+    }
+    let store = &mirror.store;
+    mirror.state.send_modify(|state| (state.problem, state.since) = (problem.clone(), store.clock().now()));
+    let (kind, reason, message) = match problem {
+        Some(problem) => (EventKind::Warning, problem.reason.to_string(), problem.message),
+        None => (EventKind::Normal, "AgentConnected".into(), "Connected to the agent again".into()),
+    };
+    tracing::warn!("{message}");
+    let (about, uid) = (ObjectRef::cluster("Node", "agent"), store.lineage().to_owned());
+    store.record_event(NewEvent { about, uid, kind, reason, message, reporter: "mirror".into() }).await;
+}
+
+/// A write that fails is repeated with the next heartbeat.
+async fn write_each(store: &Store, status_of: impl Fn(&Object) -> Option<Value>) {
+    let mut writes = Vec::new();
+    for kind in KINDS.iter().filter(|kind| kind.is_run_by_agent) {
+        for object in store.list(&Query::of(kind.name)).items {
+            if let Some(status) = status_of(&object).filter(|status| status != object.status()) {
+                writes.push(async move { store.update_status(&object.key(), object.uid(), status).await });
+            }
+        }
+    }
+    for error in join_all(writes).await.into_iter().filter_map(Result::err) {
+        if !matches!(error, WriteError::NotFound(_)) {
+            tracing::warn!(error = %error, "could not write a status of the agent");
+        }
+    }
+}
+
+/// Keeps what was last observed, such as the path of a Folder, since unknown is not absent.
+fn blocked_status(store: &Store, object: &Object, problem: &Blocked) -> Value {
+    let summary = match problem.reason.class() {
+        ReasonClass::NeedsInput => Summary::NeedsYou,
+        _ if object.is_terminating() => Summary::Removing,
+        ReasonClass::Permanent => Summary::Failed,
+        _ => Summary::Degraded,
+    };
+    let before = CommonStatus::deserialize(object.status()).unwrap_or_default().conditions;
+    let ready = Condition::new("Ready", ConditionStatus::Unknown, problem.reason, &problem.message);
+    let mut fields = object.status().as_object().cloned().unwrap_or_default();
+    fields.retain(|name, _| !["blockedBy", "progress", "nextTryAt"].contains(&name.as_str()));
+    let mut status = Value::Object(fields);
+    status["observedGeneration"] = json!(object.metadata.generation);
+    status["summary"] = json!(summary);
+    status["reason"] = json!(problem.reason);
+    status["message"] = json!(problem.message);
+    status["conditions"] =
+        json!(with_transition_times(&[ready], &before, &object.metadata, Time(store.clock().now())));
+    status
+}

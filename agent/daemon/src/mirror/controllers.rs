@@ -1,0 +1,15 @@
+//! The controllers that the agent runs. They are those of `hearth serve`, over the store of copies.
+
+use hearth_controllers::{FolderController, MdnsNameController, ShareController};
+use hearth_engine::{Engine, Store};
+
+use crate::Backends;
+
+pub(super) fn build_engine(store: &Store, backends: &Backends) -> Engine {
+    let Backends { folders, shares, names, .. } = backends.clone();
+    let mut engine = Engine::new(store.clone(), store.epoch().unsigned_abs());
+    engine.add(FolderController::new(store.clone(), folders.clone()));
+    engine.add(ShareController::new(store.clone(), shares, folders, "hearth.local".into()));
+    engine.add(MdnsNameController::new(names));
+    engine
+}

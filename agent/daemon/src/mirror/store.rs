@@ -1,0 +1,35 @@
+//! Opens the agent's store, which has only the mirrored kinds.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use anyhow::Context;
+use hearth_agent_client::mirror::copy::find_kind;
+use hearth_engine::{OpenOptions, Store, SystemClock};
+use hearth_kinds::Settings;
+use hearth_meta::KindInfo;
+
+pub(crate) async fn open_store(directory: &Path) -> anyhow::Result<Store> {
+    let kinds = hearth_kinds::all(&Settings::default()).into_iter().filter_map(for_copies).collect();
+    let clock = Arc::new(SystemClock::start());
+    let store = Store::open(OpenOptions { data_dir: directory.to_owned(), kinds, clock }).await.with_context(|| {
+        format!("opening the agent's store; if it is damaged, move {}/store.* away and the server fills a new one", directory.display())
+    })?;
+    // An older copy needs no decision by a person: the server brings it up to date.
+    if store.observe_only().is_some() {
+        store.accept("agent").await.context("accepting an older copy of the agent's store")?;
+    }
+    Ok(store)
+}
+
+fn for_copies(mut kind: KindInfo) -> Option<KindInfo> {
+    find_kind(kind.kind)?;
+    // Copies skip intermediate states, so two that swapped a subnet or a host name would block each other forever.
+    // A Share claims its own name, which cannot change.
+    kind.claims = kind.claims.filter(|_| kind.kind == "Share");
+    // Only specs are checked against the schema, and the rest of it is most of its memory.
+    if let Some(status) = kind.schema.as_mut().and_then(|schema| schema.pointer_mut("/properties/status")) {
+        *status = serde_json::json!({ "type": "object" });
+    }
+    Some(kind)
+}

@@ -1,0 +1,49 @@
+//! `hearth agent status`, `adopt` and `prune`. They work without the server.
+
+use hearth_agent_client::mirror::messages::{ADOPT, Copies, Heartbeat, PRUNE, STATUS};
+use hearth_agent_client::{BackendError, Client};
+use hearth_meta::Timestamp;
+use hearth_server::duration;
+
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+
+pub(super) async fn status(client: &Client, out: &Output) -> Outcome {
+    let agent: Heartbeat = client.post(STATUS, &()).await.map_err(failure)?;
+    let ago = |time: Option<Timestamp>| match time {
+        Some(time) => format!("{} ago", duration::format(agent.at.as_second() - time.as_second())),
+        None => "not since the agent started".to_owned(),
+    };
+    let store = agent.lineage.as_deref().unwrap_or("that of the next server");
+    out.line(&format!("Version:       {}", agent.version));
+    out.line(&format!("Store:         {store} ({} objects)", agent.copies));
+    out.line(&format!("Last contact:  {}", ago(agent.last_contact)));
+    out.line(&format!("Last applied:  {}", ago(agent.last_applied)));
+    out.line(&format!("Docker:        {}", agent.docker_problem.as_deref().unwrap_or("reachable")));
+    let Some(refusal) = &agent.refusal else { return Ok(Exit::Done) };
+    out.line(refusal);
+    Ok(Exit::Differs)
+}
+
+pub(super) async fn adopt(client: &Client, out: &Output) -> Outcome {
+    let () = client.post(ADOPT, &()).await.map_err(failure)?;
+    out.line("The agent follows the server's store from now on. Nothing was deleted.");
+    out.note("`hearth doctor` lists objects that only the agent has.");
+    Ok(Exit::Done)
+}
+
+pub(super) async fn prune(client: &Client, out: &Output) -> Outcome {
+    let pruned: Copies = client.post(PRUNE, &()).await.map_err(failure)?;
+    pruned.values().for_each(|object| out.line(&format!("{object} deleted")));
+    if pruned.is_empty() {
+        out.line("Nothing is left over from `hearth agent adopt`.");
+    }
+    Ok(Exit::Done)
+}
+
+fn failure(error: BackendError) -> Failure {
+    match error {
+        BackendError::Unavailable(message) => Failure::new(Exit::Unreachable, message),
+        other => Failure::new(Exit::Rejected, other.to_string()),
+    }
+}
