@@ -92,15 +92,7 @@ impl Transport {
     pub(crate) async fn post(&self, path: &str, json: Bytes) -> Result<Bytes, Error> {
         let request =
             Request::post(path).header(CONTENT_TYPE, "application/json").body(bollard::body_full(json))?;
-        let response = self.clone().send(request).await?;
-        let status = response.status();
-        let body = response.into_body().collect().await?.to_bytes();
-        if status.is_success() {
-            return Ok(body);
-        }
-        let json: Option<serde_json::Value> = serde_json::from_slice(&body).ok();
-        let message = json.as_ref().and_then(|json| json["message"].as_str()).unwrap_or_default().to_owned();
-        Err(Error::DockerResponseServerError { status_code: status.as_u16(), message })
+        read_body(self.clone().send(request).await?).await
     }
 
     /// Requests Docker's API version and uses the newest one that both sides support.
@@ -109,6 +101,10 @@ impl Transport {
         let response = self.send_unversioned(ping).await?;
         let newest = response.headers().get("api-version").and_then(|value| value.to_str().ok());
         let Some(newest) = newest.and_then(Version::parse) else {
+            // The gate says why it cannot reach Docker.
+            if response.status() == StatusCode::SERVICE_UNAVAILABLE {
+                read_body(response).await?;
+            }
             return Err(Error::APIVersionParseError {});
         };
         if newest < MIN_VERSION {
@@ -145,4 +141,16 @@ impl Transport {
             *cached_version = version;
         }
     }
+}
+
+/// The body of a successful response, or the error that it describes.
+async fn read_body(response: Response<Incoming>) -> Result<Bytes, Error> {
+    let status = response.status();
+    let body = response.into_body().collect().await?.to_bytes();
+    if status.is_success() {
+        return Ok(body);
+    }
+    let json: Option<serde_json::Value> = serde_json::from_slice(&body).ok();
+    let message = json.as_ref().and_then(|json| json["message"].as_str()).unwrap_or_default().to_owned();
+    Err(Error::DockerResponseServerError { status_code: status.as_u16(), message })
 }

@@ -1,0 +1,161 @@
+//! Accepts connections and answers one request on each, so that no request can hide behind another.
+
+use std::convert::Infallible;
+use std::path::PathBuf;
+use std::sync::Arc;
+use std::time::Duration;
+
+use bytes::Bytes;
+use http::header::{CONTENT_ENCODING, TRANSFER_ENCODING, UPGRADE};
+use http::request::Parts;
+use http::{Method, Request};
+use http_body_util::BodyExt;
+use hyper::body::{Body, Incoming};
+use hyper::server::conn::http1;
+use hyper::service::service_fn;
+use hyper_util::rt::{TokioIo, TokioTimer};
+use serde_json::json;
+use tokio::net::{UnixListener, UnixStream};
+use tokio::sync::Semaphore;
+
+use crate::call::{self, Call};
+use crate::upstream::{Reply, Upstream, json_reply};
+use crate::{Declarations, GateError, Rule, redact};
+
+/// Further connections wait. Each needs two of the 1024 file descriptors that a service gets by default.
+const MAX_CONNECTIONS: usize = 256;
+/// A container with a very large environment.
+const MAX_BODY_BYTES: u64 = 1 << 20;
+/// Requests with a body that are in memory at the same time.
+const MAX_BODIES: usize = 16;
+const MAX_HEAD_BYTES: usize = 32 << 10;
+/// For the head of a request, and again for its body.
+const READ_TIMEOUT: Duration = Duration::from_secs(30);
+/// Accepting fails while the process has no file descriptors left.
+const ACCEPT_RETRY: Duration = Duration::from_millis(100);
+const MAX_MESSAGE_CHARS: usize = 400;
+
+/// Limits that come from the agent's configuration, never from the server.
+#[derive(Clone, Debug)]
+pub struct Settings {
+    /// Docker's own socket.
+    pub docker: PathBuf,
+    /// Only what is below these directories can be mounted.
+    pub bind_roots: Vec<PathBuf>,
+    /// Ports of the host that no container gets, even while they are free.
+    pub reserved_ports: Vec<u16>,
+}
+
+pub struct Gate {
+    settings: Settings,
+    declarations: Arc<dyn Declarations>,
+    bodies: Semaphore,
+}
+
+/// One request on its way through the gate.
+pub(crate) struct Exchange<'a> {
+    pub(crate) settings: &'a Settings,
+    pub(crate) declarations: &'a dyn Declarations,
+    pub(crate) docker: Upstream<'a>,
+}
+
+impl Gate {
+    pub fn new(settings: Settings, declarations: Arc<dyn Declarations>) -> Self {
+        Self { settings, declarations, bodies: Semaphore::new(MAX_BODIES) }
+    }
+
+    /// Serves until the future is dropped, which also ends all connections.
+    pub async fn serve(self, listener: UnixListener) {
+        let gate = Arc::new(self);
+        let mut connections = tokio::task::JoinSet::new();
+        loop {
+            tokio::select! {
+                Some(_) = connections.join_next() => {}
+                accepted = listener.accept(), if connections.len() < MAX_CONNECTIONS => match accepted {
+                    Ok((stream, _)) => drop(connections.spawn(Arc::clone(&gate).serve_connection(stream))),
+                    Err(_) => tokio::time::sleep(ACCEPT_RETRY).await,
+                },
+            }
+        }
+    }
+
+    async fn serve_connection(self: Arc<Self>, stream: UnixStream) {
+        let service = service_fn(|request| async { Ok::<_, Infallible>(self.answer(request).await) });
+        let connection = http1::Builder::new()
+            .keep_alive(false)
+            .timer(TokioTimer::new())
+            .header_read_timeout(READ_TIMEOUT)
+            .max_buf_size(MAX_HEAD_BYTES)
+            .serve_connection(TokioIo::new(stream), service);
+        if connection.await.is_err_and(|error| error.is_parse()) {
+            self.declarations.report(Rule::Unsupported, "the request is not valid HTTP/1.1").await;
+        }
+    }
+
+    async fn answer(&self, request: Request<Incoming>) -> Reply {
+        let (head, body) = request.into_parts();
+        let error = match self.pass(&head, body).await {
+            Ok(reply) => return reply,
+            Err(error) => error,
+        };
+        if let GateError::Refused(rule, message) = &error {
+            let message = format!("{} {:.100}: {message}", head.method, head.uri.path());
+            self.declarations.report(*rule, &printable(&message)).await;
+        }
+        json_reply(error.status(), &json!({ "message": printable(&error.to_string()) }))
+    }
+
+    async fn pass(&self, head: &Parts, body: Incoming) -> Result<Reply, GateError> {
+        for header in [UPGRADE, TRANSFER_ENCODING, CONTENT_ENCODING] {
+            Rule::Unsupported
+                .require(!head.headers.contains_key(&header), || format!("header {header} is not allowed"))?;
+        }
+        let _permit = if body.is_end_stream() { None } else { self.bodies.acquire().await.ok() };
+        let (version, call) = call::parse(&head.method, &head.uri, &read(body).await?)?;
+        if head.method != Method::GET {
+            self.declarations.check_server()?;
+        }
+        let docker = Upstream { socket: &self.settings.docker, version };
+        let exchange = Exchange { settings: &self.settings, declarations: &*self.declarations, docker };
+        Box::pin(exchange.execute(call)).await
+    }
+}
+
+impl Exchange<'_> {
+    async fn execute(&self, call: Call) -> Result<Reply, GateError> {
+        let docker = &self.docker;
+        match call {
+            Call::Ping => docker.forward(Method::GET, "/_ping").await,
+            Call::Info => redact::info(docker).await,
+            Call::Events(query) => redact::events(docker, &query).await,
+            Call::ListContainers(query) => redact::containers(docker, &query).await,
+            Call::CreateContainer(name, body) => self.create_container(&name, &body).await,
+            Call::CreateTemporary(body) => self.create_temporary(&body).await,
+            Call::Container(name, action, query) => self.use_container(&name, action, &query).await,
+            Call::ListNetworks(query) => redact::networks(docker, &query).await,
+            Call::InspectNetwork(name) => self.inspect_network(&name).await,
+            Call::CreateNetwork(body) => self.create_network(&body).await,
+            Call::RemoveNetwork(name) => self.remove_network(&name).await,
+            Call::Connect(network, body) => self.connect(&network, body).await,
+            Call::Disconnect(network, body) => self.disconnect(&network, body).await,
+            Call::InspectImage(name) => docker.forward(Method::GET, &format!("/images/{name}/json")).await,
+            Call::PullImage { repository, tag } => self.pull_image(&repository, &tag).await,
+            Call::RemoveImage(name) => self.remove_image(&name).await,
+        }
+    }
+}
+
+async fn read(body: Incoming) -> Result<Bytes, GateError> {
+    let fits = body.size_hint().exact().is_some_and(|size| size <= MAX_BODY_BYTES);
+    Rule::Unsupported.require(fits, || format!("the body must have at most {MAX_BODY_BYTES} bytes"))?;
+    match tokio::time::timeout(READ_TIMEOUT, body.collect()).await {
+        Ok(Ok(body)) => Ok(body.to_bytes()),
+        _ => Err(GateError::Unavailable("the body of the request did not arrive".into())),
+    }
+}
+
+/// Messages quote the request, and end up in logs and terminals.
+fn printable(message: &str) -> String {
+    let replace = |c: char| if c == ' ' || c.is_ascii_graphic() { c } else { '?' };
+    message.chars().take(MAX_MESSAGE_CHARS).map(replace).collect()
+}

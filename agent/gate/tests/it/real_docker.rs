@@ -1,0 +1,90 @@
+//! Every call of Hearth's Docker backend, through the gate to the Docker of this machine.
+
+use std::panic::{AssertUnwindSafe, resume_unwind};
+use std::path::Path;
+use std::time::Duration;
+use std::{env, process};
+
+use futures::{FutureExt, StreamExt, TryStreamExt};
+use hearth_backends::containers::{LogOptions, NewContainer};
+use hearth_backends::{BackendEvent, Containers, Events, Images, Networks};
+use hearth_docker::Docker;
+
+use crate::fixture::Fixture;
+
+#[tokio::test]
+async fn backend_works_through_gate() {
+    let (Ok(address), Ok(prefix)) = (env::var("HEARTH_TEST_DOCKER"), env::var("HEARTH_TEST_IMAGE_PREFIX"))
+    else {
+        assert!(env::var("HEARTH_REAL").as_deref() != Ok("1"), "HEARTH_TEST_DOCKER is not set");
+        return eprintln!("skipped: HEARTH_TEST_DOCKER is not set");
+    };
+    let gate = Fixture::before(Path::new(address.trim_start_matches("unix://")));
+    let (direct, name) = (Docker::connect(&address).unwrap(), format!("own_gate-{}", process::id()));
+    let test = async {
+        let image = read_image(&gate, &format!("{prefix}/web:1")).await;
+        run_container(&gate, &direct, &declare(&gate, &name, image)).await;
+    };
+    let result = AssertUnwindSafe(test).catch_unwind().await;
+    Containers::remove(&direct, &name).await.unwrap();
+    Networks::remove(&direct, &name).await.unwrap();
+    result.unwrap_or_else(|panic| resume_unwind(panic));
+    assert_eq!(gate.state().refusals, []);
+}
+
+async fn read_image(gate: &Fixture, reference: &str) -> String {
+    let docker = gate.backend();
+    gate.state().images.push(reference.into());
+    docker.pull(reference, &|_| {}).await.unwrap();
+    let id = Images::inspect(&docker, reference).await.unwrap().unwrap().id;
+    let archive = docker.read_directory(&id, "/bin").await.unwrap().unwrap();
+    assert!(!archive.try_concat().await.unwrap().is_empty());
+    Images::remove(&docker, &format!("{reference}-absent")).await.unwrap();
+    id
+}
+
+/// Without devices and host ports, which this machine may not have to spare.
+fn declare(gate: &Fixture, name: &str, image: String) -> NewContainer {
+    let (mut state, number) = (gate.state(), process::id() % 256);
+    state.subnet = format!("198.19.{number}.0/24");
+    let spec = &mut state.container.spec;
+    (spec.image.digest, spec.devices, spec.ports) = (image, Vec::new(), Vec::new());
+    spec.networks[0].name = name.into();
+    spec.networks[0].address = format!("198.19.{number}.2").parse().ok();
+    drop(state);
+    gate.new_container(name)
+}
+
+async fn run_container(gate: &Fixture, direct: &Docker, new: &NewContainer) {
+    let (docker, name) = (gate.backend(), &new.name);
+    assert_eq!(docker.engine_info().await, direct.engine_info().await);
+    let mut events = docker.subscribe();
+    assert_eq!(events.next().await, Some(Ok(BackendEvent::Subscribed)));
+    let network = Networks::create(&docker, &gate.new_network(name)).await.unwrap();
+    assert!(Networks::list(&docker).await.unwrap().iter().any(|listed| listed.id == network));
+    assert!(docker.used_ranges().await.unwrap().iter().any(|used| used.user.to_string().contains(name)));
+
+    let id = Containers::create(&docker, new).await.unwrap();
+    docker.disconnect(name, name).await.unwrap();
+    docker.connect(new.network.as_ref().unwrap(), name).await.unwrap();
+    let created = Containers::inspect(&docker, name).await.unwrap().unwrap();
+    assert_eq!((&created.networks[0].name, &created.unmanaged_settings), (name, &Vec::new()));
+    docker.start(&id).await.unwrap();
+    let started =
+        BackendEvent::Container { name: name.clone(), uid: Some("uid".into()), action: "start".into() };
+    while events.next().await.unwrap().unwrap() != started {}
+    let mut log = docker.logs(&id, &LogOptions { follow: true, ..LogOptions::default() }).await.unwrap();
+    assert_eq!(log.next().await.unwrap().unwrap().text, "ready");
+    docker.usage(&id).await.unwrap();
+    assert!(Containers::list(&docker).await.unwrap().iter().any(|listed| listed.name == *name));
+    assert_eq!(Networks::inspect(&docker, name).await, Networks::inspect(direct, name).await);
+
+    docker.stop(&id, Duration::from_secs(1)).await.unwrap();
+    docker.exit_cause(&Containers::inspect(&docker, name).await.unwrap().unwrap()).await.unwrap();
+    Networks::remove(&docker, &network).await.unwrap();
+    docker.disconnect(name, name).await.unwrap();
+    for _ in 0..2 {
+        Containers::remove(&docker, &id).await.unwrap();
+    }
+    assert_eq!(Containers::inspect(direct, name).await, Ok(None));
+}
