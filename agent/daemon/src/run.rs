@@ -8,7 +8,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use crate::systemd::Notifier;
-use crate::{Agent, Backends, Config, api, socket};
+use crate::{Agent, Backends, Config, api, gate, socket};
 
 /// Each costs memory, but a few that hang on a dead disk must not block a sign-in.
 const BLOCKING_THREADS: usize = 16;
@@ -41,6 +41,8 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     tasks.spawn(agent.mirror.clone().run(stop.clone()));
     let listener = socket::bind(&config.agent_socket(), config.account.gid)?;
     tasks.spawn(api::serve(api::router(agent.clone()), listener, stop.clone()));
+    let listener = socket::bind(&config.gate_socket(), config.account.gid)?;
+    tasks.spawn(gate::serve(agent.clone(), listener, stop.clone()));
 
     if config.launches_server {
         let (agent, stop) = (agent.clone(), stop.clone());

@@ -1,0 +1,140 @@
+//! Serves the Docker gate, and tells it what the agent's store declares and where that is on this machine.
+
+mod mounts;
+mod proxy;
+mod refusals;
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::BackendError;
+use hearth_controllers::Naming;
+use hearth_engine::{Object, Query};
+use hearth_gate::{Declarations, DeclaredContainer, DeclaredNetwork, Gate, GateError, Rule, Settings};
+use hearth_kinds::network::Subnet;
+use hearth_kinds::{Container, Network};
+use hearth_meta::DeviceClass;
+use tokio::net::UnixListener;
+use tokio_util::sync::CancellationToken;
+
+use crate::Agent;
+use refusals::Refusals;
+
+/// Serves until cancelled.
+pub async fn serve(agent: Arc<Agent>, listener: UnixListener, stop: CancellationToken) {
+    let config = &agent.config;
+    let settings = Settings {
+        docker: config.docker.trim_start_matches("unix://").into(),
+        bind_roots: vec![config.instances_dir(), config.folder_mounts()],
+        reserved_ports: config.lan_listen.iter().chain([&config.listen]).map(|api| api.port()).collect(),
+    };
+    let gate = Gate::new(settings, Arc::new(StoredDeclarations::new(agent)));
+    stop.run_until_cancelled(gate.serve(listener)).await;
+}
+
+struct StoredDeclarations {
+    agent: Arc<Agent>,
+    naming: Naming,
+    refusals: Refusals,
+}
+
+#[async_trait]
+impl Declarations for StoredDeclarations {
+    fn check_server(&self) -> Result<(), GateError> {
+        self.agent.mirror.check_server().map_err(GateError::Unavailable)
+    }
+
+    fn lineage(&self) -> Option<String> {
+        self.agent.mirror.lineage()
+    }
+
+    fn is_managed_name(&self, name: &str) -> bool {
+        self.naming.key("Container", name).is_some()
+    }
+
+    async fn container(&self, name: &str) -> Result<DeclaredContainer, GateError> {
+        let object = self.find("Container", name)?;
+        let mut spec = object.typed::<Container>().map_err(GateError::Unavailable)?.spec;
+        // An agent that launches nothing has no image of its own.
+        if proxy::is_proxy(&object) && self.agent.config.launches_server {
+            proxy::check(&self.agent, &spec)?;
+        } else {
+            self.agent.approvals.check(&object).map_err(gate_error)?;
+        }
+        let binds = mounts::resolve(&self.agent, &object, &spec).await?;
+        let device_groups = self.find_device_groups(&spec.devices).await?;
+        for link in &mut spec.networks {
+            link.name = self.naming.backend_name(&object.key().namespace, &link.name);
+        }
+        Ok(DeclaredContainer { uid: object.uid().to_owned(), spec, binds, device_groups })
+    }
+
+    /// A bridge with the addresses of the home network would receive what the host sends to its router.
+    async fn network(&self, name: &str) -> Result<DeclaredNetwork, GateError> {
+        let object = self.find("Network", name)?;
+        let spec = object.typed::<Network>().map_err(GateError::Unavailable)?.spec;
+        let subnet: Subnet = spec.subnet.unwrap_or_default().parse().map_err(GateError::Unavailable)?;
+        let pool: Subnet =
+            self.agent.config.network_pool.to_string().parse().map_err(GateError::Unavailable)?;
+        let mut used = self.agent.backends.networks.used_ranges().await.map_err(gate_error)?;
+        // A route for more than the whole pool, such as that of a VPN, cannot be avoided.
+        used.retain(|used| !(used.range.includes(pool) && pool.includes(subnet)));
+        match used.iter().find(|used| used.range.overlaps(subnet)) {
+            Some(used) => Err(GateError::Conflict(format!(
+                "subnet {subnet} overlaps {} ({}), which already exists",
+                used.user, used.range
+            ))),
+            None => Ok(DeclaredNetwork { uid: object.uid().to_owned(), subnet, internal: spec.internal }),
+        }
+    }
+
+    fn images(&self) -> Vec<String> {
+        let values = |kind, field: &'static str| {
+            let objects = self.agent.store.list(&Query::of(kind)).items.into_iter();
+            objects.filter_map(move |object| Some(object.spec().pointer(field)?.as_str()?.to_owned()))
+        };
+        values("Image", "/reference").chain(values("Container", "/image/digest")).collect()
+    }
+
+    async fn report(&self, rule: Rule, message: &str) {
+        self.refusals.report(&self.agent, rule, message).await;
+    }
+}
+
+impl StoredDeclarations {
+    fn new(agent: Arc<Agent>) -> Self {
+        Self { naming: Naming::new(&agent.config.name_prefix), refusals: Refusals::default(), agent }
+    }
+
+    /// An object has exactly one name in Docker.
+    fn find(&self, kind: &str, name: &str) -> Result<Arc<Object>, GateError> {
+        let key = self
+            .naming
+            .key(kind, name)
+            .filter(|key| self.naming.backend_name(&key.namespace, &key.name) == name);
+        let object = key.and_then(|key| self.agent.store.get(&key));
+        object.ok_or_else(|| Rule::Undeclared.refuse(format!("no {kind} declares {name}")))
+    }
+
+    /// The backend finds only character devices, wherever a link leads.
+    async fn find_device_groups(&self, paths: &[String]) -> Result<Vec<u32>, GateError> {
+        let mut groups = Vec::new();
+        for path in paths {
+            Rule::Forbidden
+                .require(DeviceClass::of(path).is_some(), || format!("{path} is never granted"))?;
+            let device = self.agent.backends.host.find_devices(path).await.map_err(gate_error)?.pop();
+            groups.extend(
+                device.ok_or_else(|| GateError::NotFound(format!("device {path} is not plugged in")))?.groups,
+            );
+        }
+        Ok(groups)
+    }
+}
+
+fn gate_error(error: BackendError) -> GateError {
+    match error {
+        BackendError::ApprovalRequired(message) => Rule::Unapproved.refuse(message),
+        BackendError::Rejected(message) => Rule::Forbidden.refuse(message),
+        error => GateError::Unavailable(error.to_string()),
+    }
+}
