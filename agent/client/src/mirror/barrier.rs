@@ -1,6 +1,7 @@
 //! Backends whose calls wait for the mirror. The agent allows only what is declared, and a controller may be faster
 //! than the copy of its object.
 
+use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::time::Duration;
@@ -16,7 +17,8 @@ use hearth_backends::containers::{
 use hearth_backends::host::{Device, Listener};
 use hearth_backends::images::{ObservedImage, PullProgress, RunUser};
 use hearth_backends::networks::{ListedNetwork, NewNetwork, ObservedNetwork, UsedRange};
-use hearth_backends::{Accounts, BackendError, Containers, Host, Images, Networks};
+use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, MountedFiles};
+use hearth_backends::{Accounts, BackendError, Containers, Host, Images, Networks, Volumes};
 use hearth_kinds::permissions::Protocol;
 
 use super::Mirror;
@@ -75,6 +77,28 @@ forward!(Images {
     after delivered: fn run_user(reference: &str, user: Option<&str>) -> Result<Option<RunUser>>;
     after delivered: fn read_directory(image_id: &str, path: &str) -> Result<Option<Archive>>;
     after delivered: fn remove(reference: &str) -> Result<()>;
+});
+
+// These need no declaration, but the agent must have had the chance to refuse an older store.
+forward!(Volumes {
+    fn inspect(data_dir: &DataDir) -> Result<DataDirState>;
+    fn list() -> Result<Vec<ListedDataDir>>;
+    fn load_files(instance: &str) -> Result<Option<BTreeMap<String, Vec<u8>>>>;
+    fn list_instances() -> Result<Vec<String>>;
+    fn find_mounted_files(files: &MountedFiles) -> Result<Option<Vec<String>>>;
+    fn read_package(path: &str) -> Result<BTreeMap<String, Vec<u8>>>;
+    after delivered: fn create(
+        data_dir: &DataDir, marker: &str, owner: Option<(u32, u32)>, mode: Option<u32>, content: Option<Archive>
+    ) -> Result<()>;
+    after delivered: fn set_permissions(
+        data_dir: &DataDir, marker: &str, owner: Option<(u32, u32)>, mode: Option<u32>
+    ) -> Result<()>;
+    after delivered: fn remove(data_dir: &DataDir, marker: &str) -> Result<()>;
+    after delivered: fn adopt(data_dir: &DataDir, from: Option<&str>, to: &str) -> Result<()>;
+    after delivered: fn save_files(instance: &str, files: &BTreeMap<String, Vec<u8>>) -> Result<()>;
+    after delivered: fn remove_files(instance: &str) -> Result<()>;
+    after delivered: fn write_mounted_files(files: &MountedFiles) -> Result<Vec<String>>;
+    after delivered: fn remove_mounted_files(instance: &str, container: &str) -> Result<()>;
 });
 
 // People must be able to sign in to a server that is refused, to learn why.

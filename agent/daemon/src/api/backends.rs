@@ -128,6 +128,7 @@ async fn unpack(State(agent): State<Arc<Agent>>, Path(segment): Path<String>, bo
 
 /// A server with another store or an older copy changes nothing.
 fn backends_for_change(agent: &Agent) -> Result<&Backends, BackendError> {
+    agent.mirror.check_server().map_err(BackendError::Unavailable)?;
     Ok(&agent.backends)
 }
 

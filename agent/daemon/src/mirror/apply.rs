@@ -48,7 +48,11 @@ impl Mirror {
         let key = copy.key();
         let Some(held) = self.store.get(&key).filter(|held| is_bound(held)) else { return Ok(()) };
         let is_older = match held.uid() == copy.uid() {
-            true => copy.metadata.generation < held.metadata.generation,
+            // An object that is recovered keeps its UID, and starts with the first generation again.
+            true => {
+                copy.metadata.generation < held.metadata.generation
+                    && copy.metadata.creation_timestamp <= held.metadata.creation_timestamp
+            }
             false => {
                 !changes.deletions.contains(held.uid())
                     && !held.is_terminating()

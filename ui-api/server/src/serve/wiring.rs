@@ -72,6 +72,7 @@ impl Backends {
         self.containers = mirror.barrier(self.containers.clone());
         self.networks = mirror.barrier(self.networks.clone());
         self.images = mirror.barrier(self.images.clone());
+        self.volumes = mirror.barrier(self.volumes.clone());
         self.accounts = mirror.barrier(self.accounts.clone());
         self.host = mirror.barrier(self.host.clone());
     }

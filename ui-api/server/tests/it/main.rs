@@ -24,3 +24,4 @@ mod hearth_endpoints;
 mod dashboard;
 mod sign_in;
 mod data_directory;
+mod mirror;
