@@ -26,6 +26,7 @@ pub mod container;
 pub mod route;
 pub mod mdns_name;
 pub mod user;
+pub mod host;
 pub mod app;
 pub mod catalog_source;
 

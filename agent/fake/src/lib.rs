@@ -46,6 +46,7 @@ mod file_systems;
 mod folders;
 mod shares;
 mod host;
+mod host_config;
 mod mounted_files;
 mod persistence;
 

@@ -12,6 +12,7 @@ use crate::accounts::AccountTable;
 use crate::containers::record::Container;
 use crate::faults::Op;
 use crate::host::HostState;
+use crate::host_config::System;
 use crate::images::{Image, Registry};
 use crate::manual_changes::Behaviour;
 use crate::names::LocalNetwork;
@@ -36,6 +37,7 @@ pub(crate) struct State {
     pub(crate) disk: Disk,
     pub(crate) accounts: AccountTable,
     pub(crate) host: HostState,
+    pub(crate) system: System,
     /// How containers behave, by container name or image reference.
     pub(crate) behaviours: BTreeMap<String, Behaviour>,
     /// How often each change was requested, such as `create container photos-web`.

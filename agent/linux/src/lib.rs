@@ -6,6 +6,7 @@
 //! - [`accounts`]: people's accounts, passwords and SSH keys.
 //! - [`shares`]: folders on the network, through Samba.
 //! - [`host`]: ports in use, the firewall, and devices.
+//! - [`host_config`]: drop-ins under `/etc`, systemd units and Debian packages.
 //! - [`ports`]: which program listens on a port.
 //! - [`transient`]: systemd units for programs that need more than the agent may do.
 //!
@@ -17,6 +18,7 @@ pub mod accounts;
 pub mod file_systems;
 pub mod folders;
 pub mod host;
+pub mod host_config;
 pub mod ports;
 mod program;
 pub mod shares;
@@ -27,5 +29,6 @@ pub use accounts::LinuxAccounts;
 pub use file_systems::LinuxFileSystems;
 pub use folders::LinuxFolders;
 pub use host::LinuxHost;
+pub use host_config::LinuxHostConfig;
 pub use shares::Samba;
 pub use volumes::LinuxVolumes;

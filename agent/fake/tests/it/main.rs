@@ -7,6 +7,8 @@ mod fake;
 #[cfg(test)]
 mod grants;
 #[cfg(test)]
+mod host_config;
+#[cfg(test)]
 mod names;
 #[cfg(test)]
 mod shares;

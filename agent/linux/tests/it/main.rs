@@ -14,3 +14,5 @@ mod private_host;
 mod real_samba;
 #[cfg(test)]
 mod real_grants;
+#[cfg(test)]
+mod real_host_config;

@@ -1,0 +1,4 @@
+//! What the kinds promise to those who act on them.
+
+#[cfg(test)]
+mod host_tables;
