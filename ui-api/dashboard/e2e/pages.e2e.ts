@@ -14,6 +14,7 @@ const PAGES = {
   '/health': /need/,
   '/account': /Hello/,
   '/advanced': /Everything/,
+  '/advanced/machine': /machine/,
   '/advanced/support': /help/,
   '/advanced/backup': /backup/,
   '/advanced/access': /Tokens/,

@@ -19,6 +19,7 @@ export const paths = {
   health: '/health',
   account: '/account',
   advanced: '/advanced',
+  machine: '/advanced/machine',
   tokens: '/advanced/access',
   backups: '/advanced/backup',
   support: '/advanced/support',

@@ -55,6 +55,7 @@ const pages = [
   page(paths.health, () => import('./pages/health/health')),
   page(paths.account, () => import('./pages/account/account')),
   page(paths.advanced, () => import('./pages/advanced/advanced')),
+  page(paths.machine, () => import('./pages/advanced/machine/machine')),
   page(paths.tokens, () => import('./pages/advanced/tokens')),
   page(paths.backups, () => import('./pages/advanced/backups')),
   page(paths.support, () => import('./pages/advanced/support')),

@@ -1,6 +1,15 @@
 /** What the signed-in person may see. It is known before any page is shown; the server enforces it. */
 
-const CLUSTER_KINDS = ['users', 'tokens', 'images', 'catalogsources', 'namespaces'];
+const CLUSTER_KINDS = [
+  'users',
+  'tokens',
+  'images',
+  'catalogsources',
+  'namespaces',
+  'hostfiles',
+  'hostunits',
+  'hostpackages',
+];
 let namespace: string | undefined;
 
 export function rememberRole(person: { name: string; role: string } | null): void {

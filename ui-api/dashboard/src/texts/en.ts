@@ -7,6 +7,7 @@ import { details } from './en/details';
 import { form } from './en/form';
 import { home } from './en/home';
 import { issues } from './en/issues';
+import { machine } from './en/machine';
 import { pages } from './en/pages';
 import { people } from './en/people';
 import { purposes } from './en/purposes';
@@ -30,6 +31,7 @@ export const en = {
   form,
   home,
   issues,
+  machine,
   pages,
   people,
   purposes,

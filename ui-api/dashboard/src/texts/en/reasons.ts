@@ -93,6 +93,21 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `Resume repairs of ${name}`,
     advice: 'Resume repairs, or wait for the pause to end.',
   },
+  AgentUnavailable: {
+    state: 'waits for the machine to answer',
+    title: () => 'Hearth cannot make changes to the machine',
+    advice: 'Apps keep running. This usually ends by itself within a minute. If it does not, restart the server.',
+  },
+  AgentRefused: {
+    state: 'was not accepted by the machine',
+    advice:
+      'The machine keeps what it has. If you brought Hearth back from a backup, run “sudo hearth agent adopt” on the server.',
+  },
+  ApprovalRequired: {
+    state: 'waits for approval',
+    title: (name) => `Approve the access that ${name} asks for`,
+    advice: 'It asks for far-reaching access to the server. An admin has to approve that first.',
+  },
   NotManaged: {
     state: 'shares its name with something else',
     title: (name) => `Something else has the name of ${name}`,
