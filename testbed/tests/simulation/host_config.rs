@@ -62,7 +62,7 @@ fn edited_file_is_repaired_or_reported() {
     simulation.machine.edit_host_file(JOURNAL, "edited");
     assert_eq!(keep(&mut simulation, &file), None);
 
-    simulation.delete("HostFile", "journal-size");
+    simulation.delete("HostFile", "/journal-size");
     simulation.settle();
     assert_eq!(simulation.machine.host_file(JOURNAL), None);
 }
@@ -73,7 +73,7 @@ fn unit_waits_for_package_and_respects_manual_changes() {
     let unit = object("HostUnit", "smbd.service", &json!({ "enabled": true }));
     apply(&mut simulation, &unit, "DependencyNotReady");
     apply(&mut simulation, &object("HostPackage", "samba", &json!({})), "InSync");
-    simulation.delete("HostPackage", "samba");
+    simulation.delete("HostPackage", "/samba");
     assert_eq!(expect(&mut simulation, &unit, "InSync")["active"], true);
     simulation.machine.switch_unit("smbd.service", false);
     assert_eq!(keep(&mut simulation, &unit).unwrap()["enabled"], false);

@@ -29,6 +29,7 @@ mod edits;
 mod expectations;
 mod faults;
 mod foreign;
+mod host_config;
 mod initial_states;
 mod jobs;
 mod manifests;

@@ -16,8 +16,11 @@ use crate::test_server::{TestServer, app, on_fake, sample_services, web_app};
 type RootCause = (&'static str, &'static str);
 
 /// Reasons that no fault can cause yet.
-const UNREACHABLE: [(Reason, &str); 1] =
-    [(Reason::Interrupted, "no step needs a confirmation, so none waits for one after an interruption")];
+const UNREACHABLE: [(Reason, &str); 3] = [
+    (Reason::AgentUnavailable, "these servers have no agent"),
+    (Reason::AgentRefused, "these servers have no agent"),
+    (Reason::ApprovalRequired, "only an agent asks for approvals"),
+];
 
 macro_rules! why_tests {
     ($($test:ident: $reason:ident by $story:ident;)*) => {
@@ -63,6 +66,7 @@ why_tests! {
     why_reports_data_not_writable: DataNotWritable by user_is_changed;
     why_reports_disk_full: DiskFull by disk_is_full;
     why_reports_unsafe_path: UnsafePath by data_is_replaced_by_symlink;
+    why_reports_interrupted: Interrupted by dpkg_is_interrupted;
     why_reports_name_conflict: NameConflict by network_name_is_used;
     why_reports_device_missing: DeviceMissing by device_is_unplugged;
     why_reports_folder_missing: FolderMissing by folder_is_on_missing_disk;
@@ -89,8 +93,8 @@ fn every_reason_has_a_story_or_an_exception() {
 async fn assert_why_finds_root_cause(server: &TestServer, (object, root): RootCause, reason: Reason) {
     let (kind, name) = root.split_once('/').unwrap();
     let kind = server.store().kinds().find(|known| known.singular == kind).unwrap().kind;
-    // Images have no namespace.
-    let name = if kind == "Image" { format!("/{name}") } else { name.to_owned() };
+    // These have no namespace.
+    let name = if matches!(kind, "Image" | "HostPackage") { format!("/{name}") } else { name.to_owned() };
     let name = name.as_str();
     server
         .wait_for(&format!("{root} has the reason {reason}"), async || {
@@ -487,4 +491,13 @@ async fn image_is_never_pulled(server: &TestServer) -> RootCause {
         }))
         .await;
     ("image/mine", "image/mine")
+}
+
+async fn dpkg_is_interrupted(server: &TestServer) -> RootCause {
+    machine(server).interrupt_dpkg();
+    let package = json!({
+        "apiVersion": "hearth.dev/v1", "kind": "HostPackage", "metadata": { "name": "samba" }, "spec": {},
+    });
+    server.apply(&package).await;
+    ("hostpackage/samba", "hostpackage/samba")
 }

@@ -157,7 +157,17 @@ mod tests {
     #[test]
     fn every_kind_has_a_rule() {
         // These have rules of their own.
-        let apart = ["secrets", "namespaces", "images", "tokens", "catalogsources", "users"];
+        let apart = [
+            "secrets",
+            "namespaces",
+            "images",
+            "tokens",
+            "catalogsources",
+            "users",
+            "hostfiles",
+            "hostunits",
+            "hostpackages",
+        ];
         for kind in hearth_kinds::all(&Settings::default()) {
             let is_readable = READABLE.contains(&kind.plural);
             assert!(
@@ -204,6 +214,9 @@ mod tests {
             ("list", own, "apps", "", [false, false, true]),
             ("list", own, "images", "", [false, false, true]),
             ("list", own, "packages", "", [true, true, true]),
+            ("create", own, "hostfiles", "", [false, false, false]),
+            ("patch", own, "hostunits", "", [false, false, false]),
+            ("list", own, "hostpackages", "", [false, false, false]),
             ("list", own, "catalogsources", "", [false, false, false]),
             ("list", own, "tokens", "", [false, false, false]),
             ("list", "", "namespaces", "", [false, false, true]),
