@@ -2,7 +2,9 @@
 
 use std::sync::Arc;
 
-use hearth_backends::{Accounts, Containers, FileSystems, Folders, Host, Names, Networks, Shares, Volumes};
+use hearth_backends::{
+    Accounts, Containers, FileSystems, Folders, Host, HostConfig, Names, Networks, Shares, Volumes,
+};
 use hearth_engine::Store;
 
 use crate::approvals::Approvals;
@@ -43,6 +45,7 @@ pub struct Backends {
     pub shares: Arc<dyn Shares>,
     pub accounts: Arc<dyn Accounts>,
     pub host: Arc<dyn Host>,
+    pub host_config: Arc<dyn HostConfig>,
     pub file_systems: Arc<dyn FileSystems>,
 }
 
@@ -66,6 +69,7 @@ impl Backends {
             accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir).without_ssh_passwords()),
             host: Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses }),
             file_systems: Arc::new(hearth_linux::LinuxFileSystems),
+            host_config: Arc::new(hearth_linux::LinuxHostConfig),
         })
     }
 
@@ -80,6 +84,7 @@ impl Backends {
             + Shares
             + Accounts
             + Host
+            + HostConfig
             + FileSystems
             + 'static,
     {
@@ -93,6 +98,7 @@ impl Backends {
             shares: machine.clone(),
             accounts: machine.clone(),
             host: machine.clone(),
+            host_config: machine.clone(),
             file_systems: machine,
         }
     }

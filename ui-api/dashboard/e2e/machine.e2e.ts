@@ -12,7 +12,7 @@ test('an admin switches security updates on and sees that the agent is silent', 
   await expect(page.getByLabel('Security updates')).toHaveValue('');
 
   const status = {
-    conditions: [{ type: 'AgentReady', status: 'Unknown' }],
+    conditions: [{ type: 'AgentReady', status: 'False', reason: 'AgentUnavailable' }],
     agent: { at: new Date().toISOString(), version: '1.0', held: { version: '1.1', reason: 'it did not start' } },
   };
   await page.route('**/api/v1/nodes', (route) => route.fulfill({ json: { items: [{ status }] } }));

@@ -116,6 +116,7 @@ impl ScheduledBackends {
             file_systems: Arc::new(machine.clone()),
             folders: Arc::new(machine.clone()),
             host: Arc::new(machine.clone()),
+            host_config: Some(Arc::new(machine.clone())),
             names: Arc::new(machine.clone()),
         }
     }

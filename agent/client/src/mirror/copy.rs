@@ -27,7 +27,7 @@ pub const KINDS: [MirroredKind; 12] = [
     run_by_agent("Folder", &["path", "disk"]),
     run_by_agent("Share", &[]),
     run_by_agent("MdnsName", &["published"]),
-    run_by_agent("HostPackage", &[]),
+    run_by_agent("HostPackage", &["lastHandledReconcileAt"]),
     run_by_agent("HostFile", &[]),
     run_by_agent("HostUnit", &[]),
 ];

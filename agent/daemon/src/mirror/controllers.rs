@@ -11,5 +11,6 @@ pub(super) fn build_engine(store: &Store, backends: &Backends) -> Engine {
     engine.add(FolderController::new(store.clone(), folders.clone()));
     engine.add(ShareController::new(store.clone(), shares, folders, "hearth.local".into()));
     engine.add(MdnsNameController::new(names));
+    hearth_controllers::host::add_controllers(&mut engine, store, &backends.host_config);
     engine
 }

@@ -6,7 +6,7 @@ import { isStatus } from './errors';
 import { objectPath } from './resources';
 
 export interface NodeStatus {
-  conditions: { type: string; status: string; message?: string }[];
+  conditions: { type: string; status: string; reason: string; message?: string }[];
   nodeInfo: { kubeletVersion: string };
   /** The last heartbeat. */
   agent?: { at: string; version: string; held?: { version: string; reason: string } | null } | null;

@@ -7,7 +7,8 @@ use anyhow::Context;
 use hearth_agent_client::mirror::Mirror;
 use hearth_agent_client::{Client, RemoteFolders};
 use hearth_backends::{
-    Accounts, Containers, Events, FileSystems, Folders, Host, Images, Names, Networks, Proxy, Shares, Volumes,
+    Accounts, Containers, Events, FileSystems, Folders, Host, HostConfig, Images, Names, Networks, Proxy,
+    Shares, Volumes,
 };
 use hearth_caddy::render::Listen;
 use hearth_controllers::app::INSTALL_SLOTS;
@@ -44,6 +45,8 @@ pub struct Backends {
     pub shares: Arc<dyn Shares>,
     pub accounts: Arc<dyn Accounts>,
     pub host: Arc<dyn Host>,
+    /// `None` if an agent configures the machine.
+    pub host_config: Option<Arc<dyn HostConfig>>,
     pub file_systems: Arc<dyn FileSystems>,
 }
 
@@ -61,6 +64,7 @@ impl From<Machine> for Backends {
             shares: Arc::new(machine.clone()),
             accounts: Arc::new(machine.clone()),
             host: Arc::new(machine.clone()),
+            host_config: Some(Arc::new(machine.clone())),
             file_systems: Arc::new(machine),
         }
     }
@@ -162,6 +166,7 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         shares: Arc::new(hearth_linux::Samba),
         host,
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
+        host_config: Some(Arc::new(hearth_linux::LinuxHostConfig)),
     })
 }
 
@@ -191,6 +196,7 @@ fn backends_of_agent(
         shares: agent.clone(),
         host: agent.clone(),
         file_systems: agent,
+        host_config: None,
     }
 }
 
@@ -312,5 +318,8 @@ pub fn build_engine(store: &Store, backends: &Backends, config: &Config) -> Engi
     let apps = AppController::new(store.clone(), backends.volumes.clone());
     engine.add_with_slots(apps.with_settings(app_settings::load(config)), INSTALL_SLOTS);
     engine.add(UserController::new(store.clone(), backends.accounts.clone()));
+    if let (Some(host_config), None) = (&backends.host_config, &config.agent) {
+        hearth_controllers::host::add_controllers(&mut engine, store, host_config);
+    }
     engine
 }

@@ -10,6 +10,7 @@ export const machine = {
   agentHint: 'The part of Hearth that keeps the machine in order, even while the rest is stopped.',
   noAgent: 'Not needed: Hearth runs as one program here.',
   working: 'Working',
+  connecting: 'Has not answered yet',
   silent: 'Does not answer',
   refusing: 'Does not accept changes',
   lastHeard: 'Last heard',

@@ -38,8 +38,10 @@ function AgentFacts({ node }: { node: NodeStatus }) {
       <Fact label={texts.agent} note={condition?.status === 'True' ? texts.agentHint : condition?.message}>
         {!condition && texts.noAgent}
         {condition?.status === 'True' && <Mark name="ready">{texts.working}</Mark>}
-        {condition?.status === 'False' && <Mark name="need">{texts.refusing}</Mark>}
-        {condition?.status === 'Unknown' && <Mark name="fault">{texts.silent}</Mark>}
+        {condition?.status === 'False' && (
+          <Mark name="fault">{condition.reason === 'AgentUnavailable' ? texts.silent : texts.refusing}</Mark>
+        )}
+        {condition?.status === 'Unknown' && <Mark name="wait">{texts.connecting}</Mark>}
       </Fact>
       {agent && (
         <>
