@@ -94,7 +94,10 @@ async fn keep_and_replace(docker: &Docker, config: &Config) {
     docker.stop(&first, Duration::ZERO).await.unwrap();
     assert_eq!(ensure(&old).await.unwrap(), ServerState::Stopped);
 
-    // After a reboot, Docker tries to start it before the agent runs.
+    // The agent died between creating and starting it. Until the next one has checked it, Docker cannot start it.
+    Containers::remove(docker, &first).await.unwrap();
+    docker.create_server(&old).await.unwrap();
+    let first = id().await;
     directories::forbid_start(config);
     docker.start(&first).await.unwrap_err();
     assert_eq!(ensure(&old).await.unwrap(), ServerState::Running);
