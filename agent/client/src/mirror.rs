@@ -25,6 +25,7 @@ use crate::client::{Client, encode};
 pub mod copy;
 pub mod messages;
 mod session;
+mod approvals;
 mod delivery;
 mod status;
 mod barrier;

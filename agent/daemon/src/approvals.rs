@@ -97,9 +97,10 @@ impl Approvals {
         if !grants.iter().all(|grant| declared.contains(grant)) {
             return Err(BackendError::Conflict("the grants have changed; review them again".into()));
         }
+        let before = self.record.read();
         self.record.update(|record| record.approved.extend(grants.iter().cloned()))?;
         tracing::info!(approver, ?grants, "approved");
-        for grant in grants {
+        for grant in grants.iter().filter(|grant| !before.approved.contains(grant)) {
             let (about, uid) = (grant.object.clone(), grant.uid.clone());
             let message = format!("Approved by {approver}: {}", grant.sentence());
             let (kind, reason, reporter) = (EventKind::Normal, APPROVED.into(), "agent".into());

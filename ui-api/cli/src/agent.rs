@@ -14,6 +14,7 @@ use hearth_server::serve::ServeOptions;
 use super::exit::{Exit, Failure, Outcome};
 use super::output::Output;
 
+mod approve;
 mod mirror;
 
 /// Run the root service that keeps the machine and launches the server.
@@ -55,6 +56,8 @@ pub(crate) enum AgentCommand {
     Adopt,
     /// Delete what only the agent has after `adopt`, such as shares. Files are kept.
     Prune,
+    Approve(approve::Approve),
+    Approver(approve::Approver),
 }
 
 impl Agent {
@@ -110,6 +113,8 @@ pub(crate) async fn run(args: Agent, out: &Output) -> Outcome {
         Some(AgentCommand::RecoveryPage) => recovery_page(&args).await,
         Some(AgentCommand::Status) => mirror::status(&client, out).await,
         Some(AgentCommand::Adopt) => mirror::adopt(&client, out).await,
+        Some(AgentCommand::Approve(args)) => approve::approve(&args, &client, out).await,
+        Some(AgentCommand::Approver(args)) => approve::change_approver(&args, &client, out).await,
         Some(AgentCommand::Prune) => mirror::prune(&client, out).await,
         None => Err(Failure::usage("`hearth agent` cannot run inside another command")),
     }

@@ -29,6 +29,7 @@ mod shares;
 mod listen;
 mod certificates;
 mod web_authority;
+pub(crate) mod approvals;
 mod authentication;
 mod tokens;
 mod admin_credential;

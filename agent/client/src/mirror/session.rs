@@ -42,6 +42,7 @@ pub(super) async fn run(mirror: &Mirror, last_report: &mut Instant) -> Result<In
         *last_report = Instant::now();
         mirror.state.send_modify(|state| state.heartbeat = Some(report.heartbeat));
         for event in report.events {
+            super::approvals::reconcile_if_approved(store, &event).await;
             let reporter = format!("{REPORTER_PREFIX}{}", event.reporter);
             store.record_event(NewEvent { reporter, ..event }).await;
         }

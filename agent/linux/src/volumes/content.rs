@@ -1,6 +1,6 @@
 //! Fills a new data directory with a directory of an image.
 //!
-//! No container can reach the new directory yet, so its paths cannot change meanwhile. The archive itself is not trusted:
+//! Only root can enter the new directory until the end, so its paths cannot change. The archive itself is not trusted:
 //! nothing is written outside the directory, and no devices are created.
 
 use std::fs::{self, Permissions};
@@ -13,6 +13,7 @@ use hearth_backends::BackendError;
 use hearth_backends::archive::{Archive, owner_and_mode};
 use tar::EntryType;
 
+use super::data_dir::DEFAULT_MODE;
 use super::directory::Directory;
 use super::error::WriteResultExt;
 
@@ -40,7 +41,7 @@ fn unpack_entries(reader: impl Read, into: &Path, owner: Option<(u32, u32)>) -> 
     let can_change_owner = rustix::process::geteuid().is_root();
     let mut archive = tar::Archive::new(reader);
     archive.set_preserve_permissions(true);
-    let mut has_files = false;
+    let (mut has_files, mut top_owner, mut top_mode) = (false, None, DEFAULT_MODE);
     for entry in archive.entries()? {
         let mut entry = entry?;
         let kind = entry.header().entry_type();
@@ -58,17 +59,22 @@ fn unpack_entries(reader: impl Read, into: &Path, owner: Option<(u32, u32)>) -> 
         if path.ancestors().take_while(|part| *part != into).any(Path::is_symlink) {
             return Err(io::Error::other(format!("{} leads through a link", path.display())));
         }
+        let owner = can_change_owner.then(|| owner.unwrap_or(original_owner));
         if path == into {
-            fs::set_permissions(into, Permissions::from_mode(mode | 0o700))?;
+            (top_owner, top_mode) = (owner, mode | 0o700);
         } else {
             has_files |= entry.unpack_in(into)?;
-        }
-        if can_change_owner {
-            let (uid, gid) = owner.unwrap_or(original_owner);
-            lchown(&path, Some(uid), Some(gid))?;
+            set_owner(&path, owner)?;
         }
     }
+    // Last, because the server can reach the proxy's directories, and could swap a link in between two steps.
+    fs::set_permissions(into, Permissions::from_mode(top_mode))?;
+    set_owner(into, top_owner)?;
     Ok(has_files)
+}
+
+fn set_owner(path: &Path, owner: Option<(u32, u32)>) -> io::Result<()> {
+    owner.map_or(Ok(()), |(uid, gid)| lchown(path, Some(uid), Some(gid)))
 }
 
 struct BlockingReader {
@@ -111,6 +117,16 @@ mod tests {
             *header.as_bytes()
         };
         entries.iter().flat_map(entry).collect()
+    }
+
+    #[test]
+    fn directory_stays_closed_until_the_archive_ends() {
+        let into = tempfile::tempdir().unwrap();
+        let state = || fs::metadata(into.path()).map(|found| (found.uid(), found.mode())).unwrap();
+        let before = state();
+        let entries = archive(&[(EntryType::Directory, "./", ""), (EntryType::Regular, "file", "")]);
+        unpack_entries(&entries[..entries.len() - 1], into.path(), None).unwrap_err();
+        assert_eq!(state(), before);
     }
 
     #[test]

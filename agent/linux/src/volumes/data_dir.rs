@@ -16,7 +16,7 @@ use super::{
 };
 
 /// The mode of a data directory whose Volume declares none.
-const DEFAULT_MODE: u32 = 0o755;
+pub(super) const DEFAULT_MODE: u32 = 0o755;
 
 const MODE_BITS: u32 = 0o7777;
 
@@ -102,10 +102,11 @@ impl Disk {
             )));
         };
         self.marker.write(&new, marker)?;
-        set_owner_and_mode(&new, None, Some(Mode::from_raw_mode(DEFAULT_MODE)))?;
         if let Some(content) = content {
             // A partial copy would keep a full disk full.
             unpack(content, &new, owner).inspect_err(|_| drop(deletion::purge_unfinished(parent)))?;
+        } else {
+            set_owner_and_mode(&new, None, Some(Mode::from_raw_mode(DEFAULT_MODE)))?;
         }
         set_owner_and_mode(&new, owner, mode)?;
         new.sync()?;

@@ -41,7 +41,7 @@ pub(super) async fn prune(client: &Client, out: &Output) -> Outcome {
     Ok(Exit::Done)
 }
 
-fn failure(error: BackendError) -> Failure {
+pub(super) fn failure(error: BackendError) -> Failure {
     match error {
         BackendError::Unavailable(message) => Failure::new(Exit::Unreachable, message),
         other => Failure::new(Exit::Rejected, other.to_string()),

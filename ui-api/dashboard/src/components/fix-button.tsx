@@ -8,6 +8,7 @@ import { Button } from '../ui/button';
 import { Field } from '../ui/field';
 import { Sheet } from '../ui/sheet';
 import { Failure } from '../ui/states';
+import { ApproveButton } from './approve-button';
 import { fixWords } from './issue-words';
 import { useAction } from './use-action';
 
@@ -19,9 +20,11 @@ interface FixButtonProps {
 }
 
 export function FixButton(props: FixButtonProps) {
-  const { request, open } = props.fix;
+  const { request, open, params } = props.fix;
   // The next fix in the same place must not inherit the typed password.
-  if (request) return <RequestButton key={JSON.stringify(request)} {...props} request={request} />;
+  const key = JSON.stringify(request);
+  if (request && params.grants) return <ApproveButton key={key} {...props} request={request} grants={params.grants} />;
+  if (request) return <RequestButton key={key} {...props} request={request} />;
   if (!open) return null;
   const { object, view, plural } = open;
   return (

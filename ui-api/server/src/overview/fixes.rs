@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use hearth_agent_client::approvals::Grant;
 use hearth_engine::Object;
 use hearth_kinds::Container;
 use hearth_meta::labels::{PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
@@ -14,6 +15,7 @@ use super::causes::Objects;
 use super::diagnosis::memory_limit;
 use super::{Diagnosis, Params, params};
 use crate::resource::{Target, encode};
+use crate::server::approvals;
 
 const MIB: i64 = 1 << 20;
 
@@ -84,6 +86,7 @@ impl Situation<'_> {
         match reason {
             R::SecretNotFound => self.set_secrets().into_iter().chain([self.configure()]).collect(),
             R::Drifted => vec![self.decide("PutBack", "Put it back"), self.keep_change()],
+            R::ApprovalRequired => vec![self.approve(), self.configure()],
             R::Paused => vec![self.end_pause()],
             R::StepFailed | R::StepHadNoEffect | R::Stalled | R::BackendUnavailable | R::Interrupted => vec![self.retry()],
             R::ImagePullFailed => vec![self.retry(), self.configure()],
@@ -92,7 +95,7 @@ impl Situation<'_> {
             R::InvalidSpec | R::NameConflict | R::PortUnavailable | R::DeviceMissing | R::FolderMissing | R::DataNotWritable | R::ImageNotPresent => vec![self.configure()],
             // A person has to act on the machine, or to review more than a button can show.
             R::ConflictingWriters | R::ObserveOnly | R::NotManaged | R::DataMissing | R::DiskFull | R::UnsafePath
-            | R::AgentUnavailable | R::AgentRefused | R::ApprovalRequired
+            | R::AgentUnavailable | R::AgentRefused
             // Nothing is wrong, or it only takes time.
             | R::InSync | R::AllServicesHealthy | R::Stopped | R::Completed | R::Applying | R::Pulling | R::Starting
             | R::DependencyNotReady | R::WaitingForInstallSlot | R::Removing => Vec::new(),
@@ -145,6 +148,25 @@ impl Situation<'_> {
             input: None,
         };
         Some(Fix::new(decision, title, action))
+    }
+
+    /// One password approves all services of an app.
+    fn approve(&self) -> Option<Fix> {
+        let owner = self.objects.top_owner(self.cause).uid();
+        let parts = self.objects.iter().filter(|object| self.objects.top_owner(object).uid() == owner);
+        let grants: Vec<_> = parts.flat_map(Grant::list).filter(|grant| !grant.needs_root()).collect();
+        if grants.is_empty() || !self.caller.is_allowed(&AccessRequest::path("post", approvals::PATH)) {
+            return None;
+        }
+        let action = Action::Request {
+            method: "POST".into(),
+            path: approvals::PATH.into(),
+            content_type: "application/json".into(),
+            body: json!({ "grants": grants }),
+            input: Some(Input::Secret(vec!["password".into()])),
+        };
+        let sentences = Vec::from_iter(grants.iter().map(Grant::sentence)).join("\n");
+        Some(Fix { params: params([("grants", sentences)]), ..Fix::new("Approve", "Approve", action) })
     }
 
     fn set_secrets(&self) -> Vec<Option<Fix>> {

@@ -19,8 +19,9 @@ use super::sign_in::{SignInState, account, invites, links, passkeys, passwords, 
 use super::state::{ProbeState, ServerAuthorizer};
 use super::web_authority::{self, WebAuthority};
 use super::{
-    backup, connection_close, dashboard, diff, doctor, drift, history, install, logs, manifests, monitoring,
-    new_token, orphans, overview, packages, pause_warnings, recover, resync, shares, support, usage,
+    approvals, backup, connection_close, dashboard, diff, doctor, drift, history, install, logs, manifests,
+    monitoring, new_token, orphans, overview, packages, pause_warnings, recover, resync, shares, support,
+    usage,
 };
 
 /// Paths that need no token: probes and the version.
@@ -104,6 +105,8 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         // What an installation would create; and the same carried out, with the data of a removed app.
         .route("/hearth/v1/plan", post(install::preview))
         .route("/hearth/v1/install", post(install::create))
+        // The agent keeps approvals, and checks the password.
+        .route(approvals::PATH, post(approvals::create))
         // A read-only kind that is not stored.
         .route("/apis/hearth.dev/v1/packages", get(packages::serve))
         .route("/apis/hearth.dev/v1/packages/{name}", get(packages::serve))

@@ -173,11 +173,11 @@ fn forbidden(message: &str) -> ApiError {
     ApiError::new(StatusCode::FORBIDDEN, "Forbidden", message)
 }
 
-fn unavailable(message: impl Into<String>) -> ApiError {
+pub(super) fn unavailable(message: impl Into<String>) -> ApiError {
     ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable", message)
 }
 
-fn invalid(field: &str, message: &str) -> ApiError {
+pub(super) fn invalid(field: &str, message: &str) -> ApiError {
     ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "Invalid", format!("{field}: {message}"))
         .with_details(json!({ "causes": [{ "field": field, "message": message }] }))
 }

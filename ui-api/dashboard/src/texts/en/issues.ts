@@ -22,7 +22,15 @@ export const issues = {
   makeSecret: 'Make a safe one for me',
   solved: (title: string) => `Solved: ${title}`,
   finished: (title: string) => `Finished: ${title}`,
+  approval: {
+    button: 'Approve',
+    why: 'This reaches deep into your server, so Hearth makes sure that it is you who allows it.',
+    password: 'Admin password',
+    hint: 'The password of the person who set up this server.',
+    failed: 'It was not approved',
+  },
   fixes: {
+    Approve: { title: () => 'Approve', effect: () => 'See what it asks for, and allow it with your password.' },
     Retry: { title: () => 'Try again', effect: () => 'Hearth tries the failed step once more, now.' },
     SetSecret: { title: () => 'Set it', effect: (name) => `Enter ${name}, or let Hearth make a safe one.` },
     MoreMemory: { title: (size) => `Give it ${size}`, effect: () => 'The app restarts once and keeps its data.' },

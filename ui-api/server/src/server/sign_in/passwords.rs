@@ -200,7 +200,7 @@ pub(in crate::server) async fn change(
     check_new(&request.password)?;
     run_to_end(async move {
         let (person, _lock) = confirm(&state, &caller, &request.current_password).await?;
-        set(&state, &person, &request.password).await?;
+        set(&state, &person, Some(&request.current_password), &request.password).await?;
         sessions::end_others(&state.store, &person, caller.token.as_deref()).await?;
         let recorded = state.records.update(&person, |record| {
             record.password_changes += 1;
@@ -224,7 +224,7 @@ pub(super) async fn reset(
     password: &str,
 ) -> Result<Response, ApiError> {
     let (code, hash) = if person.is_admin() { Some(codes::generate_hashed().await?) } else { None }.unzip();
-    set(state, person, password).await?;
+    set(state, person, None, password).await?;
     sessions::end_others(&state.store, person, None).await?;
     let recorded = state.records.update(person, |record| {
         record.password_changes += 1;
@@ -238,8 +238,13 @@ pub(super) async fn reset(
     start_session(state, visitor, person, code).await
 }
 
-async fn set(state: &SignInState, person: &Person, password: &str) -> Result<(), ApiError> {
-    state.accounts()?.set_password(&account_of(person), password).await.map_err(|error| match error {
+async fn set(state: &SignInState, person: &Person, old: Option<&str>, new: &str) -> Result<(), ApiError> {
+    let (accounts, account) = (state.accounts()?, account_of(person));
+    let result = match old {
+        Some(old) => accounts.change_password(&account, old, new).await,
+        None => accounts.set_password(&account, new).await,
+    };
+    result.map_err(|error| match error {
         BackendError::Rejected(reason) => invalid("password", &reason),
         other => unavailable(format!("the password could not be set, so try again ({other})")),
     })?;
