@@ -12,7 +12,6 @@ use hearth_backends::BackendError;
 use hearth_backends::accounts::check_password;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Object, Store};
-use hearth_kinds::SYSTEM;
 
 use crate::policy::Throttle;
 
@@ -65,10 +64,8 @@ impl Approvals {
         Listing { approved, pending, approvers: record.approvers.keys().cloned().collect() }
     }
 
-    /// The gate has its own rule for the proxy, and nothing else in `system` can be approved.
     fn declared(&self) -> BTreeSet<Grant> {
-        let grants = self.store.all().into_iter().flat_map(|object| Grant::list(&object));
-        grants.filter(|grant| grant.object.namespace.as_deref() != Some(SYSTEM)).collect()
+        self.store.all().iter().flat_map(|object| Grant::list(object)).collect()
     }
 
     pub(crate) async fn approve_with_password(

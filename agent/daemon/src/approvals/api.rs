@@ -5,16 +5,28 @@ use std::sync::Arc;
 use axum::extract::State;
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
-use hearth_agent_client::approvals::{APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange, LIST_PATH};
+use hearth_agent_client::approvals::{
+    APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange, LIST_PATH, Listing,
+};
+use hearth_kinds::SYSTEM;
 
 use crate::Agent;
 use crate::api::{Peer, Reply};
 
 pub(crate) fn routes() -> Router<Arc<Agent>> {
     Router::new()
-        .route(LIST_PATH, get(async |State(agent): State<Arc<Agent>>| Json(agent.approvals.list())))
+        .route(LIST_PATH, get(list))
         .route(APPROVE_PATH, post(approve))
         .route(APPROVER_PATH, post(change_approver))
+}
+
+async fn list(State(agent): State<Arc<Agent>>) -> Json<Listing> {
+    let mut listing = agent.approvals.list();
+    // The gate has its own rule for a proxy whose image is the agent's.
+    if agent.config.launches_server {
+        listing.pending.retain(|grant| grant.object.namespace.as_deref() != Some(SYSTEM));
+    }
+    Json(listing)
 }
 
 async fn approve(
