@@ -1,0 +1,184 @@
+//! The server's backends through the agent's socket: their contracts, and what a connection adds to them.
+
+#[path = "../../../linux/tests/it/real_linux/fixture.rs"]
+mod disk;
+
+use std::os::unix::fs::MetadataExt;
+use std::path::Path;
+use std::sync::Arc;
+use std::time::Duration;
+
+use futures::{StreamExt, stream};
+use hearth_agent::{Agent, Backends, Config, api, socket};
+use hearth_agent_client::calls::{CHANGE_PATH, Change, NewDataDir};
+use hearth_agent_client::{Client, MAX_BODY_BYTES, is_agent_away};
+use hearth_backends::archive::{Archive, empty_directory};
+use hearth_backends::contract::host::HostFixture;
+use hearth_backends::host::Listener;
+use hearth_backends::volumes::{DataDir, DataDirState};
+use hearth_backends::{BackendError, FileSystems, Host, Volumes, contract};
+use hearth_engine::SystemClock;
+use hearth_fake::{Latency, Machine, Op};
+use hearth_kinds::permissions::Protocol;
+use tempfile::TempDir;
+use tokio::io::{AsyncReadExt, AsyncWriteExt};
+use tokio::net::UnixStream;
+use tokio_util::sync::CancellationToken;
+
+const MARKER: &str = "5a2f7a0e-6d0c-4a3e-9a53-0c4f6a1f2b11";
+const OTHER_MARKER: &str = "e0f9b2f4-0000-4000-8000-000000000002";
+
+struct Served {
+    client: Client,
+    machine: Machine,
+}
+
+/// Serves a fake machine, without the policy for accounts and folders.
+async fn serve(folder: &Path, volumes: Option<Arc<dyn Volumes>>) -> Served {
+    let machine = Machine::new(Arc::new(SystemClock::start()));
+    machine.set_latency(Latency::NONE);
+    let mut backends = Backends::simulated(machine.clone());
+    backends.volumes = volumes.unwrap_or(backends.volumes);
+    let config = Config { data_dir: folder.into(), ..Config::in_folder(folder) };
+    let mut agent = Agent::open(config.clone(), backends.clone()).await.unwrap();
+    Arc::get_mut(&mut agent).unwrap().backends = backends;
+    let listener = socket::bind(&config.agent_socket(), config.account.gid).unwrap();
+    tokio::spawn(api::serve(api::router(agent), listener, CancellationToken::new()));
+    Served { client: Client::new(config.agent_socket()), machine }
+}
+
+async fn serve_disk() -> Option<disk::Fixture<Client>> {
+    let disk::Fixture { directory, volumes } = disk::fixture()?;
+    let volumes = serve(directory.path(), Some(Arc::new(volumes))).await.client;
+    Some(disk::Fixture { directory, volumes })
+}
+
+fn data_dir() -> DataDir {
+    DataDir { instance: "wiki".into(), path: "pages".into() }
+}
+
+async fn wait_until(condition: impl AsyncFn() -> bool) {
+    let waiting = async {
+        while !condition().await {
+            tokio::time::sleep(Duration::from_millis(5)).await;
+        }
+    };
+    tokio::time::timeout(Duration::from_secs(60), waiting).await.unwrap();
+}
+
+#[tokio::test]
+async fn volumes_keep_their_contract() {
+    let Some(fixture) = serve_disk().await else { return };
+    for test in contract::volumes::ALL {
+        (test.run)(&fixture).await;
+        for instance in std::fs::read_dir(fixture.directory.path().join("instances")).unwrap() {
+            std::fs::remove_dir_all(instance.unwrap().path()).unwrap();
+        }
+    }
+}
+
+impl HostFixture for Served {
+    fn host(&self) -> &dyn Host {
+        &self.client
+    }
+
+    fn listen(&self, protocol: Protocol) -> u16 {
+        let listener = Listener { address: std::net::Ipv4Addr::LOCALHOST.into(), port: 25565, protocol };
+        self.machine.start_listener("game", listener);
+        listener.port
+    }
+
+    fn plug_in(&self) -> String {
+        self.machine.plug_in_device("/dev/stick");
+        "/dev/stick".into()
+    }
+
+    fn unplug(&self, path: &str) {
+        self.machine.unplug_device(path);
+    }
+}
+
+#[tokio::test]
+async fn accounts_and_host_keep_their_contracts() {
+    let folder = TempDir::new().unwrap();
+    let served = serve(folder.path(), None).await;
+    contract::accounts::run(&served.client).await.unwrap();
+    contract::host::run_tests(&served).await;
+}
+
+#[tokio::test]
+async fn refuses_other_paths_of_the_host() {
+    let folder = TempDir::new().unwrap();
+    let client = serve(folder.path(), None).await.client;
+    assert!(matches!(client.read_package("/etc/ssh").await, Err(BackendError::Rejected(_))));
+    assert!(matches!(client.find_devices("/root/*").await, Err(BackendError::Rejected(_))));
+    assert!(matches!(client.space("/root").await, Err(BackendError::Rejected(_))));
+}
+
+fn padded_archive(mebibytes: usize) -> Archive {
+    empty_directory((0, 0), 0o750).chain(stream::repeat(Ok(vec![0; 1 << 20])).take(mebibytes)).boxed()
+}
+
+#[tokio::test]
+async fn archive_of_any_size_counts_only_if_complete() {
+    let Some(fixture) = serve_disk().await else { return };
+    let create = async |marker, content| fixture.volumes.create(&data_dir(), marker, None, None, Some(content)).await;
+    let failure = BackendError::Failed("the image is damaged".into());
+    let cut_off = padded_archive(4).chain(stream::iter([Err(failure.clone())])).boxed();
+    assert_eq!(create(OTHER_MARKER, cut_off).await, Err(failure));
+    // It would conflict with a directory from the first archive.
+    assert_eq!(create(MARKER, padded_archive((MAX_BODY_BYTES >> 20) + 1)).await, Ok(()));
+    assert!(matches!(create(OTHER_MARKER, padded_archive(4)).await, Err(BackendError::Conflict(_))));
+}
+
+async fn send_change(folder: &Path, headers: &str, body: &str) -> UnixStream {
+    let mut stream = UnixStream::connect(Config::in_folder(folder).agent_socket()).await.unwrap();
+    let length = body.len();
+    let head = format!("POST {CHANGE_PATH} HTTP/1.1\r\ncontent-type: application/json\r\n{headers}");
+    stream.write_all(format!("{head}content-length: {length}\r\n\r\n{body}").as_bytes()).await.unwrap();
+    stream
+}
+
+#[tokio::test]
+async fn completes_change_after_caller_disconnects() {
+    let folder = TempDir::new().unwrap();
+    let Served { client, machine } = serve(folder.path(), None).await;
+    machine.hang(Op::CreateDataDir);
+    let new = NewDataDir { data_dir: data_dir(), marker: MARKER.into(), owner: None, mode: None };
+    let mut stream = send_change(folder.path(), "", &serde_json::to_string(&Change::CreateDataDir(new)).unwrap()).await;
+    stream.shutdown().await.unwrap();
+    assert_eq!(stream.read(&mut [0]).await.unwrap(), 0, "the agent closes the connection");
+    machine.release(Op::CreateDataDir);
+    wait_until(async || matches!(client.inspect(&data_dir()).await, Ok(DataDirState::Present(_)))).await;
+}
+
+#[tokio::test]
+async fn refuses_other_protocol_and_oversized_body() {
+    let folder = TempDir::new().unwrap();
+    serve(folder.path(), None).await;
+    let oversized = " ".repeat(MAX_BODY_BYTES + 1);
+    for (headers, body, expected) in [("hearth-protocol: 0\r\n", "", "same version"), ("", &oversized, " 413 ")] {
+        let mut response = String::new();
+        send_change(folder.path(), headers, body).await.read_to_string(&mut response).await.unwrap();
+        assert!(response.contains(expected), "{response}");
+    }
+}
+
+#[tokio::test]
+async fn reports_frozen_or_dead_agent_and_reaches_the_next() {
+    let folder = TempDir::new().unwrap();
+    let config = Config::in_folder(folder.path());
+    let (path, group) = (config.agent_socket(), config.account.gid);
+    let (client, frozen) = (Client::new(&path), socket::bind(&path, group).unwrap());
+    assert!(socket::bind(&path, group).is_err(), "a socket in use is not replaced");
+    tokio::time::pause();
+    assert!(is_agent_away(&client.list().await.unwrap_err()));
+    tokio::time::resume();
+    drop(frozen);
+    assert!(is_agent_away(&client.list().await.unwrap_err()));
+
+    serve(folder.path(), None).await;
+    assert_eq!(client.list().await, Ok(Vec::new()));
+    let socket = path.metadata().unwrap();
+    assert_eq!((socket.mode() & 0o777, socket.gid()), (0o660, group));
+}
