@@ -226,6 +226,7 @@ fn config(folder: &TempDir, prefix: &str, pool: &str) -> Config {
         listen: SocketAddr::from((Ipv4Addr::LOCALHOST, free_port())),
         lan_listen: None,
         docker: String::new(),
+        agent: None,
         edge_http_port: free_port(),
         edge_https_port: free_port(),
         route_ports: first_port..=first_port + 99,

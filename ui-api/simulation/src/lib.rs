@@ -134,6 +134,7 @@ impl Simulation {
             listen: SocketAddr::from((Ipv4Addr::LOCALHOST, 0)),
             lan_listen: None,
             docker: String::new(),
+            agent: None,
             edge_http_port: 80,
             edge_https_port: 443,
             route_ports: hearth_kinds::route::DEFAULT_PORTS,

@@ -62,6 +62,7 @@ impl FullServer {
             listen: "127.0.0.1:0".parse().unwrap(),
             lan_listen: None,
             docker: String::new(),
+            agent: None,
             edge_http_port: 18080,
             edge_https_port: 18443,
             route_ports: hearth_kinds::route::DEFAULT_PORTS,

@@ -101,6 +101,7 @@ impl StoppedClockServer {
             listen: "127.0.0.1:0".parse().unwrap(),
             lan_listen: None,
             docker: String::new(),
+            agent: None,
             edge_http_port: 80,
             edge_https_port: 443,
             route_ports: hearth_kinds::route::DEFAULT_PORTS,
