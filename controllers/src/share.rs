@@ -159,9 +159,11 @@ impl Controller for ShareController {
         let (name, subfolder) = split_reference(&spec.folder);
         let folder =
             FolderRef { namespace: desired.namespace().to_owned(), name: name.to_owned(), path: None };
+        // A section with this UID is ours even if another store wrote it, such as an earlier one of the agent.
+        let own = machine.shares.get(desired.name()).filter(|share| share.config.uid == desired.uid());
         let config = ShareConfig {
             uid: desired.uid().to_owned(),
-            lineage: self.store.lineage().to_owned(),
+            lineage: own.map_or(self.store.lineage(), |share| &share.config.lineage).to_owned(),
             path: self.folders.mount_path(&folder, subfolder),
             read: &read - &write,
             write,

@@ -50,6 +50,20 @@ async fn agent_keeps_machine_while_server_is_away() {
 }
 
 #[tokio::test]
+async fn server_reconnects_and_fills_lost_store_of_agent() {
+    let host = Host::new();
+    let agent = host.start_agent().await;
+    let server = host.start_sharing().await;
+    agent.stop().await;
+    std::fs::remove_dir_all(host.config.agent_dir()).unwrap();
+    make_read_only(&server.store).await;
+
+    let _agent = host.start_agent().await;
+    expect_reason(&server.store, "Share", "InSync").await;
+    assert_eq!(host.machine.connect_to_share("films", "anna"), Some(false));
+}
+
+#[tokio::test]
 async fn deletions_reach_agent_after_both_were_stopped() {
     let host = Host::new();
     let agent = host.start_agent().await;
