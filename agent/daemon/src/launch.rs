@@ -114,6 +114,9 @@ async fn ensure_server(
     let name = &desired.name;
     images::check_protocol(docker, &desired.image_id).await?;
     let mut observed = docker.find_server(name).await?;
+    if observed.take_if(|observed| observed.state == ServerState::Removing).is_some() {
+        docker.remove(name).await?;
+    }
     if let Some(outdated) = observed.take_if(|observed| observed.digest != Some(desired.digest())) {
         ensure!(outdated.digest.is_some(), "the container {name} is not Hearth's; rename or remove it");
         docker.stop(name, STOP_GRACE).await?;

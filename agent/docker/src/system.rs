@@ -56,6 +56,7 @@ pub enum ServerState {
     Stopped,
     /// It was never started, or Docker could not start it and does not try again.
     NotStarted,
+    Removing,
 }
 
 impl ServerContainer {
@@ -108,6 +109,7 @@ impl Docker {
             Some(Status::RUNNING) => ServerState::Running,
             Some(Status::RESTARTING) => ServerState::Restarting,
             Some(Status::EXITED | Status::PAUSED) if !has_error => ServerState::Stopped,
+            Some(Status::REMOVING | Status::DEAD) => ServerState::Removing,
             _ => ServerState::NotStarted,
         };
         Ok(Some(ObservedServer { digest, state }))

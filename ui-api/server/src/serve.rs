@@ -121,7 +121,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
         (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
     let running = RunningServer::start(&config).await?;
     tracing::info!(address = %running.server.address(), data_dir = %config.data_dir.display(), "serving");
-    announce(&running)?;
+    announce(&running, &config)?;
     tokio::select! {
         _ = terminated.recv() => {}
         _ = interrupted.recv() => {}
@@ -309,11 +309,14 @@ async fn observe_only_if_store_lost(store: &Store, backends: &wiring::Backends) 
 }
 
 /// Prints `ready` to standard output for scripts, and the address to standard error for people.
-fn announce(running: &RunningServer) -> anyhow::Result<()> {
+fn announce(running: &RunningServer, config: &Config) -> anyhow::Result<()> {
     let mut out = std::io::stdout().lock();
     writeln!(out, "ready").and_then(|()| out.flush()).context("writing to standard output")?;
-    print_error(&format!("https://{}", running.server.address()));
-    print_error(&format!("export HEARTH_KUBECONFIG={}", running.server.kubeconfig().display()));
+    // On the host of an agent, the address is another, and root must use the file that the agent writes.
+    if config.agent.is_none() {
+        print_error(&format!("https://{}", running.server.address()));
+        print_error(&format!("export HEARTH_KUBECONFIG={}", running.server.kubeconfig().display()));
+    }
     if let Some((url, code)) = running.server.setup() {
         print_error(&format!("To create the first admin, open {url} and enter the setup code {code}"));
     }

@@ -122,7 +122,8 @@ fn padded_archive(mebibytes: usize) -> Archive {
 #[tokio::test]
 async fn archive_of_any_size_counts_only_if_complete() {
     let Some(fixture) = serve_disk().await else { return };
-    let create = async |marker, content| fixture.volumes.create(&data_dir(), marker, None, None, Some(content)).await;
+    let create =
+        async |marker, content| fixture.volumes.create(&data_dir(), marker, None, None, Some(content)).await;
     let failure = BackendError::Failed("the image is damaged".into());
     let cut_off = padded_archive(4).chain(stream::iter([Err(failure.clone())])).boxed();
     assert_eq!(create(OTHER_MARKER, cut_off).await, Err(failure));
@@ -145,7 +146,8 @@ async fn completes_change_after_caller_disconnects() {
     let Served { client, machine } = serve(folder.path(), None).await;
     machine.hang(Op::CreateDataDir);
     let new = NewDataDir { data_dir: data_dir(), marker: MARKER.into(), owner: None, mode: None };
-    let mut stream = send_change(folder.path(), "", &serde_json::to_string(&Change::CreateDataDir(new)).unwrap()).await;
+    let mut stream =
+        send_change(folder.path(), "", &serde_json::to_string(&Change::CreateDataDir(new)).unwrap()).await;
     stream.shutdown().await.unwrap();
     assert_eq!(stream.read(&mut [0]).await.unwrap(), 0, "the agent closes the connection");
     machine.release(Op::CreateDataDir);
@@ -157,7 +159,9 @@ async fn refuses_other_protocol_and_oversized_body() {
     let folder = TempDir::new().unwrap();
     serve(folder.path(), None).await;
     let oversized = " ".repeat(MAX_BODY_BYTES + 1);
-    for (headers, body, expected) in [("hearth-protocol: 0\r\n", "", "same version"), ("", &oversized, " 413 ")] {
+    for (headers, body, expected) in
+        [("hearth-protocol: 0\r\n", "", "same version"), ("", &oversized, " 413 ")]
+    {
         let mut response = String::new();
         send_change(folder.path(), headers, body).await.read_to_string(&mut response).await.unwrap();
         assert!(response.contains(expected), "{response}");
