@@ -29,7 +29,7 @@ async fn parent_of_data_directory_never_becomes_one() {
 
 #[tokio::test]
 async fn folder_names_cannot_leave_their_directory() {
-    let directory = TempDir::new().unwrap();
+    let directory = tempfile::tempdir().unwrap();
     let folders = LinuxFolders::new(directory.path().join("data"), directory.path().join("mounts"));
     for (namespace, name, path) in [("/", "etc", None), ("a", "../..", None), ("a", "b", Some("/mnt/../etc"))]
     {
