@@ -1,0 +1,103 @@
+//! Upgrades and downgrades of Hearth itself, as a recorded transaction (see `agent/package/README.md`).
+//!
+//! The agent only exits when it is `replaced`. The launcher does the rest with the last version that worked: [`prepare()`]
+//! before every start, and [`watch()`] beside an agent on trial. The decisions are in `plan` and `trial`.
+
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use anyhow::{Context, Result};
+use hearth_agent_client::mirror::HeldVersion;
+use hearth_backends::{BackendError, Containers};
+use hearth_docker::Docker;
+
+use crate::{Config, launch};
+
+mod directory;
+mod plan;
+mod prepare;
+mod replaced;
+mod status;
+mod stores;
+#[cfg(test)]
+mod tests;
+mod trial;
+mod watch;
+
+use directory::Directory;
+use prepare::{Machine, Preparation};
+use replaced::Replacement;
+pub use status::status;
+pub use watch::watch;
+pub(crate) use watch::{READY_PATH, ready};
+
+/// The launcher sets this to the installed executable, of which the agent runs a copy.
+const INSTALLED_VARIABLE: &str = "HEARTH_INSTALLED";
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// A Docker that hangs must not keep the agent from starting.
+const REMOVAL_TIMEOUT: Duration = Duration::from_secs(40);
+
+/// Returns the line `MODE EXECUTABLE` for the launcher.
+pub async fn prepare(config: &Config, installed: PathBuf) -> Result<String> {
+    let _ = tracing_subscriber::fmt().with_ansi(false).with_writer(std::io::stderr).try_init();
+    let (mode, executable) = Preparation { directory: Directory::of(config), installed, machine: config }.run().await?;
+    Ok(format!("{mode:?} {}", executable.display()))
+}
+
+/// Ends the hold of a version that failed. The running agent then exits for it.
+pub fn retry(data_dir: &Path, force: bool) -> Result<()> {
+    let directory = Directory { data_dir: data_dir.to_owned() };
+    let _lock = directory.lock()?;
+    let mut record = directory.load()?;
+    let held = record.held.take().context("no version has failed, so there is nothing to retry")?;
+    record.forced = force.then_some(held.version);
+    directory.save(&record)
+}
+
+/// Completes when the agent must make way for another executable.
+pub(crate) async fn replaced(config: &Config) {
+    let Ok(installed) = std::env::var(INSTALLED_VARIABLE).map(PathBuf::from).or_else(|_| std::env::current_exe()) else {
+        return std::future::pending().await;
+    };
+    let mut replacement = Replacement::new(Directory::of(config), "/proc/self/exe".into(), installed);
+    loop {
+        // A file that is missing or unreadable replaces nothing.
+        let check = move || (!replacement.check().unwrap_or(false)).then_some(replacement);
+        match tokio::task::spawn_blocking(check).await.expect("comparing files does not panic") {
+            Some(unchanged) => replacement = unchanged,
+            None => return tracing::info!("the executable was replaced"),
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+/// The version of the package that this process came from, whichever is installed now.
+pub(crate) fn running_version() -> String {
+    std::env::current_exe()
+        .and_then(|executable| std::fs::read_to_string(executable.with_file_name("version")))
+        .unwrap_or_else(|_| env!("CARGO_PKG_VERSION").to_owned())
+}
+
+pub(crate) fn find_held_version(config: &Config) -> Option<HeldVersion> {
+    let held = Directory::of(config).load().ok()?.held?;
+    Some(HeldVersion { version: held.version.name, reason: held.reason })
+}
+
+impl Machine for &Config {
+    fn check_executes(&self, executable: &Path) -> Result<()> {
+        Ok(hearth_linux::check_executes(executable)?)
+    }
+
+    async fn remove_server(&self) -> Result<()> {
+        let (docker, name) = (Docker::connect(&self.docker)?, launch::container::name(self));
+        launch::directories::forbid_start(self);
+        let removal = async {
+            if docker.find_server(&name).await?.is_some_and(|server| server.digest.is_some()) {
+                docker.stop(&name, launch::STOP_GRACE).await?;
+                docker.remove(&name).await?;
+            }
+            Ok::<_, BackendError>(())
+        };
+        Ok(tokio::time::timeout(REMOVAL_TIMEOUT, removal).await.context("Docker does not answer")??)
+    }
+}

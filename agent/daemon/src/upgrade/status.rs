@@ -1,0 +1,60 @@
+//! Which version runs and why, for the output of apt and for a rescue.
+
+use std::path::Path;
+use std::time::{Duration, Instant};
+
+use anyhow::Result;
+
+use super::POLL_INTERVAL;
+use super::directory::{Directory, load_version};
+use super::plan::{Phase, Record, Version, plan};
+use super::trial::Health;
+use super::watch::observe;
+use crate::Config;
+
+/// Enough for a trial that fails at its limit, and the return.
+const WAIT_LIMIT: Duration = Duration::from_secs(240);
+
+/// Sentences for root, and whether the installed version works. With `wait`, a change of version is awaited first.
+pub async fn status(config: &Config, installed: &Path, wait: bool) -> Result<(String, bool)> {
+    let (directory, installed, start) = (Directory::of(config), load_version(installed)?, Instant::now());
+    loop {
+        let (record, health) = (directory.load()?, observe(config).await);
+        let is_settled = plan(&record, &installed).is_none();
+        let is_final = match health {
+            Health::Healthy => is_settled,
+            Health::DockerUnavailable => is_settled || is_on_trial(&record, &installed),
+            Health::AgentSilent | Health::ServerNotReady => false,
+        };
+        if is_final || !wait || start.elapsed() >= WAIT_LIMIT {
+            let works = is_settled && health == Health::Healthy && record.held.is_none();
+            return Ok((describe(&record, &installed, health), works));
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+fn is_on_trial(record: &Record, version: &Version) -> bool {
+    record.trial.as_ref().is_some_and(|trial| trial.version == *version && matches!(trial.phase, Phase::Running { .. }))
+}
+
+fn describe(record: &Record, installed: &Version, health: Health) -> String {
+    let state = match health {
+        Health::Healthy => "is running",
+        Health::DockerUnavailable => "is waiting for Docker; install or start it",
+        Health::ServerNotReady => "has no server yet; see `docker logs hearth-server` and `journalctl -u hearth-agent`",
+        Health::AgentSilent => "does not answer; see `journalctl -u hearth-agent`",
+    };
+    let current = record.current.as_ref().unwrap_or(installed);
+    let (old, new) = (&current.name, &installed.name);
+    match record.hold_of(installed) {
+        Some(held) => format!(
+            "Hearth {new} failed: {}.\nHearth {old} was kept and {state}.\n\
+             Install another version, or try again with: /usr/lib/hearth/launcher retry",
+            held.reason
+        ),
+        None if is_on_trial(record, installed) => format!("Hearth {new} is on trial and {state}."),
+        None if current == installed => format!("Hearth {old} {state}."),
+        None => format!("Hearth {old} {state}. Version {new} starts when the agent has finished its work."),
+    }
+}

@@ -1,0 +1,57 @@
+//! Decides from a series of probes whether a version on trial works. Pure: the caller supplies the time.
+
+use std::time::Duration;
+
+/// A version that answers once and then crashes must not pass.
+const STABLE: Duration = Duration::from_secs(10);
+const AGENT_LIMIT: Duration = Duration::from_secs(60);
+/// Includes loading the image and migrating the store.
+const SERVER_LIMIT: Duration = Duration::from_secs(120);
+
+#[derive(Clone, Copy, Debug, Default, PartialEq)]
+pub(super) enum Health {
+    #[default]
+    AgentSilent,
+    DockerUnavailable,
+    ServerNotReady,
+    Healthy,
+}
+
+#[derive(Debug, PartialEq)]
+pub(super) enum Verdict {
+    Undecided,
+    /// The agent works, and the server cannot be judged without Docker.
+    Postponed,
+    Passed,
+    Failed(String),
+}
+
+/// Times are since the start of the agent.
+#[derive(Default)]
+pub(super) struct Probes {
+    latest: Health,
+    unchanged_since: Duration,
+    docker_since: Duration,
+}
+
+impl Probes {
+    pub(super) fn add(&mut self, health: Health, now: Duration) -> Verdict {
+        if health != self.latest {
+            (self.latest, self.unchanged_since) = (health, now);
+        }
+        if health == Health::DockerUnavailable {
+            self.docker_since = now;
+        }
+        let unchanged = now - self.unchanged_since;
+        let is_overdue = now - self.docker_since >= SERVER_LIMIT;
+        match health {
+            Health::Healthy if unchanged >= STABLE => Verdict::Passed,
+            Health::DockerUnavailable if unchanged >= STABLE => Verdict::Postponed,
+            Health::AgentSilent if unchanged >= AGENT_LIMIT || is_overdue => {
+                Verdict::Failed("its agent did not answer".to_owned())
+            }
+            Health::ServerNotReady if is_overdue => Verdict::Failed("its server did not become ready".to_owned()),
+            _ => Verdict::Undecided,
+        }
+    }
+}

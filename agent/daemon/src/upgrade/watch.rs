@@ -1,0 +1,86 @@
+//! Probes a version on trial from a process of the previous version, and records the verdict.
+
+use std::sync::Arc;
+use std::time::{Duration, Instant};
+
+use anyhow::{Context, Result};
+use axum::extract::State;
+use axum::http::StatusCode;
+use hearth_docker::Docker;
+use rustix::process::{Pid, Signal, kill_process, test_kill_process};
+
+use super::POLL_INTERVAL;
+use super::directory::Directory;
+use super::plan::{Phase, Step, Trial};
+use super::trial::{Health, Probes, Verdict};
+use crate::{Agent, Config, launch, probe};
+
+/// The only request between versions, so it is the same in every protocol.
+pub(crate) const READY_PATH: &str = "/readyz";
+/// Shorter than that of the probe, so that a server that hangs is not taken for an agent that hangs.
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
+
+/// Ready once the server accepts requests and has reached the agent, which it cannot with another protocol.
+pub(crate) async fn ready(State(agent): State<Arc<Agent>>) -> StatusCode {
+    let server = tokio::time::timeout(ANSWER_TIMEOUT, launch::is_server_ready(&agent.config));
+    match agent.mirror.last_contact().is_some() && server.await == Ok(true) {
+        true => StatusCode::OK,
+        false => StatusCode::SERVICE_UNAVAILABLE,
+    }
+}
+
+pub(super) async fn observe(config: &Config) -> Health {
+    let docker = async { Docker::connect(&config.docker)?.find_server(&launch::container::name(config)).await };
+    match probe::status(&config.agent_socket(), READY_PATH).await {
+        None => Health::AgentSilent,
+        Some(200) => Health::Healthy,
+        Some(_) => match tokio::time::timeout(ANSWER_TIMEOUT, docker).await {
+            Ok(Ok(_)) => Health::ServerNotReady,
+            _ => Health::DockerUnavailable,
+        },
+    }
+}
+
+/// Runs until the trial or the agent ends. An agent that fails is killed; the next start returns to the old version.
+pub async fn watch(config: &Config, agent: i32) -> Result<()> {
+    let agent = Pid::from_raw(agent.max(0)).context("--pid needs the process ID of the agent")?;
+    let directory = Directory::of(config);
+    let Some(mut trial) = directory.load()?.trial else { return Ok(()) };
+    let (start, mut probes) = (Instant::now(), Probes::default());
+    loop {
+        let verdict = probes.add(observe(config).await, start.elapsed());
+        if test_kill_process(agent).is_err() {
+            return Ok(());
+        }
+        match (record(&directory, &mut trial, &verdict), verdict) {
+            (Ok(false), _) | (Ok(true), Verdict::Passed) => return Ok(()),
+            // If it could not be recorded, the number of starts ends the trial.
+            (_, Verdict::Failed(_)) => return Ok(kill_process(agent, Signal::KILL)?),
+            _ => tokio::time::sleep(POLL_INTERVAL).await,
+        }
+    }
+}
+
+/// False if the record has moved on, so that the verdict is about an earlier start.
+pub(super) fn record(directory: &Directory, trial: &mut Trial, verdict: &Verdict) -> Result<bool> {
+    let _lock = directory.lock()?;
+    let mut record = directory.load()?;
+    if record.trial.as_ref() != Some(trial) {
+        return Ok(false);
+    }
+    match verdict {
+        Verdict::Undecided => {}
+        // Otherwise, reboots without Docker would count as crashes.
+        Verdict::Postponed => record.enter(Phase::Running { starts: 0 }),
+        Verdict::Passed => record.complete(Step::Pass(trial.version.clone())),
+        Verdict::Failed(reason) => record.complete(Step::Fail(trial.version.clone(), reason.clone())),
+    }
+    if record.trial.as_ref() != Some(trial) {
+        directory.save(&record)?;
+        if let Some(changed) = &record.trial {
+            trial.clone_from(changed);
+        }
+        directory.clean_up(&record)?;
+    }
+    Ok(true)
+}
