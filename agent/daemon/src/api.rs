@@ -34,6 +34,7 @@ pub fn router(agent: Arc<Agent>) -> Router {
         .layer(map_request(check_protocol))
         .layer(DefaultBodyLimit::max(MAX_BODY_BYTES))
         .route(HEALTH_PATH, get(async || Json("ok")))
+        .route(crate::upgrade::READY_PATH, get(crate::upgrade::ready))
         .with_state(agent)
 }
 

@@ -14,7 +14,7 @@ use hearth_docker::system::{ServerContainer, ServerState};
 
 use crate::{Config, probe};
 
-mod container;
+pub(crate) mod container;
 pub(crate) mod directories;
 mod images;
 mod kubeconfig;
@@ -29,7 +29,7 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 /// For events that were lost.
 const RESYNC_INTERVAL: Duration = Duration::from_secs(60);
-const STOP_GRACE: Duration = Duration::from_secs(15);
+pub(crate) const STOP_GRACE: Duration = Duration::from_secs(15);
 
 #[derive(Default)]
 pub struct Launcher {

@@ -17,6 +17,7 @@ pub mod mirror;
 mod run;
 pub mod socket;
 mod systemd;
+pub mod upgrade;
 
 pub use agent::{Agent, Backends};
 pub use config::{Account, Config};

@@ -31,6 +31,7 @@ pub(crate) use store::open_store;
 pub struct Mirror {
     store: Store,
     engine: Engine,
+    data_dir: PathBuf,
     docker_socket: PathBuf,
     resync_interval: Duration,
     /// Ends the open watch of the server.
@@ -55,6 +56,7 @@ impl Mirror {
         Self {
             engine: controllers::build_engine(&store, backends),
             store,
+            data_dir: config.data_dir.clone(),
             docker_socket: config.docker.trim_start_matches("unix://").into(),
             resync_interval: config.resync_interval,
             stopping: CancellationToken::new(),

@@ -8,12 +8,12 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use crate::systemd::Notifier;
-use crate::{Agent, Backends, Config, api, gate, socket};
+use crate::{Agent, Backends, Config, api, gate, socket, upgrade};
 
 /// Each costs memory, but a few that hang on a dead disk must not block a sign-in.
 const BLOCKING_THREADS: usize = 16;
 
-/// Runs the agent until SIGTERM or SIGINT.
+/// Runs the agent until SIGTERM or SIGINT, or until its executable is replaced.
 pub fn run(config: Config) -> anyhow::Result<()> {
     let filter =
         tracing_subscriber::EnvFilter::try_new(&config.log).context("log: write a level such as info")?;
@@ -59,6 +59,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     let result = tokio::select! {
         _ = terminated.recv() => Ok(()),
         _ = interrupted.recv() => Ok(()),
+        () = upgrade::replaced(&agent) => Ok(()),
         error = first_panic(&mut tasks) => Err(error).context("a task of the agent failed"),
     };
     tracing::info!("stopping");

@@ -7,11 +7,11 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::{Context, Result};
-use hearth_agent_client::mirror::HeldVersion;
+use hearth_agent_client::mirror::messages::HeldVersion;
 use hearth_backends::{BackendError, Containers};
 use hearth_docker::Docker;
 
-use crate::{Config, launch};
+use crate::{Agent, Config, launch};
 
 mod directory;
 mod plan;
@@ -34,13 +34,16 @@ pub(crate) use watch::{READY_PATH, ready};
 /// The launcher sets this to the installed executable, of which the agent runs a copy.
 const INSTALLED_VARIABLE: &str = "HEARTH_INSTALLED";
 const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// A server that keeps the agent busy must not prevent an upgrade.
+const WORK_TIMEOUT: Duration = Duration::from_secs(30 * 60);
 /// A Docker that hangs must not keep the agent from starting.
 const REMOVAL_TIMEOUT: Duration = Duration::from_secs(40);
 
 /// Returns the line `MODE EXECUTABLE` for the launcher.
 pub async fn prepare(config: &Config, installed: PathBuf) -> Result<String> {
     let _ = tracing_subscriber::fmt().with_ansi(false).with_writer(std::io::stderr).try_init();
-    let (mode, executable) = Preparation { directory: Directory::of(config), installed, machine: config }.run().await?;
+    let (mode, executable) =
+        Preparation { directory: Directory::of(config), installed, machine: config }.run().await?;
     Ok(format!("{mode:?} {}", executable.display()))
 }
 
@@ -54,9 +57,22 @@ pub fn retry(data_dir: &Path, force: bool) -> Result<()> {
     directory.save(&record)
 }
 
-/// Completes when the agent must make way for another executable.
-pub(crate) async fn replaced(config: &Config) {
-    let Ok(installed) = std::env::var(INSTALLED_VARIABLE).map(PathBuf::from).or_else(|_| std::env::current_exe()) else {
+/// Completes when another executable is installed and the agent has finished and recorded its work.
+pub(crate) async fn replaced(agent: &Agent) {
+    wait_for_other_executable(&agent.config).await;
+    // Stopping would cancel slow steps, such as the one that installs this very package.
+    let idle = async {
+        while !agent.mirror.engine().is_idle() {
+            tokio::time::sleep(POLL_INTERVAL).await;
+        }
+    };
+    let _ = tokio::time::timeout(WORK_TIMEOUT, idle).await;
+}
+
+async fn wait_for_other_executable(config: &Config) {
+    let Ok(installed) =
+        std::env::var(INSTALLED_VARIABLE).map(PathBuf::from).or_else(|_| std::env::current_exe())
+    else {
         return std::future::pending().await;
     };
     let mut replacement = Replacement::new(Directory::of(config), "/proc/self/exe".into(), installed);
@@ -78,8 +94,8 @@ pub(crate) fn running_version() -> String {
         .unwrap_or_else(|_| env!("CARGO_PKG_VERSION").to_owned())
 }
 
-pub(crate) fn find_held_version(config: &Config) -> Option<HeldVersion> {
-    let held = Directory::of(config).load().ok()?.held?;
+pub(crate) fn find_held_version(data_dir: &Path) -> Option<HeldVersion> {
+    let held = Directory { data_dir: data_dir.to_owned() }.load().ok()?.held?;
     Some(HeldVersion { version: held.version.name, reason: held.reason })
 }
 

@@ -30,5 +30,6 @@ pub use file_systems::LinuxFileSystems;
 pub use folders::LinuxFolders;
 pub use host::LinuxHost;
 pub use host_config::LinuxHostConfig;
+pub use program::check_executes;
 pub use shares::Samba;
 pub use volumes::LinuxVolumes;

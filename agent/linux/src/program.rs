@@ -16,6 +16,14 @@ pub(crate) fn is_installed(program: &str) -> bool {
     PATH.split(':').any(|directory| Path::new(directory).join(program).exists())
 }
 
+/// Checks that a program can print its version.
+pub fn check_executes(program: &Path) -> Result<(), BackendError> {
+    match output(&[&program.to_string_lossy(), "--version"], "")?.status {
+        status if status.success() => Ok(()),
+        status => Err(BackendError::Failed(format!("--version ended with {status}"))),
+    }
+}
+
 /// Returns the standard output of a program that must succeed.
 pub(crate) fn run(command: &[&str], input: &str) -> Result<String, BackendError> {
     let output = output(command, input)?;

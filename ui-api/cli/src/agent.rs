@@ -16,6 +16,7 @@ use super::output::Output;
 
 mod approve;
 mod mirror;
+mod upgrade;
 
 /// Run the root service that keeps the machine and launches the server.
 #[derive(Debug, Args)]
@@ -56,6 +57,8 @@ pub(crate) enum AgentCommand {
     Adopt,
     /// Delete what only the agent has after `adopt`, such as shares. Files are kept.
     Prune,
+    /// Show or retry a change of Hearth's version.
+    Upgrade(upgrade::Upgrade),
     Approve(approve::Approve),
     Approver(approve::Approver),
 }
@@ -116,6 +119,9 @@ pub(crate) async fn run(args: Agent, out: &Output) -> Outcome {
         Some(AgentCommand::Approve(args)) => approve::approve(&args, &client, out).await,
         Some(AgentCommand::Approver(args)) => approve::change_approver(&args, &client, out).await,
         Some(AgentCommand::Prune) => mirror::prune(&client, out).await,
+        Some(AgentCommand::Upgrade(ref command)) => upgrade::run(&args, command, out)
+            .await
+            .map_err(|error| Failure::new(Exit::Rejected, format!("{error:#}"))),
         None => Err(Failure::usage("`hearth agent` cannot run inside another command")),
     }
 }

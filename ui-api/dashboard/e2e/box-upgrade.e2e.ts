@@ -55,7 +55,7 @@ test('a version whose agent fails goes back by itself', LONG, ({ launchOptions }
     const { server, anna } = home;
     await expectReturn(home, '2.0.1', readFileSync(BINARY).subarray(0, 100), 'it cannot execute');
     await anna.goto(DASHBOARD);
-    await expect(anna.getByText('Hearth could not change to version 2.0.1')).toBeVisible();
+    await expect(anna.getByText('An update of Hearth did not work').first()).toBeVisible();
     await test.step('more replacements than systemd allows starts', async () => {
       for (let round = 0; round < 6; round++) await server.run(`${LAUNCHER} retry; ${LAUNCHER} status --wait || true`);
       await server.run('! journalctl --unit hearth-agent | grep "repeated too quickly"');
@@ -64,7 +64,7 @@ test('a version whose agent fails goes back by itself', LONG, ({ launchOptions }
     expect(await server.run('cat /var/lib/hearth/agent/upgrade/replaced/server/store.db')).toBe('damaged');
     await cutPowerDuringTrial(home);
     expect(await server.install(home.deb)).toContain('Open http');
-    await eventually(async () => expect((await heartbeat(server)).heldVersion).toBeFalsy());
+    await eventually(async () => expect((await heartbeat(server)).held).toBeFalsy());
   }),
 );
 
@@ -118,7 +118,7 @@ async function installTarball(boxes: Boxes, version: string): Promise<string> {
   return boxes.server.run(`cd /root; tar -xf hearth.tar; hearth-${version}/install`);
 }
 
-async function heartbeat(server: Box): Promise<{ version: string; heldVersion?: { version: string } }> {
+async function heartbeat(server: Box): Promise<{ version: string; held?: { version: string } }> {
   const nodes = await server.run(`curl -fsS --unix-socket ${SERVER_DATA}/hearth.sock http://hearth/api/v1/nodes`);
   return JSON.parse(nodes).items[0].status.agent;
 }
@@ -139,7 +139,7 @@ async function expectReturn(home: Home, version: string, bytes: Buffer, reason: 
   await changeVersion(home, `broken version (${reason})`, async () =>
     expect(await home.server.install(deb)).toContain(`Hearth ${version} failed: ${reason}`),
   );
-  await eventually(async () => expect((await heartbeat(home.server)).heldVersion?.version).toBe(version));
+  await eventually(async () => expect((await heartbeat(home.server)).held?.version).toBe(version));
 }
 
 async function cutPowerDuringTrial(home: Home): Promise<void> {

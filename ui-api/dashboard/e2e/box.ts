@@ -12,6 +12,11 @@ export async function buildPackage(directory: string, version: string, binary = 
   return join(directory, `hearth_${version}_${await run('dpkg', ['--print-architecture'])}.deb`);
 }
 
+export async function buildTarball(directory: string, version: string, binary = BINARY): Promise<string> {
+  await run(join(TESTBED, 'package'), ['--only', 'tar', '--binary', binary, '--version', version, '--out', directory]);
+  return join(directory, `hearth-${version}-${await run('uname', ['-m'])}.tar`);
+}
+
 export class Box extends Computer {
   constructor(readonly name: string) {
     super();

@@ -130,6 +130,8 @@ pub struct ServerConditions {
     pub observe_only: Option<String>,
     pub low_disk_space: Option<String>,
     pub pauses: Vec<Pause>,
+    /// Why the installed version of Hearth does not run.
+    pub failed_upgrade: Option<String>,
 }
 
 /// `objects` must contain only what the caller may read.
@@ -210,7 +212,11 @@ fn server_issues(server: &ServerConditions, caller: &Caller) -> Vec<Issue> {
             ..Issue::new(reason, format!("Repairs are paused until {}", pause.until))
         }
     });
-    conditions.chain(pauses).collect()
+    let upgrade = server.failed_upgrade.clone().map(|message| Issue {
+        severity: Severity::Degraded,
+        ..Issue::new(Diagnosis::UpgradeFailed, message)
+    });
+    conditions.chain(pauses).chain(upgrade).collect()
 }
 
 fn merge(issues: &mut Vec<Issue>, issue: Issue) {

@@ -72,6 +72,7 @@ pub struct Heartbeat {
     pub at: Timestamp,
     /// The version that runs, which may not be the installed one.
     pub version: String,
+    pub held: Option<HeldVersion>,
     pub boot_id: String,
     /// The store that the agent follows.
     pub lineage: Option<String>,
@@ -84,6 +85,13 @@ pub struct Heartbeat {
     pub refusal: Option<String>,
     /// Why the agent cannot connect to Docker.
     pub docker_problem: Option<String>,
+}
+
+/// An installed version of Hearth that failed, so that the previous one runs.
+#[derive(Clone, Debug, Serialize, Deserialize)]
+pub struct HeldVersion {
+    pub version: String,
+    pub reason: String,
 }
 
 #[derive(Debug, Serialize, Deserialize)]

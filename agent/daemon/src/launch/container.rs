@@ -12,7 +12,7 @@ use crate::Config;
 /// The authorities that downloads of catalogs trust. The directory is mounted, because updates replace the files in it.
 const CERTIFICATES: &str = "/etc/ssl/certs";
 
-pub(super) fn name(config: &Config) -> String {
+pub(crate) fn name(config: &Config) -> String {
     format!("{}-server", config.name_prefix)
 }
 

@@ -22,7 +22,7 @@ pub(super) fn allow_start(config: &Config) -> io::Result<()> {
     fs::create_dir_all(start_permit(config))
 }
 
-pub(super) fn forbid_start(config: &Config) {
+pub(crate) fn forbid_start(config: &Config) {
     // It is absent after a reboot.
     let _ = fs::remove_dir(start_permit(config));
 }

@@ -14,6 +14,7 @@ use tokio::sync::watch;
 
 use super::Mirror;
 use super::apply::references;
+use crate::upgrade;
 
 /// After a long absence the server gets only the newest events.
 const MAX_EVENTS: usize = 1000;
@@ -69,7 +70,8 @@ impl Mirror {
         let boot_id = std::fs::read_to_string("/proc/sys/kernel/random/boot_id").unwrap_or_default();
         Heartbeat {
             at: self.store.clock().now(),
-            version: env!("CARGO_PKG_VERSION").into(),
+            version: upgrade::running_version(),
+            held: upgrade::find_held_version(&self.data_dir),
             boot_id: boot_id.trim().to_owned(),
             lineage: self.lineage(),
             copies: self.store.all().len(),

@@ -24,7 +24,9 @@ pub(super) struct Directory {
 }
 
 impl Directory {
-    pub(super) fn of(config: &Config) -> Self { Self { data_dir: config.data_dir.clone() } }
+    pub(super) fn of(config: &Config) -> Self {
+        Self { data_dir: config.data_dir.clone() }
+    }
 
     pub(super) fn join(&self, name: &str) -> PathBuf {
         self.data_dir.join("agent/upgrade").join(name)
@@ -52,7 +54,8 @@ impl Directory {
     pub(super) fn save(&self, record: &Record) -> Result<()> {
         let bytes = serde_json::to_vec_pretty(record)?;
         let write = || private_file::write(&self.join(RECORD), &bytes);
-        let written = write().or_else(|_| if_exists(fs::remove_file(self.join(RESERVE))).and_then(|_| write()));
+        let written =
+            write().or_else(|_| if_exists(fs::remove_file(self.join(RESERVE))).and_then(|_| write()));
         written.context("recording the change of version")
     }
 
@@ -99,7 +102,8 @@ impl Directory {
 /// Identifies an installed executable without running it.
 pub(super) fn load_version(installed: &Path) -> Result<Version> {
     let digest = load_digest(installed).with_context(|| format!("reading {}", installed.display()))?;
-    let name = fs::read_to_string(packaged_file(installed, "version")).unwrap_or_else(|_| digest[..12].to_owned());
+    let name =
+        fs::read_to_string(packaged_file(installed, "version")).unwrap_or_else(|_| digest[..12].to_owned());
     Ok(Version { name: name.trim().to_owned(), digest })
 }
 

@@ -56,8 +56,7 @@ impl<M: Machine> Preparation<M> {
             // Somebody deleted it, so there is nothing to return to.
             record = Record::default();
         }
-        while let Some(step) = plan(&record, &installed)
-        {
+        while let Some(step) = plan(&record, &installed) {
             let step = match (self.act(&step).await, step) {
                 (Err(error), Step::Begin(version) | Step::Adopt(version)) if record.current.is_some() => {
                     Step::Fail(version, format!("{error:#}"))
@@ -68,7 +67,9 @@ impl<M: Machine> Preparation<M> {
             let is_start = matches!(step, Step::Start(_));
             record.complete(step);
             self.directory.save(&record)?;
-            if is_start { return Ok(Mode::Trial); }
+            if is_start {
+                return Ok(Mode::Trial);
+            }
         }
         Ok(Mode::Current)
     }

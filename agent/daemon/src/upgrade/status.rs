@@ -35,14 +35,19 @@ pub async fn status(config: &Config, installed: &Path, wait: bool) -> Result<(St
 }
 
 fn is_on_trial(record: &Record, version: &Version) -> bool {
-    record.trial.as_ref().is_some_and(|trial| trial.version == *version && matches!(trial.phase, Phase::Running { .. }))
+    record
+        .trial
+        .as_ref()
+        .is_some_and(|trial| trial.version == *version && matches!(trial.phase, Phase::Running { .. }))
 }
 
 fn describe(record: &Record, installed: &Version, health: Health) -> String {
     let state = match health {
         Health::Healthy => "is running",
         Health::DockerUnavailable => "is waiting for Docker; install or start it",
-        Health::ServerNotReady => "has no server yet; see `docker logs hearth-server` and `journalctl -u hearth-agent`",
+        Health::ServerNotReady => {
+            "has no server yet; see `docker logs hearth-server` and `journalctl -u hearth-agent`"
+        }
         Health::AgentSilent => "does not answer; see `journalctl -u hearth-agent`",
     };
     let current = record.current.as_ref().unwrap_or(installed);

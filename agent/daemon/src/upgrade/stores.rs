@@ -16,7 +16,8 @@ use super::directory::{Directory, ensure_directory, if_exists, sync};
 
 const STORES: [&str; 2] = ["agent", "server"];
 /// With its own high-water mark, a store that was put back does not count as an old copy.
-const FILES: [&str; 6] = ["store.db", "store.db-wal", "store.db-shm", "store.db-journal", "store.key", "high-water"];
+const FILES: [&str; 6] =
+    ["store.db", "store.db-wal", "store.db-shm", "store.db-journal", "store.key", "high-water"];
 const BEFORE: &str = "before";
 const REPLACED: &str = "replaced";
 const MIB: u64 = 1 << 20;
@@ -26,7 +27,9 @@ const SPARE_BYTES: u64 = 128 * MIB;
 impl Directory {
     /// Takes the lock that the owner of a store holds while it runs.
     pub(super) fn lock_store(&self, store: &str) -> Result<Option<File>> {
-        let Some(file) = open_regular(&self.data_dir.join(store).join("store.lock"))? else { return Ok(None) };
+        let Some(file) = open_regular(&self.data_dir.join(store).join("store.lock"))? else {
+            return Ok(None);
+        };
         file.try_lock().with_context(|| format!("the {store} is still running"))?;
         Ok(Some(file))
     }
@@ -55,7 +58,12 @@ impl Directory {
     pub(super) fn check_space(&self, bytes: u64) -> Result<()> {
         let disk = rustix::fs::statvfs(&self.data_dir)?;
         let (free, needed) = (disk.f_bavail * disk.f_frsize, bytes.saturating_add(SPARE_BYTES));
-        ensure!(free >= needed, "it needs {} MiB of disk space, and {} MiB are free", needed / MIB, free / MIB);
+        ensure!(
+            free >= needed,
+            "it needs {} MiB of disk space, and {} MiB are free",
+            needed / MIB,
+            free / MIB
+        );
         Ok(())
     }
 

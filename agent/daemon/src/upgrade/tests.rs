@@ -51,7 +51,8 @@ impl Fixture {
         let root = tempfile::tempdir().unwrap();
         let directory = Directory { data_dir: root.path().to_owned() };
         let installed = root.path().join("hearth");
-        let preparation = Preparation { directory: directory.clone(), installed, machine: FakeMachine::default() };
+        let preparation =
+            Preparation { directory: directory.clone(), installed, machine: FakeMachine::default() };
         let fixture = Self { root, directory, preparation };
         fs::create_dir(fixture.path("server")).unwrap();
         fixture.write("hearth", "old");
@@ -198,7 +199,8 @@ async fn reboots_without_docker_do_not_fail_version() {
 async fn store_in_use_is_not_copied() {
     let fixture = Fixture::new("new").await;
     fixture.preparation.machine.is_docker_down.set(true);
-    let locks = ["agent", "server"].map(|store| File::create(fixture.path(store).join("store.lock")).unwrap());
+    let locks =
+        ["agent", "server"].map(|store| File::create(fixture.path(store).join("store.lock")).unwrap());
     locks.iter().for_each(|file| file.lock().unwrap());
     fixture.preparation.run().await.unwrap_err();
     locks[0].unlock().unwrap();

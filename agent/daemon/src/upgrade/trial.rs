@@ -50,7 +50,9 @@ impl Probes {
             Health::AgentSilent if unchanged >= AGENT_LIMIT || is_overdue => {
                 Verdict::Failed("its agent did not answer".to_owned())
             }
-            Health::ServerNotReady if is_overdue => Verdict::Failed("its server did not become ready".to_owned()),
+            Health::ServerNotReady if is_overdue => {
+                Verdict::Failed("its server did not become ready".to_owned())
+            }
             _ => Verdict::Undecided,
         }
     }

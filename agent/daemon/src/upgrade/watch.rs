@@ -30,7 +30,8 @@ pub(crate) async fn ready(State(agent): State<Arc<Agent>>) -> StatusCode {
 }
 
 pub(super) async fn observe(config: &Config) -> Health {
-    let docker = async { Docker::connect(&config.docker)?.find_server(&launch::container::name(config)).await };
+    let docker =
+        async { Docker::connect(&config.docker)?.find_server(&launch::container::name(config)).await };
     match probe::status(&config.agent_socket(), READY_PATH).await {
         None => Health::AgentSilent,
         Some(200) => Health::Healthy,

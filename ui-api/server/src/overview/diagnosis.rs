@@ -23,6 +23,7 @@ pub enum Diagnosis {
     SambaUnavailable,
     ServerPaused,
     NamespacePaused,
+    UpgradeFailed,
     #[serde(untagged)]
     Status(Reason),
 }
@@ -56,7 +57,8 @@ impl Diagnosis {
             | Self::NamesUnavailable
             | Self::SambaUnavailable
             | Self::ServerPaused
-            | Self::NamespacePaused => true,
+            | Self::NamespacePaused
+            | Self::UpgradeFailed => true,
             Self::Status(reason) => {
                 matches!(reason, Reason::ObserveOnly | Reason::DiskFull) || self.is_about_agent()
             }
@@ -80,6 +82,7 @@ impl Diagnosis {
             }
             Self::ServerPaused => "Resume with `hearth resume --all`",
             Self::NamespacePaused => "Resume with `hearth resume KIND/NAME`",
+            Self::UpgradeFailed => "Install another version, or run `sudo /usr/lib/hearth/launcher retry`",
             Self::Status(reason) => reason.fix(),
         };
         match cause.and_then(Target::from_reference) {

@@ -75,7 +75,8 @@ impl Situation<'_> {
             | Diagnosis::NamesUnavailable
             | Diagnosis::SambaUnavailable
             | Diagnosis::ServerPaused
-            | Diagnosis::NamespacePaused => Vec::new(),
+            | Diagnosis::NamespacePaused
+            | Diagnosis::UpgradeFailed => Vec::new(),
             Diagnosis::Status(reason) => self.candidates(reason),
         };
         fixes.into_iter().flatten().collect()

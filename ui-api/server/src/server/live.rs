@@ -235,10 +235,12 @@ fn watch_overview(
     id: String,
 ) -> BoxStream<'static, Option<String>> {
     match authorizer.authorize(&caller, &AccessRequest::path("get", crate::overview::PATH)) {
-        Ok(access) => super::overview::changes(access.store().clone(), caller)
-            .map(move |value| Some(json!({ "type": "VALUE", "of": id, "value": value }).to_string()))
-            .chain(stream::iter([None]))
-            .boxed(),
+        Ok(access) => {
+            super::overview::changes(access.store().clone(), access.state().mirror().cloned(), caller)
+                .map(move |value| Some(json!({ "type": "VALUE", "of": id, "value": value }).to_string()))
+                .chain(stream::iter([None]))
+                .boxed()
+        }
         Err(error) => stream::iter([Some(error_event(&id, &error.to_value()))]).boxed(),
     }
 }

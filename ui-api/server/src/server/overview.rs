@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use axum::{Extension, Json};
 use futures::{FutureExt, Stream, stream};
+use hearth_agent_client::mirror::Mirror;
 use hearth_engine::store::Watch;
 use hearth_engine::{Key, Query, Store, pause};
 use hearth_wire::{AccessRequest, Caller};
@@ -23,29 +24,36 @@ pub(super) async fn show(
     Authorized(access): Authorized,
     Extension(caller): Extension<Caller>,
 ) -> Json<Overview> {
-    Json(read(access.store(), &caller))
+    Json(read(access.store(), access.state().mirror(), &caller))
 }
 
 /// The current overview, and then every different one, until the store closes.
-pub(super) fn changes(store: Store, caller: Caller) -> impl Stream<Item = Value> + Send {
-    stream::unfold((store, caller, None, Value::Null), |(store, caller, mut watch, last)| async move {
-        while !store.is_closed() {
-            if let Some(running) = &mut watch
-                && wait_for_changes(running, &store).await.is_none()
-            {
-                watch = None;
+pub(super) fn changes(
+    store: Store,
+    mirror: Option<Mirror>,
+    caller: Caller,
+) -> impl Stream<Item = Value> + Send {
+    stream::unfold(
+        (store, mirror, caller, None, Value::Null),
+        |(store, mirror, caller, mut watch, last)| async move {
+            while !store.is_closed() {
+                if let Some(running) = &mut watch
+                    && wait_for_changes(running, &store).await.is_none()
+                {
+                    watch = None;
+                }
+                // Started before the read, so that no change is missed.
+                if watch.is_none() {
+                    watch = Some(store.watch(Query::of(Query::EVERY_KIND), None).ok()?);
+                }
+                let current = json!(read(&store, mirror.as_ref(), &caller));
+                if current != last {
+                    return Some((current.clone(), (store, mirror, caller, watch, current)));
+                }
             }
-            // Started before the read, so that no change is missed.
-            if watch.is_none() {
-                watch = Some(store.watch(Query::of(Query::EVERY_KIND), None).ok()?);
-            }
-            let current = json!(read(&store, &caller));
-            if current != last {
-                return Some((current.clone(), (store, caller, watch, current)));
-            }
-        }
-        None
-    })
+            None
+        },
+    )
 }
 
 /// Returns after a burst of changes. `None` if the watch has ended, for example because it fell behind.
@@ -61,7 +69,7 @@ async fn wait_for_changes(watch: &mut Watch, store: &Store) -> Option<()> {
     Some(())
 }
 
-fn read(store: &Store, caller: &Caller) -> Overview {
+fn read(store: &Store, mirror: Option<&Mirror>, caller: &Caller) -> Overview {
     let can_read = |key: &Key| {
         let request =
             store.kind(&key.kind).map(|kind| AccessRequest::for_kind("get", kind, &key.namespace, &key.name));
@@ -72,10 +80,12 @@ fn read(store: &Store, caller: &Caller) -> Overview {
     let redact = |message| if can_diagnose { message } else { String::new() };
     let mut pauses = pause::active_pauses(store);
     pauses.retain(|pause| pause.is_global || can_read(&Key::new("Namespace", "", &pause.namespace)));
+    let held = mirror.filter(|_| can_diagnose).and_then(|mirror| mirror.state().heartbeat?.held);
     let server = ServerConditions {
         observe_only: store.observe_only().map(redact),
         low_disk_space: store.low_disk_space().map(redact),
         pauses,
+        failed_upgrade: held.map(|held| format!("Hearth {} failed: {}", held.version, held.reason)),
     };
     let objects = store.all().into_iter().filter(|object| can_read(&object.key())).collect();
     summarize(&objects, &server, caller).with_shared_apps(shared_apps::list(store, caller))

@@ -119,10 +119,14 @@ fn examples() -> Vec<Overview> {
     let pauses = [("system", true), ("household", false)].map(|(name, is_global)| {
         let pause =
             Pause { namespace: name.into(), is_global, until: "2030-01-01T18:00:00Z".parse().unwrap() };
-        let server = ServerConditions { pauses: vec![pause], ..ServerConditions::default() };
-        summarize(&std::iter::empty().collect(), &server, &Caller::cluster_admin("admin"))
+        ServerConditions { pauses: vec![pause], ..ServerConditions::default() }
     });
-    causes.into_iter().map(|cause| overview(&[app("jellyfin", &[&cause]), cause])).chain(pauses).collect()
+    let failed_upgrade = Some("Hearth 2.0.0 failed: its agent did not answer".into());
+    let servers = pauses
+        .into_iter()
+        .chain([ServerConditions { failed_upgrade, ..ServerConditions::default() }])
+        .map(|server| summarize(&std::iter::empty().collect(), &server, &Caller::cluster_admin("admin")));
+    causes.into_iter().map(|cause| overview(&[app("jellyfin", &[&cause]), cause])).chain(servers).collect()
 }
 
 /// The dashboard's tests show each of these answers. `HEARTH_WRITE_SCHEMAS=1` writes the file.

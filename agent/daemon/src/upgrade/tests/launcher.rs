@@ -56,7 +56,10 @@ fn launch(command: &str, mode: &str, files: &[(&str, &str)]) -> String {
 #[test]
 fn needs_only_one_working_executable() {
     for (working, broken) in [(PROVEN, INSTALLED), (INSTALLED, PROVEN)] {
-        assert_eq!(launch("start", "Current", &[(working, HEARTH), (broken, "\x7fELF\0")]), "agent-replaceable");
+        assert_eq!(
+            launch("start", "Current", &[(working, HEARTH), (broken, "\x7fELF\0")]),
+            "agent-replaceable"
+        );
     }
 }
 

@@ -190,6 +190,11 @@ export const reasons: Record<string, ReasonWords> = {
     title: () => 'All repairs are paused',
     advice: 'Apps keep running, but nothing is set up or repaired until the pause ends.',
   },
+  UpgradeFailed: {
+    state: 'could not be updated',
+    title: () => 'An update of Hearth did not work',
+    advice: 'Hearth went back to the version that worked, and your apps keep running. Install another version.',
+  },
   NamespacePaused: {
     state: 'is paused',
     title: (name) => `Repairs are paused for ${name}`,
