@@ -22,8 +22,8 @@ test('a crash loop leads to the recovery page', { tag: ['@real', '@box', '@long'
         await restart();
         await eventually(async () => expect(await (await anna.goto(DASHBOARD))?.text()).toContain('needs attention'));
       });
-      const advice = await anna.getByText('systemctl start').innerText();
-      await heals(home, 'advice followed', () => server.run(`rm ${SETTINGS}; ${advice.replaceAll('sudo ', '')}`));
+      const advice = await anna.getByText('systemctl start').textContent();
+      await heals(home, 'advice followed', () => server.run(`rm ${SETTINGS}; ${advice?.replaceAll('sudo ', '')}`));
     }
   }),
 );
