@@ -3,6 +3,8 @@
 mod mounts;
 mod proxy;
 mod refusals;
+#[cfg(test)]
+mod tests;
 
 use std::sync::Arc;
 

@@ -47,6 +47,7 @@ impl Containers for Machine {
 
     async fn create(&self, config: &NewContainer) -> Result<String, BackendError> {
         check(config)?;
+        self.report_creation(config);
         self.call(Op::CreateContainer, &config.name, |state| create(state, config)).await
     }
 

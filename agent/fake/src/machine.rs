@@ -5,6 +5,7 @@ use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
+use hearth_backends::containers::NewContainer;
 use hearth_backends::{BackendError, BackendEvent};
 use hearth_engine::Clock;
 use hearth_meta::Time;
@@ -42,6 +43,7 @@ struct Guarded {
     faults: Faults,
     subscribers: Vec<mpsc::UnboundedSender<Result<BackendEvent, BackendError>>>,
     file: Option<PathBuf>,
+    creations: Option<mpsc::UnboundedSender<NewContainer>>,
 }
 
 impl Machine {
@@ -74,6 +76,19 @@ impl Machine {
     /// The number of all requested changes.
     pub fn write_count(&self) -> u64 {
         self.read_state(|state| state.writes.values().sum())
+    }
+
+    /// Every request for a new container from now on.
+    pub fn watch_creations(&self) -> mpsc::UnboundedReceiver<NewContainer> {
+        let (sender, receiver) = mpsc::unbounded_channel();
+        self.lock().creations = Some(sender);
+        receiver
+    }
+
+    pub(crate) fn report_creation(&self, config: &NewContainer) {
+        if let Some(creations) = &self.lock().creations {
+            drop(creations.send(config.clone()));
+        }
     }
 
     pub(crate) fn clock(&self) -> &dyn Clock {

@@ -70,7 +70,7 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
             "hearth-agent",
             "hearth-agent-client",
         ],
-        &["hearth-backends", "hearth-fake"],
+        &["hearth-backends", "hearth-fake", "hearth-docker", "hearth-gate"],
     ),
     ("hearth", &["hearth-cli"], &["hearth-meta", "hearth-kinds", "hearth-engine", "hearth-server"]),
 ];

@@ -11,7 +11,7 @@ use crate::Agent;
 /// The server can reach sockets in this instance, and could pass open directories through them to a process with uid 0.
 pub(super) const INSTANCE: &str = "caddy";
 
-const ENV: &[(&str, &str)] = &[
+pub(super) const ENV: &[(&str, &str)] = &[
     ("CADDY_ADMIN", "unix//run/hearth/admin.sock|0666"),
     ("XDG_DATA_HOME", "/data"),
     ("XDG_CONFIG_HOME", "/config"),
@@ -31,7 +31,7 @@ pub(super) fn check(agent: &Agent, spec: &ContainerSpec) -> Result<(), GateError
 }
 
 /// Fields that are not named here must have their defaults, also those that are added later.
-fn is_standard(spec: &ContainerSpec, image: &str) -> bool {
+pub(super) fn is_standard(spec: &ContainerSpec, image: &str) -> bool {
     let variable = |&(name, value): &(&str, &str)| EnvVar {
         name: name.into(),
         value: Some(value.into()),

@@ -31,7 +31,7 @@ impl Refusals {
             kind: EventKind::Warning,
             reason: "DockerRequestRefused".into(),
             message: format!("Refused a request to Docker: {message}"),
-            reporter: "agent/gate".into(),
+            reporter: "gate".into(),
         };
         agent.store.record_event(event).await;
     }

@@ -78,6 +78,7 @@ async fn all_embedded_packages_become_ready_together() {
             clock.set_wall(Timestamp::now());
         }
     });
+    let creations = machine.watch_creations();
     let server = FullServer::serve(tempfile::tempdir().unwrap(), machine, None).await;
     let mut printed = String::new();
     for package in embedded_packages() {
@@ -88,6 +89,7 @@ async fn all_embedded_packages_become_ready_together() {
     }
     assert_contains(&printed, &["53/udp is used by app/adguard-home", "port 25565 of this server"]);
     assert_contains(&get(&server, "app/vaultwarden").await["status"]["url"].to_string(), &["https://"]);
+    assert!(super::gate::replay(&server.running.store, creations).await > embedded_packages().len());
     server.running.stop().await;
 }
 

@@ -17,6 +17,7 @@ mod set;
 mod share;
 mod install;
 mod catalog;
+mod gate;
 mod export;
 mod login;
 mod overview;
