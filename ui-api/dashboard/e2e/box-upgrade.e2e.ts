@@ -71,8 +71,8 @@ test('a version whose agent fails goes back by itself', LONG, ({ launchOptions }
 test('a version whose server fails goes back by itself', LONG, ({ launchOptions }) =>
   withInstalledHome(launchOptions, async (home) => {
     const reason = 'its server did not become ready';
-    // The agent starts the server with an unknown flag.
-    await expectReturn(home, '2.0.4', patched('--caddy-image'), reason);
+    // The agent starts the server with an invalid address.
+    await expectReturn(home, '2.0.4', patched('0.0.0.0:'), reason);
     // Agent and server disagree about the protocol: each has its own copy of this path.
     await expectReturn(home, '2.0.5', patched('/v1/mirror/connect', 1), reason);
   }),
