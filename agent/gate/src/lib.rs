@@ -1,6 +1,6 @@
 //! The Docker gate: the part of Docker's API that the server needs, for a server that may be compromised.
 //!
-//! No byte of a request is passed on. It is parsed into the gate's own types, checked, and written anew, so Docker cannot
+//! No byte of a request is passed on. It is parsed into the gate's own types, checked, and serialized again, so Docker cannot
 //! read it differently than the gate did. In reading order:
 //!
 //! - `declarations`: what the gate needs to know from the agent.

@@ -1,5 +1,5 @@
 //! The gate between a hostile client and a recording Docker, and between Hearth's backend and a real one.
-#![cfg(test)]
+#![allow(clippy::unwrap_used, clippy::panic, clippy::print_stderr, reason = "everything here is a test")]
 
 mod fixture;
 mod recorder;
