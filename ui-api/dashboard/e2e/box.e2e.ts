@@ -123,16 +123,16 @@ async function limitJournal(server: Box, maxMebibytes: number): Promise<void> {
   await eventually(() => server.run(`grep ${maxMebibytes}M ${JOURNAL_FILE}`));
 }
 
-/** The server is paused, since the agent would start a stopped one. */
-async function editFileWithoutServer({ server }: Home): Promise<void> {
+async function editFileWithoutServer(home: Home): Promise<void> {
+  const { server } = home;
   await limitJournal(server, 256);
-  await server.run('hearth wait hostfile/journal-size; docker pause hearth-server');
+  await server.run('hearth wait hostfile/journal-size; docker stop hearth-server');
   await timed('healed: managed file edited while the server is away', async () => {
     await server.run(`sed -i s/256M/9G/ ${JOURNAL_FILE}`);
     await eventually(() => server.run(`grep 256M ${JOURNAL_FILE}`));
   });
-  // Fails unless it is still paused.
-  await server.run('docker unpause hearth-server');
+  expect(await server.run("docker inspect --format {{.State.Status}} hearth-server")).toBe("exited");
+  await heals(home, "server started again", () => server.run("docker start hearth-server"));
 }
 
 async function cutPowerDuringAppInstall(home: Home): Promise<void> {
@@ -148,9 +148,8 @@ async function cutPowerDuringAppInstall(home: Home): Promise<void> {
   expect(await server.run('docker ps --all --filter name=notes --format {{.State}}')).toBe('running');
 }
 
-/** The agent stops too, since it would start the server again. */
 function withoutServer(server: Box, script: string): Promise<string> {
-  return server.run(`systemctl stop hearth-agent; docker stop hearth-server; ${script}; systemctl start hearth-agent`);
+  return server.run(`docker stop hearth-server; ${script}; docker start hearth-server`);
 }
 
 function replaceStore(server: Box, copy: string): Promise<string> {
