@@ -85,7 +85,11 @@ export async function installHome(boxes: Boxes): Promise<Home> {
   const code = await timed('from the installation to the first page', async () => {
     const output = await server.install(deb);
     expect(output).toContain('setup code');
-    await eventually(() => laptop.run(`curl --fail --no-progress-meter --max-time 5 ${DASHBOARD} | grep -i '<html'`));
+    await eventually(() =>
+      laptop.run(
+        `curl --fail --no-progress-meter --max-time 5 --header Accept:text/html ${DASHBOARD} | grep -i '<html'`,
+      ),
+    );
     return output.match(/(?<=setup code )\S+/)?.[0] ?? '';
   });
   await docker('pull', `${WEB_IMAGE}:1`);

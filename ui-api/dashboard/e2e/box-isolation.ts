@@ -29,7 +29,7 @@ export async function probeFromApp(box: Box): Promise<void> {
 
   const targets = [
     `${addressOf(containersOf('notes'))}:8080`,
-    `${addressOf('hearth-server')}:8420`,
+    `--insecure https://${addressOf('hearth-server')}:8420`,
     ...[RAW_DOCKER, GATE, AGENT, CADDY_ADMIN].map((socket) => through(socket)),
   ];
   await Promise.all(

@@ -131,8 +131,8 @@ async function editFileWithoutServer(home: Home): Promise<void> {
     await server.run(`sed -i s/256M/9G/ ${JOURNAL_FILE}`);
     await eventually(() => server.run(`grep 256M ${JOURNAL_FILE}`));
   });
-  expect(await server.run("docker inspect --format {{.State.Status}} hearth-server")).toBe("exited");
-  await heals(home, "server started again", () => server.run("docker start hearth-server"));
+  expect(await server.run('docker inspect --format {{.State.Status}} hearth-server')).toBe('exited');
+  await heals(home, 'server started again', () => server.run('docker start hearth-server'));
 }
 
 async function cutPowerDuringAppInstall(home: Home): Promise<void> {
