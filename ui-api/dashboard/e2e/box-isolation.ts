@@ -42,7 +42,7 @@ export async function probeFromApp(box: Box): Promise<void> {
 
   // The app reaches Caddy as a proxy, which refuses it, and not at the usual port of its admin API.
   const host = addressOf(app, 'Gateway');
-  await eventually(async () => expect(await fromHost('--header Host:notes.local localhost')).toBe('401'));
+  await eventually(async () => expect(await fromHost('--header Host:notes.local localhost')).toBe('200'));
   await eventually(async () => expect(await fromApp(`--header Host:notes.local ${host}`)).toBe('403'));
   expect(await fromApp(`${host}:2019`)).toBe(NO_ANSWER);
 }

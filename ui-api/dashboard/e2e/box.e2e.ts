@@ -82,7 +82,9 @@ test('a lost or older store changes nothing on the host', LONG, ({ launchOptions
     const before = await server.run(HOST_STATE);
     for (const store of ['empty', 'older']) {
       await replaceStore(server, store);
-      await eventually(async () => expect(await server.run('hearth agent status || true')).toMatch(/refused/i));
+      await eventually(async () =>
+        expect(await server.run('hearth agent status || true')).toMatch(/refuses this server/),
+      );
       await restartAvahi(home);
       await expectShareWorking(home.laptop);
       await eventually(() => home.laptop.run('getent hosts diary.local'));
