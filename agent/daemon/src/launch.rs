@@ -1,7 +1,8 @@
 //! Runs the server as a container, made from the agent's own executable.
 //!
 //! Docker restarts a server that crashes. The agent acts when the container is missing, could not be started, or was made
-//! from another executable or other settings. A container that a person has stopped stays stopped.
+//! from another executable or other settings. A container that a person has stopped stays stopped until Docker
+//! restarts.
 
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;

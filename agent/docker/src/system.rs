@@ -92,7 +92,8 @@ impl ServerContainer {
                 "Mounts": mounts,
                 "NetworkMode": self.name,
                 "PortBindings": bindings,
-                "RestartPolicy": { "Name": "unless-stopped" },
+                // With "unless-stopped", Docker 20.10 leaves the container stopped after its own crash.
+                "RestartPolicy": { "Name": "always" },
                 "LogConfig": { "Type": "json-file", "Config": { "max-size": "10m", "max-file": "3" } },
             },
         })
