@@ -37,7 +37,6 @@ test('the package installs, isolates and heals', QUICK, ({ launchOptions }) =>
       await restartAvahi(home);
       await expectSignInRequired(home.laptop);
     });
-    await editFileWithoutServer(home);
     await heals(home, "server's container removed", () => server.run('docker rm --force hearth-server'));
   }),
 );
@@ -50,9 +49,9 @@ test('a bare Debian becomes a server that survives outages', LONG, ({ launchOpti
     await printAgentMemory(server);
     await disturbAgent(home, 'agent frozen', `kill -STOP ${AGENT_PID}`);
     await heals(home, 'Docker restarted', () => server.run('systemctl restart docker'));
-    await heals(home, 'Docker killed', () => killDocker(server));
     await heals(home, 'reboot', server.reboot);
     await cutPowerDuringAppInstall(home);
+    await heals(home, 'Docker killed', () => killDocker(server));
   }),
 );
 
@@ -72,9 +71,10 @@ test('a power cut during the first installation does no harm', LONG, ({ launchOp
   }),
 );
 
-test('a lost or older store changes nothing on the host', LONG, ({ launchOptions }) =>
+test('the host outlasts a stopped server and a lost or older store', LONG, ({ launchOptions }) =>
   withInstalledHome(launchOptions, async (home) => {
     const { server } = home;
+    await editFileWithoutServer(home);
     await limitJournal(server, 100);
     await withoutServer(server, `cp -a ${SERVER_DATA} /root/older`);
     await limitJournal(server, 200);
@@ -89,6 +89,10 @@ test('a lost or older store changes nothing on the host', LONG, ({ launchOptions
       await expectShareWorking(home.laptop);
       await eventually(() => home.laptop.run('getent hosts diary.local'));
       expect(await server.run(HOST_STATE), `with an ${store} store`).toBe(before);
+      await heals(home, `${store} store replaced by the right one`, async () => {
+        await replaceStore(server, 'current');
+        await eventually(() => server.run('hearth agent status'));
+      });
     }
   }),
 );
