@@ -41,8 +41,17 @@ test('grants wait for approval', { tag: ['@real', '@box', '@long'] }, ({ launchO
     await expectStatus(server, 'app/lamps', 'Ready');
 
     await approveAsRoot(server);
+    await expectSetupRevealsNoFileOfRoot(server);
   }),
 );
+
+/** A person would type the printed code into the server's page. */
+async function expectSetupRevealsNoFileOfRoot(server: Box): Promise<void> {
+  await server.run('umask 077; echo secret >/root/file; ln -sf /root/file /var/lib/hearth/server/setup-code');
+  const output = await server.run('/var/lib/dpkg/info/hearth.postinst configure');
+  expect(output).toContain('Open http');
+  expect(output).not.toContain('secret');
+}
 
 async function approveAsRoot(server: Box): Promise<void> {
   await server.run('mkdir -p /mnt/films');
