@@ -217,14 +217,14 @@ fn ensure(account: &AccountRef, settings: &AccountSettings) -> Result<(), Backen
     }
     // Earlier keys must not work for a moment when SSH is switched on.
     if settings.allows_ssh {
-        ssh::save_keys(&record.name, &settings.ssh_keys)?;
+        ssh::save_keys(&record.name, settings)?;
     }
     passwd::update(&record.name, &load_entry()?, settings)?;
     let entry = load_entry()?;
     if !entry.can_use_ssh() {
         ssh::end_sessions(record.uid)?;
     }
-    ssh::save_keys(&record.name, &settings.ssh_keys)?;
+    ssh::save_keys(&record.name, settings)?;
     samba::set_enabled(&record, entry.can_use_files())
 }
 
@@ -235,7 +235,7 @@ fn remove(account: &AccountRef, folders: &Path) -> Result<(), BackendError> {
         samba::remove(&record.name)?;
         passwd::remove(&record.name)?;
     }
-    ssh::save_keys(&record.name, &[])?;
+    ssh::save_keys(&record.name, &AccountSettings::default())?;
     // `useradd` does not know Hearth's records, and may give the ID to another account.
     files::restrict_to_root(Path::new(&record.home), record.uid)?;
     files::rename_if_exists(&folders.join(&record.name), &archive_path(&record, folders))?;

@@ -6,6 +6,7 @@ use std::fs;
 use std::time::Duration;
 
 use hearth_backends::BackendError;
+use hearth_backends::accounts::AccountSettings;
 use rustix::process::{Pid, Signal, kill_process};
 
 use super::files;
@@ -15,6 +16,8 @@ use super::program::run;
 const KEYS: &str = "/etc/hearth/ssh-keys";
 const RULES: &str = "/etc/ssh/sshd_config.d/hearth.conf";
 const KEYS_ONLY_RULES: &str = "/etc/ssh/sshd_config.d/hearth-keys-only.conf";
+/// Makes a key a comment.
+const INACTIVE: &str = "#inactive ";
 const KILL_ATTEMPTS: usize = 20;
 const KILL_INTERVAL: Duration = Duration::from_millis(50);
 
@@ -55,14 +58,19 @@ fn reload() -> Result<(), BackendError> {
 }
 
 pub(super) fn load_keys(name: &str) -> Result<Vec<String>, BackendError> {
-    Ok(files::load(format!("{KEYS}/{name}"))?.lines().map(str::to_owned).collect())
+    let text = files::load(format!("{KEYS}/{name}"))?;
+    Ok(text.lines().map(|line| line.strip_prefix(INACTIVE).unwrap_or(line).to_owned()).collect())
 }
 
-pub(super) fn save_keys(name: &str, keys: &[String]) -> Result<(), BackendError> {
-    if load_keys(name)? == keys {
+/// Nobody has approved the keys of an account without SSH, and denying the account is not enough: sshd would still read
+/// them for a connection that began earlier.
+pub(super) fn save_keys(name: &str, settings: &AccountSettings) -> Result<(), BackendError> {
+    let (path, prefix) = (format!("{KEYS}/{name}"), if settings.allows_ssh { "" } else { INACTIVE });
+    let text: String = settings.ssh_keys.iter().flat_map(|key| [prefix, key, "\n"]).collect();
+    if files::load(&path)? == text {
         return Ok(());
     }
-    files::save(format!("{KEYS}/{name}"), &keys.iter().flat_map(|key| [key, "\n"]).collect::<String>())
+    files::save(path, &text)
 }
 
 pub(super) fn end_sessions(uid: u32) -> Result<(), BackendError> {

@@ -186,3 +186,28 @@ async fn caller_gets_neither_records_nor_ssh_by_password() {
         assert!(succeeds(&format!("{settings} | grep -x 'authenticationmethods {methods}'")), "{user}");
     }
 }
+
+/// sshd checks the account when a connection names it, but reads the keys again at each attempt.
+#[tokio::test]
+async fn waiting_connection_cannot_use_keys_of_account_without_ssh() {
+    if !private_host::enter(&["--sshd"]) {
+        return;
+    }
+    // Without a public key, the client asks for the passphrase before it offers the key.
+    assert!(succeeds("ssh-keygen -q -t ecdsa -m PEM -N phrase -f /run/key; mv /run/key.pub /run/public"));
+    std::fs::write("/etc/ask", "#!/bin/sh\necho waiting >&2; cat /run/answer\n").unwrap();
+    assert!(succeeds("chmod +x /etc/ask; mkfifo /run/answer"));
+    ensure(&AccountSettings { allows_ssh: true, ..files_only() }).await;
+    let client = SSH.replace("BatchMode=yes", "PreferredAuthentications=publickey -o ConnectionAttempts=30");
+    let mut ssh = open_session(&format!("SSH_ASKPASS=/etc/ask SSH_ASKPASS_REQUIRE=force {client} true 2>&1"));
+
+    let ssh_keys = vec![std::fs::read_to_string("/run/public").unwrap().trim().to_owned()];
+    let settings = AccountSettings { ssh_keys, ..files_only() };
+    ensure(&settings).await;
+    std::fs::write("/run/answer", "phrase\n").unwrap();
+    assert!(!ssh.wait().unwrap().success());
+    assert_eq!(observe().await.settings, settings);
+
+    ensure(&AccountSettings { allows_ssh: true, ..settings }).await;
+    assert!(succeeds(&format!("ssh-keygen -q -p -P phrase -N '' -f /run/key; {SSH} true")));
+}
