@@ -59,7 +59,7 @@ impl Backends {
             names: Arc::new(hearth_avahi::Avahi::new(None)),
             volumes: Arc::new(
                 hearth_linux::LinuxVolumes::new(config.instances_dir())?
-                    .with_former_parents(config.agent_dir().join("former-parents")),
+                    .with_former_paths(config.agent_dir().join("former-paths")),
             ),
             folders: Arc::new(hearth_linux::LinuxFolders::new(
                 config.data_dir.clone(),

@@ -24,7 +24,7 @@ mod deletion;
 pub(crate) mod directory;
 pub(crate) mod error;
 mod files;
-mod former_parents;
+mod former_paths;
 mod marker;
 mod mounted_files;
 mod package;
@@ -79,7 +79,7 @@ pub struct LinuxVolumes {
 struct Disk {
     root: PathBuf,
     marker: Marker,
-    former_parents: Option<PathBuf>,
+    former_paths: Option<PathBuf>,
 }
 
 impl LinuxVolumes {
@@ -93,14 +93,14 @@ impl LinuxVolumes {
         create_root(&root)?;
         let directory = Directory::open_root(&root).map_setup_error("open", &root)?;
         let marker = Marker::detect(&directory)?;
-        Ok(Self { disk: Arc::new(Disk { root, marker, former_parents: None }) })
+        Ok(Self { disk: Arc::new(Disk { root, marker, former_paths: None }) })
     }
 
-    /// For a caller that is not trusted: a path that once led to a data directory never becomes one itself.
+    /// For a caller that is not trusted: no data directory is created above or below the path of a removed one.
     /// `directory` keeps the list of those paths.
-    pub fn with_former_parents(self, directory: PathBuf) -> Self {
+    pub fn with_former_paths(self, directory: PathBuf) -> Self {
         let (root, marker) = (self.disk.root.clone(), self.disk.marker);
-        Self { disk: Arc::new(Disk { root, marker, former_parents: Some(directory) }) }
+        Self { disk: Arc::new(Disk { root, marker, former_paths: Some(directory) }) }
     }
 
     /// Completes deletions that were interrupted when the process died. Call it once at the start of the server. It may

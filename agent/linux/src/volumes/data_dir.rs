@@ -67,6 +67,7 @@ impl Disk {
     ) -> Result<(), BackendError> {
         let mode = mode.map(parse_mode).transpose()?;
         let root = self.open_locked()?;
+        self.check_former_paths(data_dir)?;
         let (parents, name) = match self.locate(root, data_dir, Directory::find_or_create)? {
             Location::Found(parents, name) => (parents, name),
             Location::Unsafe(problem) => {
@@ -91,7 +92,6 @@ impl Disk {
             }
             Lookup::Directory(directory) => return self.check_marker(&directory, data_dir, marker),
         }
-        self.check_never_parent(data_dir)?;
         let hidden = format!("{UNFINISHED_PREFIX}{name}");
         rustix::fs::mkdirat(parent.fd(), &hidden, private_mode())
             .map_write_error("create directory", &parent.path_of(name))?;
@@ -167,7 +167,7 @@ impl Disk {
             }
             Lookup::Directory(directory) => {
                 self.check_marker(&directory, data_dir, marker)?;
-                self.record_parents(data_dir)?;
+                self.record_former_path(data_dir)?;
                 deletion::mark_deleted(parent, name)?;
             }
         }
@@ -225,7 +225,7 @@ impl Disk {
                 describe(data_dir)
             )));
         }
-        self.check_never_parent(data_dir)
+        self.check_former_paths(data_dir)
     }
 
     pub(super) fn list_instances(&self) -> Result<Vec<String>, BackendError> {

@@ -13,7 +13,7 @@ fn is_rejected<T>(result: Result<T, BackendError>) -> bool {
 #[tokio::test]
 async fn parent_of_data_directory_never_becomes_one() {
     let Some(Fixture { directory, volumes }) = fixture() else { return };
-    let volumes = volumes.with_former_parents(directory.path().join("parents"));
+    let volumes = volumes.with_former_paths(directory.path().join("parents"));
     let [top, middle, inner] =
         ["a", "a/b", "a/b/c"].map(|path| DataDir { instance: "app".into(), path: path.into() });
     volumes.create(&inner, MARKER, None, None, None).await.unwrap();
@@ -22,9 +22,24 @@ async fn parent_of_data_directory_never_becomes_one() {
     volumes.remove(&inner, MARKER).await.unwrap();
     assert!(is_rejected(volumes.create(&top, MARKER, None, None, None).await));
     assert!(is_rejected(volumes.create(&middle, MARKER, None, None, None).await));
-    // That attempt left `a` as an empty directory without a marker.
+    // A failed attempt leaves `a` as a directory without a marker.
+    assert!(is_rejected(volumes.create(&inner, "", None, None, None).await));
     assert!(is_rejected(volumes.adopt(&top, None, MARKER).await));
     volumes.create(&inner, MARKER, None, None, None).await.unwrap();
+}
+
+#[tokio::test]
+async fn data_directory_never_becomes_a_parent() {
+    let Some(Fixture { directory, volumes }) = fixture() else { return };
+    let volumes = volumes.with_former_paths(directory.path().join("parents"));
+    let at = |path: &str| DataDir { instance: "app".into(), path: path.into() };
+    // The same path may be used again.
+    for (former, inner) in [("a", "a/b"), ("a", "a/b/c"), ("b/c", "b/c/d")] {
+        volumes.create(&at(former), MARKER, None, None, None).await.unwrap();
+        volumes.remove(&at(former), MARKER).await.unwrap();
+        assert!(is_rejected(volumes.create(&at(inner), MARKER, None, None, None).await), "{inner}");
+        assert_eq!(volumes.inspect(&at(former)).await.unwrap(), DataDirState::Absent);
+    }
 }
 
 #[tokio::test]
