@@ -165,5 +165,6 @@ async function purgeAndInstall(home: Home): Promise<void> {
   const output = await server.install(home.deb);
   await eventually(() => home.laptop.run(`curl --fail --max-time 5 ${DASHBOARD}/healthz`));
   await setUp(home, DASHBOARD, output.match(/(?<=setup code )\S+/)?.[0] ?? '');
+  await eventually(() => server.run('hearth status'));
   expect(await listFiles()).toBe(files);
 }

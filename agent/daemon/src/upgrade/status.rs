@@ -45,9 +45,7 @@ fn describe(record: &Record, installed: &Version, health: Health) -> String {
     let state = match health {
         Health::Healthy => "is running",
         Health::DockerUnavailable => "is waiting for Docker; install or start it",
-        Health::ServerNotReady => {
-            "has no server yet; see `docker logs hearth-server` and `journalctl -u hearth-agent`"
-        }
+        Health::ServerNotReady => "is not ready; see `hearth doctor` and `docker logs hearth-server`",
         Health::AgentSilent => "does not answer; see `journalctl -u hearth-agent`",
     };
     let current = record.current.as_ref().unwrap_or(installed);

@@ -1,5 +1,6 @@
 //! Probes a version on trial from a process of the previous version, and records the verdict.
 
+use std::net::Ipv4Addr;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -8,6 +9,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use hearth_docker::Docker;
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
+use tokio::net::TcpStream;
 
 use super::POLL_INTERVAL;
 use super::directory::Directory;
@@ -20,9 +22,13 @@ pub(crate) const READY_PATH: &str = "/readyz";
 /// Shorter than that of the probe, so that a server that hangs is not taken for an agent that hangs.
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Ready once the server accepts requests and has reached the agent, which it cannot with another protocol.
+/// Ready once the server accepts requests, has started the proxy, and has reached the agent, which it cannot with another
+/// protocol. Another program on the proxy's port is no fault of the version.
 pub(crate) async fn ready(State(agent): State<Arc<Agent>>) -> StatusCode {
-    let server = tokio::time::timeout(ANSWER_TIMEOUT, launch::is_server_ready(&agent.config));
+    let server = tokio::time::timeout(ANSWER_TIMEOUT, async {
+        let proxy = (Ipv4Addr::LOCALHOST, agent.config.edge_http_port);
+        launch::is_server_ready(&agent.config).await && TcpStream::connect(proxy).await.is_ok()
+    });
     match agent.mirror.last_contact().is_some() && server.await == Ok(true) {
         true => StatusCode::OK,
         false => StatusCode::SERVICE_UNAVAILABLE,
