@@ -14,17 +14,24 @@ use crate::Config;
 
 /// Enough for a trial that fails at its limit, and the return.
 const WAIT_LIMIT: Duration = Duration::from_secs(240);
+/// A Docker that is busy or just starting is not absent.
+const DOCKER_WAIT: Duration = Duration::from_secs(30);
 
 /// Sentences for root, and whether the installed version works. With `wait`, a change of version is awaited first.
 pub async fn status(config: &Config, installed: &Path, wait: bool) -> Result<(String, bool)> {
     let (directory, installed, start) = (Directory::of(config), load_version(installed)?, Instant::now());
+    let mut docker_deadline = start + DOCKER_WAIT;
     loop {
         let (record, health) = (directory.load()?, observe(config).await);
         let is_settled = plan(&record, &installed).is_none();
         let is_final = match health {
             Health::Healthy => is_settled,
+            Health::DockerUnavailable if Instant::now() < docker_deadline => false,
             Health::DockerUnavailable => is_settled || is_on_trial(&record, &installed),
-            Health::AgentSilent | Health::ServerNotReady => false,
+            Health::AgentSilent | Health::ServerNotReady => {
+                docker_deadline = Instant::now() + DOCKER_WAIT;
+                false
+            }
         };
         if is_final || !wait || start.elapsed() >= WAIT_LIMIT {
             let works = is_settled && health == Health::Healthy && record.held.is_none();

@@ -1,13 +1,13 @@
 //! Probes a version on trial from a process of the previous version, and records the verdict.
 
 use std::net::Ipv4Addr;
+use std::path::Path;
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
 use anyhow::{Context, Result};
 use axum::extract::State;
 use axum::http::StatusCode;
-use hearth_docker::Docker;
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
 use tokio::net::TcpStream;
 
@@ -36,15 +36,12 @@ pub(crate) async fn ready(State(agent): State<Arc<Agent>>) -> StatusCode {
 }
 
 pub(super) async fn observe(config: &Config) -> Health {
-    let docker =
-        async { Docker::connect(&config.docker)?.find_server(&launch::container::name(config)).await };
+    let docker = Path::new(config.docker.trim_start_matches("unix://"));
     match probe::status(&config.agent_socket(), READY_PATH).await {
         None => Health::AgentSilent,
         Some(200) => Health::Healthy,
-        Some(_) => match tokio::time::timeout(ANSWER_TIMEOUT, docker).await {
-            Ok(Ok(_)) => Health::ServerNotReady,
-            _ => Health::DockerUnavailable,
-        },
+        Some(_) if probe::status(docker, "/_ping").await == Some(200) => Health::ServerNotReady,
+        Some(_) => Health::DockerUnavailable,
     }
 }
 
