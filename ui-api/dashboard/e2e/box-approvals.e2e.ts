@@ -22,6 +22,7 @@ test('grants wait for approval', { tag: ['@real', '@box', '@long'] }, ({ launchO
     await apply(server, 'App', 'lamps', {
       slug: 'lamps',
       mainService: 'web',
+      mainPort: 8080,
       compose: JSON.stringify({ services: { web: { image: `${WEB_IMAGE}:1`, expose: [8080] } } }),
       permissions: { hostNetwork: true, capabilities: [{ name: 'NET_RAW' }] },
     });
