@@ -318,14 +318,14 @@ fn undo_partial_export(done: &[PathBuf], replaced: bool, why: Failure) -> Failur
     why.with_details(left)
 }
 
-/// A file name that is unique for each object.
+/// A file name that is unique for each object. It stays in its folder, whichever name the server sends.
 fn file_name(target: &Target, format: DocumentFormat) -> String {
     let ending = match format {
         DocumentFormat::Yaml => "yaml",
         DocumentFormat::Json => "json",
     };
     let namespace = target.namespace.as_ref().map(|namespace| format!("{namespace}.")).unwrap_or_default();
-    format!("{}.{namespace}{}.{ending}", target.kind.singular, target.name)
+    format!("{}.{namespace}{}.{ending}", target.kind.singular, target.name).replace('/', "%2F")
 }
 
 #[cfg(test)]
@@ -333,7 +333,13 @@ mod tests {
     use serde_json::json;
 
     use super::super::resource::kind_by_name;
-    use super::to_manifest;
+    use super::{DocumentFormat, Target, file_name, to_manifest};
+
+    #[test]
+    fn name_cannot_leave_the_folder() {
+        let object = json!({ "kind": "App", "metadata": { "name": "/../../job", "namespace": "a/b" } });
+        assert!(!file_name(&Target::from_object(&object).unwrap(), DocumentFormat::Yaml).contains('/'));
+    }
 
     #[test]
     fn omits_fields_that_defaults_restore() {
