@@ -40,7 +40,8 @@ fn apply(simulation: &mut Simulation, object: &Value, reason: &str) -> Value {
 fn keep(simulation: &mut Simulation, object: &Value) -> Option<Value> {
     let differences = expect(simulation, object, "Drifted")["differences"].take();
     let differences: Vec<FieldDiff> = serde_json::from_value(differences).unwrap();
-    simulation.engine().accept_changes(&simulation.store().get(&key(object))?, &differences).unwrap().ok()
+    let stored = simulation.store().get(&key(object)).unwrap();
+    simulation.engine().accept_changes(&stored, &differences).unwrap().ok()
 }
 
 #[test]
