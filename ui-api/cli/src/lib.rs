@@ -256,7 +256,9 @@ pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
     };
     let cli = match cli {
         // The server and the agent create their own runtimes.
-        Cli { command: Command::Serve(options), .. } => return hearth_server::serve::run(options),
+        Cli { command: Command::Serve(options), .. } if !server_dir::bypasses_agent(&options) => {
+            return hearth_server::serve::run(options);
+        }
         Cli { command: Command::Agent(args), .. } if args.command.is_none() => return agent::serve(&args),
         cli => cli,
     };
@@ -359,6 +361,10 @@ async fn dispatch(cli: Cli, now: Option<Timestamp>, out: &Output) -> Outcome {
         now,
     };
     match cli.command {
+        Command::Serve(options) if server_dir::bypasses_agent(&options) => {
+            Err(Failure::usage("the agent launches the server of this data directory")
+                .hint("use `systemctl start hearth-agent` and `docker start hearth-server`"))
+        }
         Command::Serve(_) => Err(Failure::usage("`hearth serve` cannot run inside another command")),
         Command::Agent(args) => agent::run(args, out).await,
         Command::Token(args) => {

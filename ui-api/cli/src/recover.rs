@@ -216,7 +216,9 @@ fn print_rebuild(report: &RebuildReport, was_written: bool, config: &Config, out
     }
     out.line("Next steps");
     if was_written {
-        out.line(&format!("  hearth serve --data-dir {dir}   (makes no changes yet)"));
+        let serve = format!("hearth serve --data-dir {dir}");
+        let start = crate::server_dir::start_command(&config.data_dir, &serve);
+        out.line(&format!("  {start}   (makes no changes yet)"));
         out.line("  hearth recover status");
         out.line("  hearth recover accept");
     } else {

@@ -75,9 +75,10 @@ pub(super) async fn run(args: &Restore, out: &Output) -> Outcome {
     if aside.is_dir() {
         out.note(&format!("the previous files were moved to {}", aside.display()));
     }
-    out.note(
-        "start the server with `hearth serve`; it makes no changes until you run `hearth recover accept`",
-    );
+    out.note(&format!(
+        "start the server with `{}`; it makes no changes until you run `hearth recover accept`",
+        crate::server_dir::start_command(&data_dir, "hearth serve")
+    ));
     out.note("tokens that were revoked after the backup become valid then; check them with `hearth token list` first");
     Ok(Exit::Done)
 }

@@ -40,3 +40,37 @@ pub(crate) fn load_config(options: ServeOptions) -> Result<Config, Failure> {
     config.data_dir = resolve(&config.data_dir)?;
     Ok(config)
 }
+
+/// The command that starts the server of this directory, given the one for a server without an agent.
+pub(crate) fn start_command<'a>(dir: &Path, without_agent: &'a str) -> &'a str {
+    if is_server_dir(dir) { "docker start hearth-server" } else { without_agent }
+}
+
+/// Whether `hearth serve` would bypass the agent that keeps its data directory.
+pub(crate) fn bypasses_agent(options: &ServeOptions) -> bool {
+    Config::resolve(options.clone())
+        .is_ok_and(|config| config.agent.is_none() && find(&config.data_dir).is_some())
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{ServeOptions, bypasses_agent, resolve};
+
+    #[test]
+    fn finds_store_beside_agent_and_ignores_planted_directories() {
+        let folder = tempfile::tempdir().unwrap();
+        let (root, server) = (folder.path(), folder.path().join("server"));
+        let options = ServeOptions { data_dir: Some(root.into()), ..ServeOptions::default() };
+        assert_eq!(resolve(root).unwrap(), root);
+        assert!(!bypasses_agent(&options));
+        for dir in ["agent", "server/agent", "server/server"] {
+            std::fs::create_dir_all(root.join(dir)).unwrap();
+        }
+        assert_eq!([root, &server].map(|dir| resolve(dir).unwrap()), [server.as_path(); 2]);
+        assert!(bypasses_agent(&options));
+        // Only root can give it away.
+        if std::os::unix::fs::chown(&server, Some(54321), None).is_ok() {
+            assert!(resolve(root).is_err());
+        }
+    }
+}

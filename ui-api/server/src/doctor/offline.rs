@@ -42,7 +42,11 @@ async fn check_backends(config: &Config, clock: &Arc<dyn Clock>) -> Vec<Check> {
         return vec![backends::agent_failure(&error)];
     }
     let (docker, observed) = backends::check_docker(&*backends.containers, &**clock).await;
-    let mut checks = vec![docker, backends::check_proxy(&*backends.proxy, &**clock).await];
+    let mut checks = vec![docker];
+    // With an agent, the server's account reaches the proxy only from inside its container.
+    if config.agent.is_none() {
+        checks.push(backends::check_proxy(&*backends.proxy, &**clock).await);
+    }
     checks.extend(disk_space::check_docker_disk(observed, &*backends.file_systems).await);
     let (volumes, file_systems) = (&*backends.volumes, &*backends.file_systems);
     checks.extend(disk_space::check_data_disks(volumes, file_systems, &config.data_dir).await);
