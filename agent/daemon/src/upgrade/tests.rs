@@ -14,7 +14,7 @@ use super::plan::{MAX_STARTS, Step, plan};
 use super::prepare::{Machine, Mode, Preparation};
 use super::replaced::Replacement;
 use super::trial::Health::{AgentSilent, DockerUnavailable, Healthy, ServerNotReady};
-use super::trial::{Health, Probes, Verdict};
+use super::trial::{Decision, Health, Probes};
 
 mod launcher;
 
@@ -83,9 +83,9 @@ impl Fixture {
         assert_eq!((chosen, fs::read_to_string(executable).unwrap().as_str()), (mode, content));
     }
 
-    fn record(&self, verdict: &Verdict) {
+    fn record(&self, decision: &Decision) {
         let mut trial = self.directory.load().unwrap().trial.unwrap();
-        assert!(super::watch::record(&self.directory, &mut trial, verdict).unwrap());
+        assert!(super::watch::record(&self.directory, &mut trial, decision).unwrap());
     }
 
     fn reason(&self) -> String {
@@ -98,7 +98,7 @@ async fn version_that_passes_becomes_current() {
     let fixture = Fixture::new("new").await;
     fixture.expect_start(Mode::Trial, "new").await;
     fixture.write_stores("new");
-    fixture.record(&Verdict::Passed);
+    fixture.record(&Decision::Passed);
     fixture.expect_start(Mode::Current, "new").await;
     assert_eq!(fixture.stores_in(""), ["new"; 2]);
     assert_eq!(fixture.stores_in("agent/upgrade/before"), ["old"; 2]);
@@ -142,7 +142,7 @@ async fn nothing_starts_on_half_moved_stores() {
     let fixture = Fixture::new("new").await;
     fixture.expect_start(Mode::Trial, "new").await;
     fixture.write_stores("new");
-    fixture.record(&Verdict::Failed("broken".into()));
+    fixture.record(&Decision::Failed("broken".into()));
     let obstacle = fixture.directory.join("before/replaced/server/store.db");
     fs::create_dir_all(&obstacle).unwrap();
     fixture.preparation.run().await.unwrap_err();
@@ -166,7 +166,7 @@ async fn root_can_retry_or_force_held_version() {
     let fixture = Fixture::new("new").await;
     for force in [false, true] {
         fixture.expect_start(Mode::Trial, "new").await;
-        fixture.record(&Verdict::Failed("broken".into()));
+        fixture.record(&Decision::Failed("broken".into()));
         fixture.expect_start(Mode::Current, "old").await;
         super::retry(fixture.root.path(), force).unwrap();
     }
@@ -182,7 +182,7 @@ async fn version_installed_during_trial_starts_from_old_stores() {
     fixture.write("hearth", "newer");
     fixture.expect_start(Mode::Trial, "newer").await;
     assert_eq!(fixture.stores_in(""), ["old"; 2]);
-    assert!(!super::watch::record(&fixture.directory, &mut outdated, &Verdict::Passed).unwrap());
+    assert!(!super::watch::record(&fixture.directory, &mut outdated, &Decision::Passed).unwrap());
 }
 
 #[tokio::test]
@@ -191,7 +191,7 @@ async fn reboots_without_docker_do_not_fail_version() {
     fixture.preparation.machine.is_docker_down.set(true);
     for _ in 0..=MAX_STARTS {
         fixture.expect_start(Mode::Trial, "new").await;
-        fixture.record(&Verdict::Postponed);
+        fixture.record(&Decision::Postponed);
     }
 }
 
@@ -230,7 +230,7 @@ async fn return_does_not_write_through_link() {
     fixture.write("shadow", "secret");
     fs::remove_file(fixture.path("server/store.db")).unwrap();
     symlink("../shadow", fixture.path("server/store.db")).unwrap();
-    fixture.record(&Verdict::Failed("broken".into()));
+    fixture.record(&Decision::Failed("broken".into()));
     fixture.expect_start(Mode::Current, "old").await;
     assert_eq!(fixture.stores_in(""), ["old"; 2]);
     assert_eq!(fs::read(fixture.path("shadow")).unwrap(), b"secret");
@@ -265,20 +265,20 @@ async fn agent_exits_only_for_other_content_that_is_not_held() {
 }
 
 /// The second in which a trial ends, and how. The seconds of each health repeat.
-fn outcome(series: &[(Health, usize)]) -> Option<(u64, Verdict)> {
+fn outcome(series: &[(Health, usize)]) -> Option<(u64, Decision)> {
     let mut probes = Probes::default();
     let healths = series.iter().flat_map(|&(health, seconds)| std::iter::repeat_n(health, seconds)).cycle();
     (0..2000)
         .zip(healths)
         .map(|(second, health)| (second, probes.add(health, Duration::from_secs(second))))
-        .find(|(_, verdict)| matches!(verdict, Verdict::Passed | Verdict::Failed(_)))
+        .find(|(_, decision)| matches!(decision, Decision::Passed | Decision::Failed(_)))
 }
 
 #[test]
 fn trial_ends_exactly_at_its_limits() {
-    let passed = |second| Some((second, Verdict::Passed));
-    let agent = |second| Some((second, Verdict::Failed("its agent did not answer".into())));
-    let server = |second| Some((second, Verdict::Failed("its server did not become ready".into())));
+    let passed = |second| Some((second, Decision::Passed));
+    let agent = |second| Some((second, Decision::Failed("its agent did not answer".into())));
+    let server = |second| Some((second, Decision::Failed("its server did not become ready".into())));
     assert_eq!(outcome(&[(Healthy, 1)]), passed(10));
     assert_eq!(outcome(&[(AgentSilent, 60), (Healthy, 11)]), passed(70));
     assert_eq!(outcome(&[(AgentSilent, 61), (Healthy, 11)]), agent(60));

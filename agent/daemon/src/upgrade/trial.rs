@@ -18,7 +18,7 @@ pub(super) enum Health {
 }
 
 #[derive(Debug, PartialEq)]
-pub(super) enum Verdict {
+pub(super) enum Decision {
     Undecided,
     /// The agent works, and the server cannot be judged without Docker.
     Postponed,
@@ -35,7 +35,7 @@ pub(super) struct Probes {
 }
 
 impl Probes {
-    pub(super) fn add(&mut self, health: Health, now: Duration) -> Verdict {
+    pub(super) fn add(&mut self, health: Health, now: Duration) -> Decision {
         if health != self.latest {
             (self.latest, self.unchanged_since) = (health, now);
         }
@@ -45,15 +45,15 @@ impl Probes {
         let unchanged = now - self.unchanged_since;
         let is_overdue = now - self.docker_since >= SERVER_LIMIT;
         match health {
-            Health::Healthy if unchanged >= STABLE => Verdict::Passed,
-            Health::DockerUnavailable if unchanged >= STABLE => Verdict::Postponed,
+            Health::Healthy if unchanged >= STABLE => Decision::Passed,
+            Health::DockerUnavailable if unchanged >= STABLE => Decision::Postponed,
             Health::AgentSilent if unchanged >= AGENT_LIMIT || is_overdue => {
-                Verdict::Failed("its agent did not answer".to_owned())
+                Decision::Failed("its agent did not answer".to_owned())
             }
             Health::ServerNotReady if is_overdue => {
-                Verdict::Failed("its server did not become ready".to_owned())
+                Decision::Failed("its server did not become ready".to_owned())
             }
-            _ => Verdict::Undecided,
+            _ => Decision::Undecided,
         }
     }
 }

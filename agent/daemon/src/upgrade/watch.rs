@@ -1,4 +1,4 @@
-//! Probes a version on trial from a process of the previous version, and records the verdict.
+//! Probes a version on trial from a process of the previous version, and records the decision.
 
 use std::net::Ipv4Addr;
 use std::path::Path;
@@ -14,7 +14,7 @@ use tokio::net::TcpStream;
 use super::POLL_INTERVAL;
 use super::directory::Directory;
 use super::plan::{Phase, Step, Trial};
-use super::trial::{Health, Probes, Verdict};
+use super::trial::{Decision, Health, Probes};
 use crate::{Agent, Config, launch, probe};
 
 /// The only request between versions, so it is the same in every protocol.
@@ -52,32 +52,32 @@ pub async fn watch(config: &Config, agent: i32) -> Result<()> {
     let Some(mut trial) = directory.load()?.trial else { return Ok(()) };
     let (start, mut probes) = (Instant::now(), Probes::default());
     loop {
-        let verdict = probes.add(observe(config).await, start.elapsed());
+        let decision = probes.add(observe(config).await, start.elapsed());
         if test_kill_process(agent).is_err() {
             return Ok(());
         }
-        match (record(&directory, &mut trial, &verdict), verdict) {
-            (Ok(false), _) | (Ok(true), Verdict::Passed) => return Ok(()),
+        match (record(&directory, &mut trial, &decision), decision) {
+            (Ok(false), _) | (Ok(true), Decision::Passed) => return Ok(()),
             // If it could not be recorded, the number of starts ends the trial.
-            (_, Verdict::Failed(_)) => return Ok(kill_process(agent, Signal::KILL)?),
+            (_, Decision::Failed(_)) => return Ok(kill_process(agent, Signal::KILL)?),
             _ => tokio::time::sleep(POLL_INTERVAL).await,
         }
     }
 }
 
-/// False if the record has moved on, so that the verdict is about an earlier start.
-pub(super) fn record(directory: &Directory, trial: &mut Trial, verdict: &Verdict) -> Result<bool> {
+/// False if the record has moved on, so that the decision is about an earlier start.
+pub(super) fn record(directory: &Directory, trial: &mut Trial, decision: &Decision) -> Result<bool> {
     let _lock = directory.lock()?;
     let mut record = directory.load()?;
     if record.trial.as_ref() != Some(trial) {
         return Ok(false);
     }
-    match verdict {
-        Verdict::Undecided => {}
+    match decision {
+        Decision::Undecided => {}
         // Otherwise, reboots without Docker would count as crashes.
-        Verdict::Postponed => record.enter(Phase::Running { starts: 0 }),
-        Verdict::Passed => record.complete(Step::Pass(trial.version.clone())),
-        Verdict::Failed(reason) => record.complete(Step::Fail(trial.version.clone(), reason.clone())),
+        Decision::Postponed => record.enter(Phase::Running { starts: 0 }),
+        Decision::Passed => record.complete(Step::Pass(trial.version.clone())),
+        Decision::Failed(reason) => record.complete(Step::Fail(trial.version.clone(), reason.clone())),
     }
     if record.trial.as_ref() != Some(trial) {
         directory.save(&record)?;
