@@ -17,7 +17,7 @@ pub(crate) struct Approve {
     /// Only the grants of this object, as the list names it.
     #[arg(value_name = "KIND/NAME")]
     object: Option<String>,
-    /// Approve the grants of that object without asking.
+    /// Approve the grants of that object without asking, except SSH keys.
     #[arg(long, short, requires = "object")]
     yes: bool,
 }
@@ -43,6 +43,10 @@ pub(super) async fn approve(args: &Approve, agent: &Client, out: &Output) -> Out
     pending.retain(|grant| args.object.as_ref().is_none_or(|object| *object == object_name(grant)));
     if pending.is_empty() {
         out.note("Nothing to approve.");
+    } else if args.yes && pending.iter().any(Grant::needs_root) {
+        // The server may have replaced the key since root last read the list.
+        return Err(Failure::usage("--yes does not approve SSH keys")
+            .hint("run this on a terminal without --yes, and compare the key"));
     } else if !args.yes && !prompt::is_interactive(out) {
         return Err(Failure::usage("approving needs confirmation on a terminal")
             .hint("name the object, and add --yes"));
