@@ -122,7 +122,7 @@ impl Approvals {
     }
 
     pub(crate) fn remove_approver(&self, name: &str) -> Result<(), BackendError> {
-        self.record.update(|record| drop(record.approvers.remove(name)))
+        self.record.update(|record| _ = record.approvers.remove(name))
     }
 
     /// Does nothing once there has been an approver.

@@ -47,7 +47,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     if config.launches_server {
         let (agent, stop) = (agent.clone(), stop.clone());
         tasks.spawn(async move {
-            stop.run_until_cancelled(agent.launcher.run(&agent.config)).await;
+            stop.run_until_cancelled(Box::pin(agent.launcher.run(&agent.config))).await;
         });
     }
     // Not among the tasks: the watchdog must also be fed while they finish.
