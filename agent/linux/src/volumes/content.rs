@@ -48,16 +48,15 @@ fn unpack_entries(reader: impl Read, into: &Path, owner: Option<(u32, u32)>) -> 
         if !matches!(kind, EntryType::Directory | EntryType::Regular | EntryType::Symlink | EntryType::Link) {
             continue;
         }
-        let name = entry.path()?.into_owned();
-        let is_inside =
-            name.components().all(|part| matches!(part, Component::CurDir | Component::Normal(_)));
-        let Some((original_owner, mode)) = owner_and_mode(entry.header()).filter(|_| is_inside) else {
-            return Err(io::Error::other(format!("invalid entry {}", name.display())));
+        let path = path_inside(into, &entry.path()?)?;
+        let Some((original_owner, mode)) = owner_and_mode(entry.header()) else {
+            return Err(io::Error::other(format!("invalid entry {}", path.display())));
         };
-        // Without a trailing slash, with which `lchown` would follow a link.
-        let path: PathBuf = into.join(name).components().collect();
-        if path.ancestors().take_while(|part| *part != into).any(Path::is_symlink) {
-            return Err(io::Error::other(format!("{} leads through a link", path.display())));
+        if kind == EntryType::Link {
+            // The library resolves the target once to check it and again to link it, so it must not pass through a
+            // directory that others can change. Linking does not follow the last component.
+            let target = entry.link_name()?.unwrap_or_default();
+            path_inside(into, target.parent().unwrap_or(Path::new("/")))?;
         }
         let owner = can_change_owner.then(|| owner.unwrap_or(original_owner));
         if path == into {
@@ -71,6 +70,19 @@ fn unpack_entries(reader: impl Read, into: &Path, owner: Option<(u32, u32)>) -> 
     fs::set_permissions(into, Permissions::from_mode(top_mode))?;
     set_owner(into, top_owner)?;
     Ok(has_files)
+}
+
+/// The path of a name in the archive; an error if it leaves the directory or contains a link.
+fn path_inside(into: &Path, name: &Path) -> io::Result<PathBuf> {
+    if !name.components().all(|part| matches!(part, Component::CurDir | Component::Normal(_))) {
+        return Err(io::Error::other(format!("{} is outside the directory", name.display())));
+    }
+    // Without a trailing slash, with which `lchown` would follow a link.
+    let path: PathBuf = into.join(name).components().collect();
+    if path.ancestors().take_while(|part| *part != into).any(Path::is_symlink) {
+        return Err(io::Error::other(format!("{} leads through a link", path.display())));
+    }
+    Ok(path)
 }
 
 fn set_owner(path: &Path, owner: Option<(u32, u32)>) -> io::Result<()> {
@@ -127,6 +139,24 @@ mod tests {
         let entries = archive(&[(EntryType::Directory, "./", ""), (EntryType::Regular, "file", "")]);
         unpack_entries(&entries[..entries.len() - 1], into.path(), None).unwrap_err();
         assert_eq!(state(), before);
+    }
+
+    #[test]
+    fn hard_link_must_not_leave_the_directory_even_to_return() {
+        for (target, is_allowed) in
+            [("file", true), ("./file", true), ("../into/file", false), ("up/into/file", false)]
+        {
+            let folder = tempfile::tempdir().unwrap();
+            let into = folder.path().join("into");
+            fs::create_dir(&into).unwrap();
+            let entries = archive(&[
+                (EntryType::Regular, "file", ""),
+                (EntryType::Symlink, "up", ".."),
+                (EntryType::Link, "hard", target),
+            ]);
+            assert_eq!(unpack_entries(entries.as_slice(), &into, None).is_ok(), is_allowed, "{target}");
+            assert_eq!(into.join("hard").exists(), is_allowed, "{target}");
+        }
     }
 
     #[test]
