@@ -4,6 +4,8 @@ use std::ffi::OsStr;
 use std::time::Duration;
 
 use clap_complete::engine::{ArgValueCompleter, CompletionCandidate};
+use hearth_meta::name::check_dns_subdomain;
+use serde_json::Value;
 
 use super::client::{Client, JSON};
 use super::resource::{collection, find_kind, kinds};
@@ -62,9 +64,24 @@ fn names(kind: &str) -> Vec<String> {
         let kind = find_kind(kind).ok()?;
         let client = Client::with_defaults().await.ok()?;
         let listing = client.list(&collection(&kind, Some(client.namespace())), JSON).await.ok()?;
-        let items = listing["items"].as_array()?.iter();
-        Some(items.filter_map(|item| Some(item["metadata"]["name"].as_str()?.to_owned())).collect())
+        Some(plain_names(listing["items"].as_array()?))
     };
     let names = runtime.block_on(async { tokio::time::timeout(TIMEOUT, request).await });
     names.ok().flatten().unwrap_or_default()
+}
+
+/// Bash inserts a candidate without quoting it, so any other name could add a command to the line.
+fn plain_names(items: &[Value]) -> Vec<String> {
+    let names = items.iter().filter_map(|item| item["metadata"]["name"].as_str());
+    names.filter(|name| check_dns_subdomain(name).is_ok()).map(str::to_owned).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn offers_no_name_that_a_shell_would_interpret() {
+        let names = ["photos", "photos;id", "$(id)", "a b", "wiki.local"];
+        let items = names.map(|name| serde_json::json!({ "metadata": { "name": name } }));
+        assert_eq!(super::plain_names(&items), ["photos", "wiki.local"]);
+    }
 }
