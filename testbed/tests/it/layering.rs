@@ -41,7 +41,8 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
         ],
         &["hearth-fake"],
     ),
-    ("hearth-server", LIBRARIES, &[]),
+    // The tests of the mirror run both of its sides.
+    ("hearth-server", LIBRARIES, &["hearth-agent"]),
     (
         "hearth-simulation",
         &[
