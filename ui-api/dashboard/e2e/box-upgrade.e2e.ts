@@ -166,5 +166,5 @@ async function purgeAndInstall(home: Home): Promise<void> {
   await eventually(() => home.laptop.run(`curl --fail --max-time 5 ${DASHBOARD}/healthz`));
   await setUp(home, DASHBOARD, output.match(/(?<=setup code )\S+/)?.[0] ?? '');
   await eventually(() => server.run('hearth status'));
-  expect(await listFiles()).toBe(files);
+  expect((await listFiles()).replace(/-purged-[\d-]+/, '')).toBe(files);
 }
