@@ -86,7 +86,8 @@ async fn apply_waits_until_ready() {
         "photos",
         json!({ "summary": "Progressing", "message": "Pulling images" }),
     );
-    server.set_status_later(Duration::from_millis(500), "App", "photos", json!({ "summary": "Ready" }));
+    // Late enough that the command sees the first status, also on a busy machine.
+    server.set_status_later(Duration::from_secs(4), "App", "photos", json!({ "summary": "Ready" }));
     let output = server.run(&["apply", "-f", &file, "--wait", "--timeout", "20s"]).await;
     assert_eq!(output.exit, Exit::Done, "{output:?}");
     assert!(output.stdout.starts_with("app/photos created\napp/photos ✓ Ready after "), "{}", output.stdout);
