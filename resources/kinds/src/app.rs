@@ -1,5 +1,7 @@
 //! `App`: an application from a compose file or a package, with everything it needs.
 
+use std::collections::BTreeMap;
+
 use hearth_meta::name::{check_dns_label, check_slug};
 use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, Problem, Summary};
 use kube::CustomResource;
@@ -14,6 +16,14 @@ use crate::permissions::{earlier_format, rules as grants};
 use crate::policy::{DataPolicy, DriftPolicy, Power};
 
 mod address;
+mod data;
+mod updates;
+
+pub use data::{AppData, DataClass};
+pub use updates::{
+    AvailableUpdate, ImagePullSecret, RollbackRequest, UpdateHazard, UpdatePhase, UpdatePolicy, UpdateStatus,
+    UpdateTrigger, UpdateWindow, Updates,
+};
 
 /// Desired state of an App.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -92,6 +102,15 @@ pub struct AppSpec {
     #[serde(default = "default_health_deadline")]
     #[schemars(range(min = 1, max = 86400))]
     pub health_deadline_seconds: i64,
+    /// Classes of the data directories. One that is not listed has the class that its package gives it, or else State.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub data: Vec<AppData>,
+    /// When new versions are installed. By default a person installs them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub updates: Option<Updates>,
+    /// Credentials for the registries of the images.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub image_pull_secrets: Vec<ImagePullSecret>,
     /// What happens to the data when the App is deleted.
     #[serde(default)]
     pub data_policy: DataPolicy,
@@ -171,6 +190,18 @@ pub struct AppStatus {
     /// Result of the last request to pull the app's images again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub image_update: Option<ImageUpdate>,
+    /// A newer version that was found.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub available: Option<AvailableUpdate>,
+    /// The update or rollback that is in progress, or else the last one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub update: Option<UpdateStatus>,
+    /// The last value of each request annotation that was accepted. From then on `update` shows its progress.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub observed_requests: BTreeMap<String, String>,
+    /// Class of each data directory, by the path of its Volume.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub data: Vec<AppData>,
     /// State of each service.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
@@ -291,6 +322,8 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
     }
     problems.extend(address::validate(spec));
     problems.extend(spec.access.iter().flat_map(Access::check));
+    problems.extend(data::validate(&spec.data));
+    problems.extend(spec.updates.iter().flat_map(|updates| &updates.window).flat_map(UpdateWindow::check));
     problems.extend(check_values(&spec.values));
     problems.extend(grants::validate(&spec.permissions, old.map(|old| &old.spec.permissions)));
     problems.extend(spec.resources.check("spec.resources"));

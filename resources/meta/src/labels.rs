@@ -52,6 +52,16 @@ pub const RECONCILE_REQUESTED_AT: &str = "hearth.dev/reconcile-requested-at";
 /// Annotation on an App: pulls the tags of its images again and updates the containers whose image changed. Any new
 /// value triggers it once.
 pub const PULL_REQUESTED_AT: &str = "hearth.dev/pull-requested-at";
+/// Annotation on an App: looks for a new version without installing it. Any new value triggers it once.
+pub const CHECK_REQUESTED_AT: &str = "hearth.dev/check-requested-at";
+/// Annotation on an App: tries the version that is held back again. Any new value triggers it once.
+pub const RETRY_REQUESTED_AT: &str = "hearth.dev/retry-requested-at";
+/// Annotation on an App: like a retry, and agrees that this one update dumps and restores the app's databases.
+pub const MIGRATION_REQUESTED_AT: &str = "hearth.dev/migration-requested-at";
+/// Annotation on an App: returns to an earlier Revision and its data. Any new value triggers it once.
+pub const ROLLBACK: &str = "hearth.dev/rollback";
+/// Start of the value of a pull or retry request that the update policy made, not a person.
+pub const AUTOMATIC_REQUEST_PREFIX: &str = "auto:";
 /// Annotation on an Image: the request for which its tag was last pulled again.
 pub const PULLED_FOR: &str = "hearth.dev/pulled-for";
 /// Annotation on an Image: why that pull failed.

@@ -1,0 +1,224 @@
+//! What an App declares about its updates, and what it reports about them.
+
+use hearth_meta::{Problem, Time};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::revision::RevisionImage;
+
+/// When new versions are installed.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Updates {
+    /// Whether a person or Hearth starts an update.
+    #[serde(default)]
+    pub policy: UpdatePolicy,
+    /// When automatic updates may start. Defaults to 03:00 until 05:00.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub window: Option<UpdateWindow>,
+}
+
+/// Who starts an update.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum UpdatePolicy {
+    /// New versions are shown, and a person installs them.
+    #[default]
+    Manual,
+    /// New versions are installed during the window, unless they ask for more permissions.
+    Auto,
+}
+
+/// A daily period in the machine's local time. It may span midnight.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct UpdateWindow {
+    /// Start of the period, such as `03:00`.
+    pub start: String,
+    /// End of the period, such as `05:00`.
+    pub end: String,
+}
+
+impl Default for UpdateWindow {
+    fn default() -> Self {
+        Self { start: "03:00".to_owned(), end: "05:00".to_owned() }
+    }
+}
+
+impl UpdateWindow {
+    /// Start and end in minutes after midnight; `None` if one is invalid.
+    pub fn minutes(&self) -> Option<(u32, u32)> {
+        parse_time_of_day(&self.start).zip(parse_time_of_day(&self.end))
+    }
+
+    pub(super) fn check(&self) -> Vec<Problem> {
+        let problem = |field, message| vec![Problem::new(format!("spec.updates.window.{field}"), message)];
+        match (parse_time_of_day(&self.start), parse_time_of_day(&self.end)) {
+            (None, _) => problem("start", "must be a time of day such as \"03:00\""),
+            (_, None) => problem("end", "must be a time of day such as \"05:00\""),
+            (start, end) if start == end => problem("end", "must differ from the start"),
+            _ => Vec::new(),
+        }
+    }
+}
+
+fn parse_time_of_day(text: &str) -> Option<u32> {
+    let (hours, minutes) = text.split_once(':').filter(|(_, minutes)| minutes.len() == 2)?;
+    let (hours, minutes) = (hours.parse::<u32>().ok()?, minutes.parse::<u32>().ok()?);
+    (hours < 24 && minutes < 60).then(|| hours * 60 + minutes)
+}
+
+/// A Secret of type `kubernetes.io/dockerconfigjson` in the App's namespace.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ImagePullSecret {
+    /// Name of the Secret.
+    #[schemars(length(min = 1))]
+    pub name: String,
+}
+
+/// A version that is newer than the one that runs.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct AvailableUpdate {
+    /// Version of the package in the catalogue.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
+    /// Release notes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub notes: Option<String>,
+    /// Images that would change.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub images: Vec<RevisionImage>,
+    /// Permissions that the app does not have yet, with one sentence for each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub new_permissions: Vec<String>,
+    /// Why it is not installed automatically.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
+}
+
+/// An update or a rollback.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct UpdateStatus {
+    /// How far it is, or how it ended.
+    pub phase: UpdatePhase,
+    /// What started it.
+    pub trigger: UpdateTrigger,
+    /// The Revision that ran before.
+    pub from_revision: String,
+    /// The Revision that it leads to; absent until its images are pulled.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to_revision: Option<String>,
+    /// The package version, or the image tag, that ran before.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub from_version: Option<String>,
+    /// The package version, or the image tag, that it leads to.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to_version: Option<String>,
+    /// Time at which it started.
+    #[schemars(with = "hearth_meta::schema_types::DateTime")]
+    pub started_at: Time,
+    /// Time at which it ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub finished_at: Option<Time>,
+    /// How long people could not use the app, in seconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub downtime_seconds: Option<i64>,
+    /// The Snapshot with the data of `fromRevision`; absent if the app has no State.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub snapshot: Option<String>,
+    /// Time until which that Snapshot is kept.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub undo_until: Option<Time>,
+    /// Whether a version that failed or was undone is held back until it changes or a retry is requested.
+    #[serde(default)]
+    pub held: bool,
+    /// How often the update to this version has failed.
+    #[serde(default)]
+    pub failures: i32,
+    /// Why it failed or was refused.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
+    /// Known dangers of this update.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hazards: Vec<UpdateHazard>,
+}
+
+/// Phase of an update or a rollback.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum UpdatePhase {
+    /// The new images are pulled while the old version serves.
+    Pulling,
+    /// Dangers and free space are checked while the old version serves.
+    Checking,
+    /// The old version is stopped.
+    Stopping,
+    /// Its data is copied.
+    Snapshotting,
+    /// A database is converted for its new version.
+    Migrating,
+    /// The new version starts. Nobody is let in yet.
+    Starting,
+    /// An earlier version and its data are put back.
+    Restoring,
+    /// The app runs `toRevision`.
+    Succeeded,
+    /// The new version failed. The app runs `fromRevision` with the data that it had before.
+    RolledBack,
+    /// The new version never ran, and the data was not changed. The app runs `fromRevision`.
+    Aborted,
+}
+
+impl UpdatePhase {
+    pub fn is_finished(self) -> bool {
+        matches!(self, Self::Succeeded | Self::RolledBack | Self::Aborted)
+    }
+}
+
+/// What started an update.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum UpdateTrigger {
+    /// A person changed the App or requested a pull.
+    Manual,
+    /// The policy `Auto`.
+    Auto,
+    /// A person requested a rollback.
+    Rollback,
+}
+
+/// A known danger of an update.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct UpdateHazard {
+    /// Name of the service.
+    pub service: String,
+    /// What would go wrong, and what to do.
+    pub message: String,
+    /// Whether Hearth can dump and restore the database if a person agrees.
+    #[serde(default)]
+    pub can_migrate: bool,
+}
+
+/// The value of the annotation `hearth.dev/rollback`: `<target>[,keep-data][@<any text>]`. The text after `@`,
+/// usually the time, makes a repeated request a new one.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct RollbackRequest {
+    /// Name of a Revision, or of a Snapshot, which implies its Revision.
+    pub target: String,
+    /// Whether the earlier version runs on the current data, instead of the data that it left.
+    pub keep_data: bool,
+}
+
+const KEEP_DATA: &str = ",keep-data";
+
+impl RollbackRequest {
+    pub fn parse(annotation: &str) -> Self {
+        let request = annotation.split_once('@').map_or(annotation, |(request, _)| request);
+        let target = request.strip_suffix(KEEP_DATA);
+        Self { target: target.unwrap_or(request).to_owned(), keep_data: target.is_some() }
+    }
+
+    pub fn annotation(&self, requested_at: &str) -> String {
+        format!("{}{}@{requested_at}", self.target, if self.keep_data { KEEP_DATA } else { "" })
+    }
+}
