@@ -25,6 +25,7 @@ pub mod host;
 pub mod host_config;
 pub mod proxy;
 pub mod shares;
+pub mod snapshots;
 pub mod volumes;
 pub mod contract;
 
@@ -41,4 +42,5 @@ pub use names::Names;
 pub use networks::Networks;
 pub use proxy::Proxy;
 pub use shares::Shares;
+pub use snapshots::Snapshots;
 pub use volumes::Volumes;

@@ -17,6 +17,7 @@ use crate::host_unit::{self, HostUnit};
 use crate::network::Pool;
 use crate::permissions::rules as grants;
 use crate::share::{self, Share};
+use crate::snapshot::{self, Snapshot};
 use crate::user::{self, User};
 use crate::{App, Container, Folder, Image, MdnsName, Network, Revision, Route, Token, Volume};
 use crate::{app, container, core, folder, image, mdns_name, network, revision, route, token, volume};
@@ -39,7 +40,8 @@ impl Default for Settings {
 }
 
 pub fn all(settings: &Settings) -> Vec<KindInfo> {
-    own_kinds(settings).into_iter().chain(people_kinds()).chain(host_kinds()).chain(core_kinds()).collect()
+    let kinds = own_kinds(settings).into_iter().chain([snapshot_kind()]);
+    kinds.chain(people_kinds()).chain(host_kinds()).chain(core_kinds()).collect()
 }
 
 fn own_kinds(settings: &Settings) -> Vec<KindInfo> {
@@ -120,6 +122,14 @@ fn own_kinds(settings: &Settings) -> Vec<KindInfo> {
     ]
 }
 
+fn snapshot_kind() -> KindInfo {
+    KindInfo {
+        validate: |new, old| validate_typed(new, old, snapshot::validate),
+        finalizers: vec![finalizer("snapshot")],
+        ..info::<Snapshot>(&["snap"])
+    }
+}
+
 fn people_kinds() -> [KindInfo; 2] {
     [
         KindInfo {
@@ -179,6 +189,7 @@ pub fn crds() -> Vec<CustomResourceDefinition> {
         crd::<Container>(),
         crd::<Network>(),
         crd::<Volume>(),
+        crd::<Snapshot>(),
         crd::<Folder>(),
         crd::<Image>(),
         crd::<Route>(),

@@ -125,29 +125,8 @@ const MAX_PART_LENGTH: usize = 220;
 
 pub(crate) fn validate(new: &Volume, old: Option<&Volume>) -> Vec<Problem> {
     let spec = &new.spec;
-    let mut problems = Vec::new();
-    let plain = |part: &str| !part.is_empty() && part != "." && part != "..";
-    if !spec.path.split('/').all(plain) {
-        problems.push(Problem::new(
-            "spec.path",
-            format!("{:?} must be a relative path without . or ..", spec.path),
-        ));
-    }
-    if spec.path.split('/').count() > MAX_PATH_PARTS
-        || spec.path.split('/').any(|part| part.len() > MAX_PART_LENGTH)
-    {
-        let message = format!("may have at most {MAX_PATH_PARTS} parts of at most {MAX_PART_LENGTH} bytes");
-        problems.push(Problem::new("spec.path", message));
-    }
-    if spec.path.split('/').any(|part| part.starts_with(".hearth-")) {
-        problems.push(Problem::new(
-            "spec.path",
-            "must not contain a part that starts with .hearth-, which is reserved for Hearth",
-        ));
-    }
-    if spec.instance.contains('/') || !plain(&spec.instance) {
-        problems.push(Problem::new("spec.instance", "must be a single name without /"));
-    }
+    let mut problems = path_problems("spec.path", &spec.path);
+    problems.extend(instance_problem(&spec.instance));
     if let Some(mode) = &spec.mode
         && spec.mode_bits().is_none_or(|bits| bits > 0o7777)
     {
@@ -162,4 +141,31 @@ pub(crate) fn validate(new: &Volume, old: Option<&Volume>) -> Vec<Problem> {
         ));
     }
     problems
+}
+
+pub(crate) fn path_problems(field: &str, path: &str) -> Vec<Problem> {
+    let mut problems = Vec::new();
+    if !path.split('/').all(is_plain) {
+        problems.push(Problem::new(field, format!("{path:?} must be a relative path without . or ..")));
+    }
+    if path.split('/').count() > MAX_PATH_PARTS || path.split('/').any(|part| part.len() > MAX_PART_LENGTH) {
+        let message = format!("may have at most {MAX_PATH_PARTS} parts of at most {MAX_PART_LENGTH} bytes");
+        problems.push(Problem::new(field, message));
+    }
+    if path.split('/').any(|part| part.starts_with(".hearth-")) {
+        problems.push(Problem::new(
+            field,
+            "must not contain a part that starts with .hearth-, which is reserved for Hearth",
+        ));
+    }
+    problems
+}
+
+pub(crate) fn instance_problem(instance: &str) -> Option<Problem> {
+    let is_invalid = instance.contains('/') || !is_plain(instance);
+    is_invalid.then(|| Problem::new("spec.instance", "must be a single name without /"))
+}
+
+fn is_plain(name: &str) -> bool {
+    !matches!(name, "" | "." | "..")
 }

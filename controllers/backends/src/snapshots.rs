@@ -1,0 +1,109 @@
+//! Copies of the data directories of an app, and their restoration.
+//!
+//! A restore is the creation of a snapshot too: that of the data which it replaces. So it never destroys data, and it
+//! has happened exactly if that snapshot is complete.
+
+use async_trait::async_trait;
+use hearth_kinds::snapshot::SnapshotMethod;
+use hearth_meta::Time;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+
+#[async_trait]
+pub trait Snapshots: Send + Sync {
+    /// What a snapshot of these data directories needs. It visits every file, and works while the app runs. A
+    /// directory that is absent returns [`BackendError::NotFound`], one without a marker [`BackendError::Conflict`].
+    async fn measure(&self, instance: &str, paths: &[String]) -> Result<Estimate, BackendError>;
+
+    /// Starts or continues the creation of a snapshot, and returns after about a second at most. Call it again while it
+    /// returns [`Creation::Running`]. Nothing may write to the data directories meanwhile.
+    async fn create(&self, new: &NewSnapshot) -> Result<Creation, BackendError>;
+
+    async fn inspect(&self, id: &SnapshotId) -> Result<Option<SnapshotState>, BackendError>;
+
+    /// The snapshots of all instances, including incomplete ones.
+    async fn list(&self) -> Result<Vec<(SnapshotId, SnapshotState)>, BackendError>;
+
+    /// Removes a snapshot and cancels its creation. A restore that has begun to replace directories is completed first.
+    async fn remove(&self, id: &SnapshotId) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub struct SnapshotId {
+    /// The name of the instance's directory.
+    pub instance: String,
+    /// The UID of the Snapshot.
+    pub uid: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct NewSnapshot {
+    pub id: SnapshotId,
+    /// Data directories, relative to the instance's `data/`.
+    pub paths: Vec<String>,
+    /// The UID of a snapshot of the same instance, whose data replaces that of `paths`. Directories keep their markers.
+    /// One that this snapshot lacks becomes empty; one that was lost is created again.
+    pub restore_from: Option<String>,
+    pub taken_at: Time,
+}
+
+/// How far the creation of a snapshot is.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Creation {
+    Running(CopyProgress),
+    Complete,
+    /// The disk is too small. Nothing was changed.
+    NoSpace(Estimate),
+    /// The snapshot to restore is absent or damaged; the text is for display. Nothing was changed.
+    SourceUnusable(String),
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct CopyProgress {
+    pub done_bytes: u64,
+    /// Zero while the data is measured.
+    pub total_bytes: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum SnapshotState {
+    /// Its creation or removal is running or was interrupted.
+    Incomplete,
+    /// A restore has begun to replace directories. The app must not run until it is complete.
+    Replacing,
+    Complete(ObservedSnapshot),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ObservedSnapshot {
+    pub method: SnapshotMethod,
+    /// Its size on the disk, including shared blocks.
+    pub bytes: u64,
+    pub taken_at: Time,
+}
+
+/// The space that a snapshot needs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Estimate {
+    pub data_bytes: u64,
+    /// For the snapshot and for restoring it, even if the data cannot be compressed.
+    pub needed_bytes: u64,
+    pub free_bytes: u64,
+}
+
+impl Estimate {
+    /// A sentence for people if the disk is too small.
+    pub fn shortage(&self) -> Option<String> {
+        let missing = self.needed_bytes.checked_sub(self.free_bytes).filter(|missing| *missing > 0)?;
+        let (needed, missing) = (rounded_up(self.needed_bytes), rounded_up(missing));
+        Some(format!("Copying the app's data needs {needed} of disk space; free another {missing}"))
+    }
+}
+
+fn rounded_up(bytes: u64) -> String {
+    match bytes.div_ceil(100_000_000) {
+        ..10 => format!("{} MB", bytes.div_ceil(1_000_000)),
+        tenths => format!("{}.{} GB", tenths / 10, tenths % 10),
+    }
+}

@@ -1,0 +1,145 @@
+//! `Snapshot`: the data of an app as it was before an update or a rollback.
+
+use std::time::Duration;
+
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::volume::{instance_problem, path_problems};
+
+/// How long a Snapshot is kept: long enough for an app that people use once a week.
+pub const RETENTION: Duration = Duration::from_hours(7 * 24);
+
+/// Data of an App as it was before an update or a rollback. It is kept for 7 days.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "Snapshot",
+    plural = "snapshots",
+    singular = "snapshot",
+    shortname = "snap",
+    namespaced,
+    status = "SnapshotStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Revision","type":"string","jsonPath":".spec.revision","description":"Revision that the data belongs to"}"#,
+    printcolumn = r#"{"name":"Reason","type":"string","jsonPath":".spec.reason","description":"Why it was taken"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct SnapshotSpec {
+    /// Name of the App.
+    pub app: String,
+    /// Directory that the data belongs to, as in the App's Volumes.
+    pub instance: String,
+    /// Why it is taken.
+    pub reason: SnapshotReason,
+    /// Name of the Revision that the data belongs to.
+    pub revision: String,
+    /// Data directories, by the paths of their Volumes.
+    pub paths: Vec<String>,
+    /// Name of a Snapshot to restore. The current data then moves into this Snapshot, and the data of the named one
+    /// takes its place. A path that the named one lacks becomes empty.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restore_from: Option<String>,
+}
+
+/// Why a Snapshot is taken.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum SnapshotReason {
+    /// A new version is about to use the data.
+    #[default]
+    BeforeUpdate,
+    /// A rollback replaces the data.
+    BeforeRollback,
+}
+
+/// How a Snapshot is stored.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum SnapshotMethod {
+    /// As files that share their blocks with the originals.
+    Reflink,
+    /// As tar archives, compressed with zstd.
+    Archive,
+    /// As the original directories, which a restore moved aside.
+    Move,
+}
+
+/// Observed state of a Snapshot.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SnapshotStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// Size on the disk, in bytes, including blocks that it shares with the app's data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bytes: Option<i64>,
+    /// How it is stored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub method: Option<SnapshotMethod>,
+    /// Whether it is complete and on the disk. An archive was also read back after it was written.
+    #[serde(default)]
+    pub verified: bool,
+    /// Time of the data. Set once the Snapshot is complete and `restoreFrom` is restored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub taken_at: Option<Time>,
+    /// Time after which it is deleted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub expires_at: Option<Time>,
+    /// Why it could not be taken. The app's data is unchanged, and there is no further attempt.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failure: Option<String>,
+}
+
+impl HasCommonStatus for SnapshotStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+impl Snapshot {
+    /// Whether it was completed, including the restore of `spec.restoreFrom`.
+    pub fn is_taken(&self) -> bool {
+        self.status.as_ref().is_some_and(|status| status.taken_at.is_some())
+    }
+
+    /// Whether a new restore may rely on it.
+    pub fn is_usable(&self) -> bool {
+        self.metadata.deletion_timestamp.is_none()
+            && self.status.as_ref().is_some_and(|status| status.verified)
+    }
+
+    /// Why it will never be taken.
+    pub fn failure(&self) -> Option<&str> {
+        self.status.as_ref()?.failure.as_deref()
+    }
+}
+
+pub(crate) fn validate(new: &Snapshot, old: Option<&Snapshot>) -> Vec<Problem> {
+    let spec = &new.spec;
+    let mut problems = Vec::from_iter(instance_problem(&spec.instance));
+    for (index, path) in spec.paths.iter().enumerate() {
+        let field = format!("spec.paths[{index}]");
+        problems.extend(path_problems(&field, path));
+        if spec.paths[..index].contains(path) {
+            problems.push(Problem::new(field, format!("{path:?} is listed twice; remove one")));
+        }
+    }
+    if spec.restore_from.is_some() && spec.restore_from == new.metadata.name {
+        problems.push(Problem::new("spec.restoreFrom", "must name another Snapshot"));
+    }
+    if old.is_some_and(|old| old.spec != *spec) {
+        problems.push(Problem::new("spec", "is immutable; create another Snapshot"));
+    }
+    problems
+}
