@@ -25,6 +25,7 @@ use hearth_meta::labels::OWNER_UID;
 use hearth_meta::{Condition, Progress, Reason, Time, Unit};
 
 use crate::backend_events;
+use crate::database::find_database;
 use crate::errors::{step_error, unavailable};
 use crate::typed::{ResourceExt, TypedObjects};
 
@@ -232,6 +233,7 @@ fn report(
             Some(image) => image.exposed_ports.iter().copied().map(i32::from).collect(),
             None => before.exposed_ports.clone(),
         },
+        database: image.and_then(|image| find_database(&desired.object.spec.reference, image)),
         used_by: Some(observed.container_count),
         pulled_at: pulled_at(&before, observed, desired, outcome),
         superseded: refresh::superseded(&before, observed, desired, outcome),

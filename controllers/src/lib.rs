@@ -16,6 +16,7 @@ mod ready;
 mod run_user;
 mod completed_jobs;
 pub mod host_ports;
+pub mod database;
 
 pub mod image;
 pub mod volume;

@@ -153,6 +153,8 @@ fn observed_from(reference: &Reference<'_>, response: ImageInspect) -> ObservedI
         size_bytes: response.size.unwrap_or_default(),
         volumes,
         exposed_ports,
+        command: config.cmd.unwrap_or_default(),
+        env: env_from(config.env.as_deref()),
     }
 }
 

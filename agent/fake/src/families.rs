@@ -29,7 +29,7 @@ pub(crate) struct Family {
     /// Variables that name other services.
     host_variables: &'static [&'static str],
     /// Set if it refuses the data of another major version.
-    major_version: Option<u32>,
+    pub(crate) major_version: Option<u32>,
     /// Whether it runs s6-overlay, which must be process 1, and takes its user from `PUID`.
     is_supervised: bool,
 }

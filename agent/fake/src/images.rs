@@ -171,13 +171,14 @@ impl Defaults {
     /// The defaults of an image in the registry.
     fn of_registry(reference: &Reference) -> Self {
         let family = Family::of_image(&reference.tagged()).unwrap_or_default();
+        let version = family.major_version.map(|major| ("PG_MAJOR".into(), major.to_string()));
         Self {
             user: if family.starts_as_root { String::new() } else { family.uid.to_string() },
             volumes: family.data.filter(|_| family.declares_volume).map(str::to_owned).into_iter().collect(),
             exposed_ports: family.port.into_iter().collect(),
             command: vec!["run".into()],
             working_dir: "/".into(),
-            env: BTreeMap::from([("PATH".into(), "/usr/bin:/bin".into())]),
+            env: [("PATH".into(), "/usr/bin:/bin".into())].into_iter().chain(version).collect(),
             ..Self::default()
         }
     }
@@ -216,6 +217,8 @@ impl Images for Machine {
                 size_bytes: image.size_bytes,
                 volumes: image.defaults.volumes.clone(),
                 exposed_ports: image.defaults.exposed_ports.clone(),
+                command: image.defaults.command.clone(),
+                env: image.defaults.env.clone(),
             }))
         })
         .await

@@ -1,5 +1,7 @@
 //! Images of a container engine: inspect, pull and remove.
 
+use std::collections::BTreeMap;
+
 use async_trait::async_trait;
 
 use crate::BackendError;
@@ -37,7 +39,7 @@ pub trait Images: Send + Sync {
 }
 
 /// A local image.
-#[derive(Clone, Debug, PartialEq, Eq)]
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ObservedImage {
     /// `sha256:` and hexadecimal digits.
     pub id: String,
@@ -48,6 +50,8 @@ pub struct ObservedImage {
     pub volumes: Vec<String>,
     /// Exposed TCP ports, sorted.
     pub exposed_ports: Vec<u16>,
+    pub command: Vec<String>,
+    pub env: BTreeMap<String, String>,
 }
 
 /// The user of a container's first process.

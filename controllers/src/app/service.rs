@@ -154,13 +154,7 @@ fn secret(app: &App, name: &str) -> SecretKeyRef {
 fn health(health: &Health) -> Option<HealthCheck> {
     let seconds_or_default = |duration: &Option<Duration>| duration.map_or(DEFAULT_SECONDS, seconds);
     match health {
-        Health::Disabled => Some(HealthCheck {
-            test: vec!["NONE".into()],
-            interval_seconds: DEFAULT_SECONDS,
-            timeout_seconds: DEFAULT_SECONDS,
-            retries: DEFAULT_RETRIES,
-            start_period_seconds: 0,
-        }),
+        Health::Disabled => Some(HealthCheck::disabled()),
         Health::Check { test: None, .. } => None,
         Health::Check { test: Some(test), interval, timeout, start_period, retries, .. } => {
             Some(HealthCheck {

@@ -10,6 +10,7 @@ use super::ContainerStep;
 use super::observe::ContainerObservation;
 use super::runs::{RunResult, may_complete, run_result};
 use super::{diff, limits};
+use crate::database::find_database;
 use crate::naming::Ownership;
 
 /// A job that runs longer may be a service that was declared with `restart: "no"`.
@@ -35,6 +36,11 @@ pub(super) fn report(
         common,
         completed_for,
         completed_at,
+        // Kept after the image was lost, because the data still has its format.
+        database: match &observed.image {
+            Some(image) => find_database(&observed.image_reference, image),
+            None => before.database.clone(),
+        },
         last_run: observed.last_run.clone(),
         ..observed_status(desired, container, observed)
     };

@@ -105,9 +105,7 @@ pub(super) fn observed() -> ContainerObservation {
         image: Some(ObservedImage {
             id: "sha256:i".into(),
             digest: Some("sha256:d".into()),
-            size_bytes: 1,
-            volumes: Vec::new(),
-            exposed_ports: Vec::new(),
+            ..ObservedImage::default()
         }),
         image_reference: "example/web:1".into(),
         image_defaults: Some(image),

@@ -56,13 +56,7 @@ fn container(image: &str, image_id: Option<&str>) -> Arc<Container> {
 }
 
 fn present() -> Option<ObservedImage> {
-    Some(ObservedImage {
-        id: "sha256:i".into(),
-        digest: Some("sha256:d".into()),
-        size_bytes: 1,
-        volumes: Vec::new(),
-        exposed_ports: Vec::new(),
-    })
+    Some(ObservedImage { id: "sha256:i".into(), digest: Some("sha256:d".into()), ..ObservedImage::default() })
 }
 
 fn observe(

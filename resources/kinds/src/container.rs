@@ -291,6 +291,19 @@ pub struct HealthCheck {
     pub start_period_seconds: i64,
 }
 
+impl HealthCheck {
+    /// Disables the health check of the image.
+    pub fn disabled() -> Self {
+        Self {
+            test: vec!["NONE".into()],
+            interval_seconds: default_check_seconds(),
+            timeout_seconds: default_check_seconds(),
+            retries: default_retries(),
+            start_period_seconds: 0,
+        }
+    }
+}
+
 fn default_check_seconds() -> i64 {
     30
 }

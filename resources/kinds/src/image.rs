@@ -70,6 +70,9 @@ pub struct ImageStatus {
     /// TCP ports that the image exposes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exposed_ports: Vec<i32>,
+    /// Database server that the image contains, if Hearth knows it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub database: Option<ImageDatabase>,
     /// Time at which Hearth pulled the image. Images that Hearth did not pull are never removed.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
@@ -80,6 +83,42 @@ pub struct ImageStatus {
     /// Number of Containers that use the image.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub used_by: Option<i64>,
+}
+
+/// The database server in an image.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ImageDatabase {
+    /// Database engine.
+    pub engine: DatabaseEngine,
+    /// First number of the version.
+    pub major: i32,
+    /// Second number of the version, if it is known and can change the format of the data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub minor: Option<i32>,
+    /// Default directory of the data in a container.
+    pub data_path: String,
+}
+
+/// A database engine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum DatabaseEngine {
+    /// PostgreSQL, with or without extensions.
+    PostgreSQL,
+    /// MySQL.
+    MySQL,
+    /// MariaDB.
+    MariaDB,
+    /// MongoDB.
+    MongoDB,
+}
+
+/// Such as `MySQL 8.4`.
+impl std::fmt::Display for ImageDatabase {
+    fn fmt(&self, formatter: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(formatter, "{:?} {}", self.engine, self.major)?;
+        self.minor.map_or(Ok(()), |minor| write!(formatter, ".{minor}"))
+    }
 }
 
 impl HasCommonStatus for ImageStatus {

@@ -15,7 +15,8 @@ use crate::volumes::{Node, parse_host_path};
 pub(crate) fn run_entrypoint(state: &mut State, name: &str) -> Program {
     let known = state.containers.get(name).and_then(|container| {
         let family = state.images.get(&container.image_id).and_then(Image::family)?;
-        family.starts_service(&container.settings).then(|| (family, container.clone()))
+        let is_known = family.starts_service(&container.settings) || restores_dump(&container.settings);
+        is_known.then(|| (family, container.clone()))
     });
     match known.map(|(family, container)| family.start(state, &container)) {
         Some(Err(line)) => Program::Echo { line, code: 1 },
@@ -35,6 +36,10 @@ impl Family {
         let user = run_user(&settings.user).map_err(|error| error.to_string())?;
         self.check_sandbox(settings, user)?;
         let directory = self.prepare_data(state, settings, user)?;
+        if restores_dump(settings) {
+            state.disk.databases.extend(directory.map(|id| (id, self.major_version)));
+            return Ok(());
+        }
         self.open_database(state, settings, directory)?;
         let mut hosts =
             self.host_variables.iter().filter_map(|name| settings.env.get(*name)?.split(':').next());
@@ -120,6 +125,11 @@ impl Family {
             None => Err(format!("a new database needs a password; set {variable}")),
         }
     }
+}
+
+/// Whether this is the job that migrates a database to the version of its image.
+fn restores_dump(settings: &Settings) -> bool {
+    settings.command == ["restore"] && settings.env.contains_key("OLD_PGDATA")
 }
 
 /// A name without a dot must be that of a container on the same network.

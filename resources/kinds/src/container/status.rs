@@ -5,6 +5,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::fields::Limits;
+use crate::image::ImageDatabase;
 
 /// Observed state of a Container.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -19,6 +20,9 @@ pub struct ContainerStatus {
     /// Docker's ID of the image.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub image_id: Option<String>,
+    /// Database server that the image contains, if Hearth knows it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub database: Option<ImageDatabase>,
     /// State reported by Docker: `created`, `running`, `restarting`, `exited` ...
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub state: Option<String>,

@@ -1,0 +1,139 @@
+//! Finds updates after which a database server could not read its data, and says what to do instead.
+//!
+//! `detect` recognizes the server in an image, `versions` knows which changes each engine survives, and `migration`
+//! renders the jobs that dump and restore PostgreSQL. Everything here is pure.
+
+use std::path::Path;
+
+use hearth_backends::images::ObservedImage;
+use hearth_kinds::ContainerSpec;
+use hearth_kinds::app::UpdateHazard;
+use hearth_kinds::container::Mount;
+use hearth_kinds::image::{DatabaseEngine, ImageDatabase};
+
+mod detect;
+mod versions;
+pub(crate) mod migration;
+
+pub(crate) use detect::find_database;
+
+/// Why an update must not simply start.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub(crate) enum Hazard {
+    /// A dump and restore solves it.
+    NeedsMigration(String),
+    /// A person has to change something; the text says what.
+    NeedsChange(String),
+}
+
+impl Hazard {
+    pub(crate) fn for_service(self, service: &str) -> UpdateHazard {
+        let can_migrate = matches!(self, Self::NeedsMigration(_));
+        let (Self::NeedsMigration(message) | Self::NeedsChange(message)) = self;
+        UpdateHazard { service: service.to_owned(), message, can_migrate }
+    }
+}
+
+/// The hazard that two image references reveal before the pull. The update checks again with the images and mounts.
+pub fn find_hazard(service: &str, old_reference: &str, new_reference: &str) -> Option<UpdateHazard> {
+    let [old, new] =
+        [old_reference, new_reference].map(|name| find_database(name, &ObservedImage::default()));
+    Some(versions::check(&old?, &new?, new_reference)?.for_service(service))
+}
+
+/// A database service before or after an update.
+#[derive(Clone, Debug)]
+pub(crate) struct Server {
+    pub(crate) database: ImageDatabase,
+    pub(crate) spec: ContainerSpec,
+}
+
+impl Server {
+    fn variable(&self, name: &str) -> Option<&str> {
+        let variable = self.spec.env.iter().find(|variable| variable.name == name)?;
+        variable.value.as_deref().filter(|value| !value.is_empty())
+    }
+
+    fn data_path(&self) -> &str {
+        let chosen = self.variable("PGDATA").filter(|_| self.database.engine == DatabaseEngine::PostgreSQL);
+        chosen.unwrap_or(&self.database.data_path)
+    }
+
+    /// The mount that contains the data, and the path of the data in it.
+    fn data_mount(&self) -> Option<(&Mount, &Path)> {
+        let path = Path::new(self.data_path());
+        let mounts = self.spec.mounts.iter().filter(|mount| !mount.read_only);
+        let parents = mounts.filter_map(|mount| Some((mount, path.strip_prefix(&mount.path).ok()?)));
+        parents.max_by_key(|(mount, _)| mount.path.len())
+    }
+
+    fn has_data_in_folder(&self) -> bool {
+        self.spec.folders.iter().any(|folder| Path::new(self.data_path()).starts_with(&folder.path))
+    }
+}
+
+/// The update of a database service.
+#[derive(Clone, Debug)]
+pub(crate) struct DatabaseUpdate {
+    pub(crate) old: Server,
+    pub(crate) new: Server,
+    pub(crate) new_reference: String,
+}
+
+impl DatabaseUpdate {
+    /// `is_state` says whether a Volume is copied before the update.
+    pub(crate) fn hazard(&self, is_state: impl Fn(&str) -> bool) -> Option<Hazard> {
+        let Self { old, new, new_reference } = self;
+        if old.data_mount().is_none() && !old.has_data_in_folder() {
+            // It starts empty every time.
+            return None;
+        }
+        let is_copied =
+            |server: &Server| server.data_mount().is_some_and(|(mount, _)| is_state(&mount.volume));
+        match versions::check(&old.database, &new.database, new_reference) {
+            None => self.moved_data().or_else(|| versions::check_system_tables(old, new)),
+            Some(Hazard::NeedsMigration(_)) if !is_copied(old) || !is_copied(new) => {
+                Some(Hazard::NeedsChange(format!(
+                    "{} cannot read the data of {}, and Hearth migrates only data that it has copied first. Keep {} \
+                     in a data directory of class State (spec.data).",
+                    new.database,
+                    old.database,
+                    if is_copied(old) { new.data_path() } else { old.data_path() }
+                )))
+            }
+            Some(migration @ Hazard::NeedsMigration(_)) => self.unused_mount().or(Some(migration)),
+            hazard => hazard,
+        }
+    }
+
+    /// The server would start with an empty database and look healthy.
+    fn moved_data(&self) -> Option<Hazard> {
+        let (old, new) = (self.old.data_path(), self.new.data_path());
+        let [old_place, new_place] = [&self.old, &self.new]
+            .map(|server| server.data_mount().map(|(mount, path)| (&mount.volume, path)));
+        // Another volume at the same path is a deliberate change, or else reported as a renamed folder.
+        let is_replaced = Path::new(old) == Path::new(new)
+            && old_place.map(|(_, path)| path) == new_place.map(|(_, path)| path);
+        (old_place != new_place && !is_replaced).then(|| {
+            Hazard::NeedsChange(format!(
+                "{} would start with an empty database in {new}. Mount the directory that is now at {old} there.",
+                self.new.database
+            ))
+        })
+    }
+
+    /// PostgreSQL 18 no longer uses the path that compose files for earlier versions mount.
+    fn unused_mount(&self) -> Option<Hazard> {
+        let ((old, _), (new, _)) = (self.old.data_mount()?, self.new.data_mount()?);
+        (old.volume != new.volume && self.new.spec.mounts.contains(old)).then(|| {
+            Hazard::NeedsChange(format!(
+                "{} keeps its data in another directory than {}. Change the volume's path from {} to {} in the compose \
+                 file; Hearth then offers to migrate the data.",
+                self.new.database, self.old.database, old.path, new.path
+            ))
+        })
+    }
+}
+
+#[cfg(test)]
+mod tests;

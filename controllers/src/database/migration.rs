@@ -1,0 +1,74 @@
+//! The two jobs that migrate PostgreSQL to a new major version. Both run `postgres.sh`, without a network or secrets.
+
+use std::path::Path;
+
+use hearth_kinds::ContainerSpec;
+use hearth_kinds::container::{ContainerType, EnvVar, HealthCheck, Mount, Restart, RuntimeOptions, Stop};
+use hearth_meta::APP_CAPABILITIES;
+
+use super::{DatabaseUpdate, Server};
+
+const SCRIPT: &str = include_str!("postgres.sh");
+/// Where the restore job mounts the volume with the old data and the dump.
+const OLD_VOLUME: &str = "/hearth-old";
+/// The variables of the service that influence a new database.
+const KEPT_VARIABLES: [&str; 4] = ["POSTGRES_INITDB_ARGS", "LANG", "LC_ALL", "TZ"];
+
+/// The jobs by their purpose, in the order in which they must run; `None` if the data is not in a Volume.
+pub(crate) fn jobs(update: &DatabaseUpdate) -> Option<[(&'static str, ContainerSpec); 2]> {
+    let (old_mount, old_path) = update.old.data_mount()?;
+    let mut restore = job(&update.new, "restore")?;
+    restore.mounts.push(Mount { path: OLD_VOLUME.into(), ..old_mount.clone() });
+    restore.env.push(variable("OLD_PGDATA", &Path::new(OLD_VOLUME).join(old_path).to_string_lossy()));
+    Some([("dump", job(&update.old, "dump")?), ("restore", restore)])
+}
+
+/// What an exit code of the script means. Its output may quote data, so it is in no status.
+pub(crate) fn describe_failure(exit_code: Option<i64>) -> &'static str {
+    match exit_code {
+        Some(10) => "the old version did not start",
+        Some(11) => "it has tablespaces or a write-ahead log outside its data directory",
+        Some(12) => "the dump could not be written",
+        Some(13) => "the new data directory already contains a database",
+        Some(14) => "the new version could not create an empty database",
+        Some(15) => "the new image lacks an extension that the database uses",
+        Some(16) => "the new version rejected the dump",
+        Some(17) => "the restored tables have other row counts than the old ones",
+        Some(18) => "the new version rejects a setting in postgresql.conf or postgresql.auto.conf",
+        Some(19) => "the disk is full",
+        _ => "the job ended unexpectedly",
+    }
+}
+
+fn job(server: &Server, action: &str) -> Option<ContainerSpec> {
+    let service = &server.spec;
+    let is_root = |user: &&str| matches!(user.split(':').next(), Some("0" | "root"));
+    let owner = service.user.as_deref().filter(|user| !is_root(user)).unwrap_or("postgres");
+    let kept = KEPT_VARIABLES.iter().filter_map(|name| Some(variable(name, server.variable(name)?)));
+    Some(ContainerSpec {
+        image: service.image.clone(),
+        entrypoint: Some(["sh", "-c", SCRIPT, "migration"].map(str::to_owned).into()),
+        command: Some(vec![action.to_owned()]),
+        // The two images may have different IDs for the same user.
+        user: Some("0:0".into()),
+        capabilities: APP_CAPABILITIES.map(str::to_owned).into(),
+        env: kept.chain([variable("PGDATA", server.data_path()), variable("OWNER", owner)]).collect(),
+        mounts: vec![server.data_mount()?.0.clone()],
+        health: Some(HealthCheck::disabled()),
+        r#type: ContainerType::Job,
+        restart: Restart::Never,
+        // An interrupted job starts again, so it has nothing to save.
+        stop: Stop { grace_seconds: 0, signal: None },
+        resources: service.resources.clone(),
+        runtime_options: RuntimeOptions {
+            shm_size: service.runtime_options.shm_size,
+            ..RuntimeOptions::default()
+        },
+        health_deadline_seconds: service.health_deadline_seconds,
+        ..ContainerSpec::default()
+    })
+}
+
+fn variable(name: &str, value: &str) -> EnvVar {
+    EnvVar { name: name.to_owned(), value: Some(value.to_owned()), value_from: None }
+}

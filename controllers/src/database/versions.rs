@@ -1,0 +1,86 @@
+//! Which changes of version each engine carries out on its existing data.
+
+use std::cmp::Ordering;
+
+use hearth_kinds::image::DatabaseEngine::{MariaDB, MongoDB, MySQL, PostgreSQL};
+use hearth_kinds::image::ImageDatabase;
+
+use super::detect::MYSQL_PATH;
+use super::{Hazard, Server};
+
+/// Releases that an upgrade must not skip.
+const MYSQL_STEPS: [(i32, i32); 4] = [(5, 6), (5, 7), (8, 0), (8, 4)];
+const MONGODB_STEPS: [(i32, i32); 8] = [(3, 6), (4, 0), (4, 2), (4, 4), (5, 0), (6, 0), (7, 0), (8, 0)];
+/// Bitnami's configuration is outside the data, and TimescaleDB has a restore procedure of its own.
+const MIGRATED_BY_HAND: [&str; 2] = ["bitnami", "timescale"];
+
+pub(super) fn check(old: &ImageDatabase, new: &ImageDatabase, new_reference: &str) -> Option<Hazard> {
+    let order = compare(new, (old.major, old.minor));
+    if old.engine != new.engine || order.is_lt() {
+        return Some(copy_by_hand(old, new));
+    }
+    match new.engine {
+        _ if order.is_eq() => None,
+        // This image converts the data when it starts.
+        PostgreSQL if new_reference.contains("pgautoupgrade") => None,
+        PostgreSQL
+            if MIGRATED_BY_HAND
+                .iter()
+                .any(|name| new_reference.contains(name) || old.data_path.contains(name)) =>
+        {
+            Some(copy_by_hand(old, new))
+        }
+        PostgreSQL => Some(Hazard::NeedsMigration(format!(
+            "{new} cannot read the data of {old}. Hearth can dump the database and restore it into the new version; \
+             the app is unavailable meanwhile."
+        ))),
+        MySQL => skipped_step(old, new, &MYSQL_STEPS, ""),
+        MongoDB => skipped_step(old, new, &MONGODB_STEPS, ", and run setFeatureCompatibilityVersion there"),
+        MariaDB => None,
+    }
+}
+
+/// The official image of MariaDB runs on outdated system tables unless it is asked to upgrade them.
+pub(super) fn check_system_tables(old: &Server, new: &Server) -> Option<Hazard> {
+    let is_official = new.database.engine == MariaDB && new.database.data_path == MYSQL_PATH;
+    let is_decided = new.variable("MARIADB_AUTO_UPGRADE").is_some();
+    (is_official && new.database.major > old.database.major && !is_decided).then(|| {
+        Hazard::NeedsChange(format!(
+            "{} has to upgrade the system tables of {}. Add MARIADB_AUTO_UPGRADE=1 to the service's environment.",
+            new.database, old.database
+        ))
+    })
+}
+
+/// A tag such as `8` may be any minor version, so it equals all of them.
+fn compare(database: &ImageDatabase, (major, minor): (i32, Option<i32>)) -> Ordering {
+    let minors = database.minor.zip(minor).map_or(Ordering::Equal, |(own, other)| own.cmp(&other));
+    database.major.cmp(&major).then(minors)
+}
+
+fn skipped_step(
+    old: &ImageDatabase,
+    new: &ImageDatabase,
+    steps: &[(i32, i32)],
+    advice: &str,
+) -> Option<Hazard> {
+    let (major, minor) = steps.iter().copied().find(|&(major, minor)| {
+        compare(old, (major, Some(minor))).is_lt() && compare(new, (major, Some(minor))).is_gt()
+    })?;
+    Some(Hazard::NeedsChange(format!(
+        "{new} cannot read the data of {old}. Update to {major}.{minor} first{advice}."
+    )))
+}
+
+fn copy_by_hand(old: &ImageDatabase, new: &ImageDatabase) -> Hazard {
+    let tool = match old.engine {
+        PostgreSQL => "pg_dump",
+        MySQL => "mysqldump",
+        MariaDB => "mariadb-dump",
+        MongoDB => "mongodump",
+    };
+    Hazard::NeedsChange(format!(
+        "{new} cannot safely use the data of {old}. Keep {old}, or add {new} as another service with its own volume \
+         and copy the data with {tool}."
+    ))
+}
