@@ -15,16 +15,21 @@ ensure_family_images() {
     unpack_family_packages "$folder"
     for name in postgres mariadb redis nginx php s6; do
         ROOT=$folder/$name
-        lay_sample "$ROOT"
-        install -m 755 "$TESTBED/images/families/$name" "$ROOT/bin/start"
-        add_files usr/bin/s6-{setuidgid,envuidgid,applyuidgid}
-        printf 'passwd: files\ngroup: files\nhosts: files dns\n' >"$ROOT/etc/nsswitch.conf"
+        lay_family "$name"
         "make_$name"
     done
     ROOT=$folder/sandbox
     make_sandbox_images
     rm -r "$folder"
     family_stamp >"$stamp"
+}
+
+# lay_family NAME: what every image has, into $ROOT.
+lay_family() {
+    lay_sample "$ROOT"
+    install -m 755 "$TESTBED/images/families/$1" "$ROOT/bin/start"
+    add_files usr/bin/s6-{setuidgid,envuidgid,applyuidgid}
+    printf 'passwd: files\ngroup: files\nhosts: files dns\n' >"$ROOT/etc/nsswitch.conf"
 }
 
 # Changes with the scripts, and if the registry has lost the image that is pushed last.

@@ -34,9 +34,7 @@ ensure_postgres_versions() {
 # lay_postgres FOLDER USER_ID VOLUME
 lay_postgres() {
     ROOT=$1
-    lay_sample "$ROOT"
-    install -m 755 "$TESTBED/images/families/postgres" "$ROOT/bin/start"
-    add_files usr/bin/s6-{setuidgid,envuidgid,applyuidgid}
+    lay_family postgres
     ln -s s6-setuidgid "$ROOT/usr/bin/gosu"
     add_user postgres "$2" "$3" /var/run/postgresql
     chmod 1777 "$ROOT/var/run/postgresql"

@@ -147,6 +147,8 @@ restore() {
         # Before the marker, so that a repeated job does not begin again.
         rm -f "$work/sql.gz"
     fi
+    # If the dump is missing, the service must not start empty beside its old data.
+    [ ! -e "$old/PG_VERSION" ] || [ -e "$PGDATA/PG_VERSION" ] || exit 12
     rm -rf "$new" "$work"
 }
 
