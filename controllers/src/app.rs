@@ -12,10 +12,11 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use futures::stream::BoxStream;
 use hearth_backends::Volumes;
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusEvent, StatusReport, StepContext,
-    StepError, Unavailable, Watch, Watches,
+    StepError, Trigger, Unavailable, Watch, Watches,
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::{App, AppStatus};
@@ -26,6 +27,7 @@ use crate::typed::TypedObjects;
 
 mod admission;
 mod address;
+mod available;
 mod local_name;
 mod settings;
 mod children;
@@ -44,6 +46,7 @@ mod act;
 mod status;
 
 pub use admission::{compose_warnings, validate_inline_compose};
+pub use available::{Finding, Findings};
 pub use observe::AppObservation;
 pub use plan::AppStep;
 pub use record::{RECORD, Record};
@@ -57,16 +60,28 @@ pub struct AppController {
     typed: TypedObjects,
     volumes: Arc<dyn Volumes>,
     settings: AppSettings,
+    findings: Findings,
 }
 
 impl AppController {
     pub fn new(store: Store, volumes: Arc<dyn Volumes>) -> Self {
-        Self { store, typed: TypedObjects::default(), volumes, settings: AppSettings::default() }
+        Self {
+            store,
+            typed: TypedObjects::default(),
+            volumes,
+            settings: AppSettings::default(),
+            findings: Findings::default(),
+        }
     }
 
     #[must_use]
     pub fn with_settings(self, settings: AppSettings) -> Self {
         Self { settings, ..self }
+    }
+
+    #[must_use]
+    pub fn with_findings(self, findings: Findings) -> Self {
+        Self { findings, ..self }
     }
 }
 
@@ -83,6 +98,10 @@ impl Controller for AppController {
         let related = kinds.map(|kind| Watch::new(kind, apps_of_child).if_changed(is_relevant_change));
         let granted = Watch::new("App", apps_that_may_call).if_changed(has_new_host);
         Watches { owned: Vec::new(), related: related.into_iter().chain([granted]).collect() }
+    }
+
+    fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
+        Some(self.findings.triggers())
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
@@ -131,7 +150,9 @@ impl Controller for AppController {
         observed: Result<&AppObservation, &Unavailable>,
         outcome: &Outcome<AppStep>,
     ) -> StatusReport<App> {
-        status::report(desired, observed, outcome)
+        let mut report = status::report(desired, observed, outcome);
+        self.findings.get(&desired.object).add_to(&mut report.status);
+        report
     }
 
     fn status_events(&self, before: Option<&AppStatus>, after: &AppStatus) -> Vec<StatusEvent> {

@@ -30,11 +30,13 @@ use crate::errors::{step_error, unavailable};
 use crate::typed::{ResourceExt, TypedObjects};
 
 pub use crate::naming::image_name;
+pub use credentials::{find_credentials, pull_secrets};
 pub use observe::ImageObservation;
 pub(crate) use pin::{find_image, pinned};
 pub(crate) use refresh::pull_result;
 
 mod canonical;
+mod credentials;
 mod observe;
 mod pin;
 mod refresh;
@@ -151,8 +153,8 @@ impl Controller for ImageController {
                 refresh::record_result(desired, request, Some(error), cx).await
             }
             ImageStep::Pull { reference } => {
-                let report = |progress: PullProgress| (cx.progress)(pull_progress(progress));
-                let pulled = self.images.pull(reference, &report).await;
+                let Some(desired) = desired.first() else { return Ok(()) };
+                let pulled = pull(&*self.images, &desired.object, cx).await;
                 pulled
                     .map_err(|error| StepError::new(Reason::ImagePullFailed, format!("{reference}: {error}")))
             }
@@ -317,6 +319,12 @@ fn removal_error(error: BackendError) -> StepError {
         }
         error => step_error(error),
     }
+}
+
+async fn pull(images: &dyn Images, image: &Image, cx: &StepContext) -> Result<(), BackendError> {
+    let credentials = find_credentials(&cx.store, &image.spec.pull_secrets, &image.spec.reference)?;
+    let report = |progress: PullProgress| (cx.progress)(pull_progress(progress));
+    images.pull(&image.spec.reference, credentials.as_ref(), &report).await
 }
 
 fn pull_progress(progress: PullProgress) -> Progress {

@@ -15,6 +15,7 @@ use hearth_backends::BackendError;
 use crate::error::Call;
 use crate::images::ImageCache;
 use crate::networks::host_routes;
+use crate::registry::PlatformDigests;
 use crate::transport::Transport;
 
 /// For calls that read. Docker responds in milliseconds, but on a machine that is swapping it takes seconds.
@@ -34,6 +35,7 @@ pub struct Docker {
     pub(crate) api: bollard::Docker,
     pub(crate) transport: Transport,
     pub(crate) image_cache: Arc<ImageCache>,
+    pub(crate) platform_digests: Arc<PlatformDigests>,
     pub(crate) host_routes: host_routes::Source,
 }
 
@@ -57,6 +59,7 @@ impl Docker {
             api: api_over(&transport, None)?,
             transport,
             image_cache: Arc::default(),
+            platform_digests: Arc::default(),
             host_routes: Arc::new(|| Box::pin(async { host_routes::read() })),
         })
     }

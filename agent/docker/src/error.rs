@@ -29,6 +29,8 @@ const UNKNOWN_IMAGES: &[&str] = &[
     "access denied",
     "access to the resource is denied",
     "unauthorized",
+    "no basic auth credentials",
+    "401 Unauthorized",
     "no matching manifest",
 ];
 

@@ -15,13 +15,14 @@ use bollard::query_parameters::{CreateImageOptionsBuilder, RemoveImageOptionsBui
 use futures::{FutureExt, StreamExt};
 use hearth_backends::archive::Archive;
 use hearth_backends::containers::ImageDefaults;
-use hearth_backends::images::{ObservedImage, PullProgress, RunUser};
+use hearth_backends::images::{ObservedImage, PullProgress, RegistryCredentials, RunUser};
 use hearth_backends::{BackendError, Images};
 
 use crate::client::{Docker, WRITE_TIMEOUT};
 use crate::containers::{env_from, health_check_from, none_if_absent};
 use crate::error::pull_error;
 use crate::names::{Reference, shorten};
+use crate::registry::docker_credentials;
 
 /// An entry takes a few KiB, and a household uses some hundred images at most.
 const CACHE_CAPACITY: usize = 512;
@@ -68,6 +69,7 @@ impl Images for Docker {
     async fn pull(
         &self,
         reference: &str,
+        credentials: Option<&RegistryCredentials>,
         progress: &(dyn Fn(PullProgress) + Send + Sync),
     ) -> Result<(), BackendError> {
         let parsed = Reference::parse(reference)?;
@@ -77,13 +79,37 @@ impl Images for Docker {
         // Without a tag Docker would pull all tags.
         let tag_or_digest = parsed.digest.or(parsed.tag).unwrap_or("latest");
         let options = CreateImageOptionsBuilder::default().from_image(repository).tag(tag_or_digest).build();
-        let mut messages = self.api.create_image(Some(options), None, None);
+        let credentials = docker_credentials(repository, credentials);
+        let mut messages = self.api.create_image(Some(options), None, credentials);
         let mut layers = pull::LayerProgress::default();
         while let Some(message) = messages.next().await {
             // Report every message, even without a change, since it shows that the pull is still active.
             progress(layers.update(&message.map_err(pull_error)?));
         }
         Ok(())
+    }
+
+    async fn find_newer(
+        &self,
+        reference: &str,
+        current: &str,
+        credentials: Option<&RegistryCredentials>,
+    ) -> Result<Option<String>, BackendError> {
+        let Reference { repository: Some(repository), tag, digest: None, .. } = Reference::parse(reference)?
+        else {
+            return Ok(None);
+        };
+        let local_id = async |name: String| Images::inspect(self, &name).await.map(|image| Some(image?.id));
+        let current_id = local_id(format!("{repository}@{current}")).await?;
+        // An image that was built on this machine is pinned by its id.
+        if current_id.is_none() && local_id(current.to_owned()).await?.is_some() {
+            return Ok(None);
+        }
+        let found = self.ask_registry((repository, tag.unwrap_or("latest")), current, credentials).await?;
+        let Some(digest) = found else { return Ok(None) };
+        // An earlier pull may have shown that both digests lead to the same image.
+        let is_same = current_id.is_some() && local_id(format!("{repository}@{digest}")).await? == current_id;
+        Ok((!is_same).then_some(digest))
     }
 
     async fn run_user(&self, reference: &str, user: Option<&str>) -> Result<Option<RunUser>, BackendError> {

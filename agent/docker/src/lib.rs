@@ -8,6 +8,7 @@
 //! - `error`: converts Docker's errors to `BackendError`.
 //! - `names`: validates names and image references.
 //! - `containers`, `networks`, `images`, `events`: one capability each.
+//! - `registry`, [`https`]: ask registries for newer images.
 //! - [`system`]: Hearth's own images and the server's container.
 //!
 //! Requires Docker 20.10 (API 1.41) or newer.
@@ -21,6 +22,8 @@ mod containers;
 mod networks;
 mod images;
 mod events;
+mod registry;
+pub mod https;
 pub mod system;
 
 pub use client::Docker;

@@ -81,7 +81,7 @@ pub(crate) fn shorten(repository: &str) -> &str {
     short.strip_prefix("library/").unwrap_or(short)
 }
 
-fn is_digest(text: &str) -> bool {
+pub(crate) fn is_digest(text: &str) -> bool {
     text.strip_prefix("sha256:")
         .is_some_and(|hex| hex.len() == 64 && hex.chars().all(|c| c.is_ascii_hexdigit()))
 }

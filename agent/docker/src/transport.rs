@@ -72,6 +72,11 @@ impl Transport {
         let (mut head, body) = request.into_parts();
         let path = head.uri.path_and_query().map_or("/", PathAndQuery::as_str);
         head.uri = Uri::try_from(format!("/v{}.{}{path}", version.major, version.minor))?;
+        if let Some(credentials) = head.headers.get_mut("x-registry-auth") {
+            // bollard uses the standard alphabet of base64, but Docker reads only the one for URLs.
+            let text = credentials.to_str().unwrap_or_default().replace('+', "-").replace('/', "_");
+            *credentials = text.parse::<http::HeaderValue>().map_err(http::Error::from)?;
+        }
         let result = self.send_unversioned(Request::from_parts(head, body)).await;
         match &result {
             Ok(response) if response.status().is_success() => {

@@ -41,6 +41,7 @@ ops! {
     DisconnectNetwork
     InspectImage
     PullImage
+    FindNewerImage
     FindRunUser
     RemoveImage
     Subscribe

@@ -8,7 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use async_trait::async_trait;
 use hearth_backends::archive::{Archive, empty_directory};
 use hearth_backends::containers::ImageDefaults;
-use hearth_backends::images::{Images, ObservedImage, PullProgress, RunUser};
+use hearth_backends::images::{Images, ObservedImage, PullProgress, RegistryCredentials, RunUser};
 use hearth_backends::{BackendError, BackendEvent};
 use hearth_kinds::container::HealthCheck;
 use serde::{Deserialize, Serialize};
@@ -17,6 +17,10 @@ use crate::families::{Family, find_account};
 use crate::faults::{Backend, Op};
 use crate::machine::Machine;
 use crate::state::{State, fingerprint};
+
+mod registry;
+
+pub(crate) use registry::Registry;
 
 const PULL_STEPS: i64 = 5;
 
@@ -58,19 +62,6 @@ pub(crate) struct Defaults {
     volumes: Vec<String>,
     #[serde(default)]
     exposed_ports: Vec<u16>,
-}
-
-/// All registries.
-#[derive(Clone, Default, Serialize, Deserialize)]
-pub(crate) struct Registry {
-    /// How often a new version was published, by reference.
-    pub(crate) versions: BTreeMap<String, u64>,
-    /// References that no registry knows.
-    pub(crate) unknown: BTreeSet<String>,
-    /// References whose registry cannot be reached.
-    pub(crate) unreachable: BTreeSet<String>,
-    /// No registry can be reached.
-    pub(crate) is_down: bool,
 }
 
 /// A parsed reference, shortened like Docker does.
@@ -184,27 +175,6 @@ impl Defaults {
     }
 }
 
-impl Registry {
-    fn digest_of(&self, reference: &Reference) -> String {
-        let tagged = reference.tagged();
-        let version = self.versions.get(&tagged).copied().unwrap_or_default();
-        let own = || format!("sha256:{}", fingerprint(&format!("manifest {tagged} {version}")));
-        reference.digest.clone().unwrap_or_else(own)
-    }
-
-    fn check_available(&self, text: &str) -> Result<(), BackendError> {
-        if self.unknown.contains(text) {
-            return Err(BackendError::Rejected(format!("manifest for {text} not found: manifest unknown")));
-        }
-        if self.is_down || self.unreachable.contains(text) {
-            return Err(BackendError::Failed(format!(
-                "cannot reach the registry of {text}: connection refused"
-            )));
-        }
-        Ok(())
-    }
-}
-
 #[async_trait]
 impl Images for Machine {
     async fn inspect(&self, reference: &str) -> Result<Option<ObservedImage>, BackendError> {
@@ -227,6 +197,7 @@ impl Images for Machine {
     async fn pull(
         &self,
         reference: &str,
+        credentials: Option<&RegistryCredentials>,
         progress: &(dyn Fn(PullProgress) + Send + Sync),
     ) -> Result<(), BackendError> {
         let parsed = Reference::parse(reference)?;
@@ -238,7 +209,7 @@ impl Images for Machine {
         let delivery = self.begin_call(Op::PullImage).await?;
         let digest = self.update(|state| {
             state.count_write(Op::PullImage, reference);
-            state.registry.check_available(reference).map(|()| state.registry.digest_of(&parsed))
+            state.registry.check_available(reference, credentials).map(|()| state.registry.digest_of(&parsed))
         })?;
         let total_bytes = size_of(&digest);
         for step in 1..=PULL_STEPS {
@@ -247,6 +218,23 @@ impl Images for Machine {
         }
         self.update(|state| store_image(state, &parsed, &digest, None));
         self.deliver(delivery, Ok(())).await
+    }
+
+    async fn find_newer(
+        &self,
+        reference: &str,
+        current: &str,
+        credentials: Option<&RegistryCredentials>,
+    ) -> Result<Option<String>, BackendError> {
+        let parsed = Reference::parse(reference)?;
+        if parsed.digest.is_some() {
+            return Ok(None);
+        }
+        self.call(Op::FindNewerImage, reference, |state| {
+            state.registry.check_available(reference, credentials)?;
+            Ok(Some(state.registry.digest_of(&parsed)).filter(|digest| digest != current))
+        })
+        .await
     }
 
     async fn run_user(&self, reference: &str, user: Option<&str>) -> Result<Option<RunUser>, BackendError> {

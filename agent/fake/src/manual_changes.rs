@@ -219,6 +219,11 @@ impl Machine {
         Ok(())
     }
 
+    /// Makes an image private.
+    pub fn set_image_password(&self, reference: &str, password: &str) {
+        self.update(|state| state.registry.passwords.insert(reference.to_owned(), password.to_owned()));
+    }
+
     /// Makes the registry know or not know a reference.
     pub fn set_image_unknown(&self, reference: &str, enabled: bool) {
         self.update(|state| set_member(&mut state.registry.unknown, reference, enabled));

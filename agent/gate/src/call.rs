@@ -31,6 +31,7 @@ pub(crate) enum Call {
     Connect(String, ConnectBody),
     Disconnect(String, DisconnectBody),
     InspectImage(String),
+    InspectRemoteImage(String),
     PullImage { repository: String, tag: String },
     RemoveImage(String),
 }
@@ -113,6 +114,9 @@ fn parse_without_body(method: &str, path: &[&str], query: &str) -> Result<Call, 
         ("GET", ["networks", id]) if is_plain => name(id).map(Call::InspectNetwork),
         ("DELETE", ["networks", id]) if is_plain => name(id).map(Call::RemoveNetwork),
         ("GET", ["images", parts @ .., "json"]) if is_plain => reference(parts).map(Call::InspectImage),
+        ("GET", ["distribution", parts @ .., "json"]) if is_plain => {
+            reference(parts).map(Call::InspectRemoteImage)
+        }
         ("POST", ["images", "create"]) => {
             let query = query(PULL)?;
             Ok(Call::PullImage { repository: query.required("fromImage")?, tag: query.required("tag")? })

@@ -1,7 +1,9 @@
 //! Images. The server pulls, reads and removes those that it declares, and never changes those of the agent.
 
-use http::Method;
-use serde::Deserialize;
+use base64::prelude::{BASE64_URL_SAFE, Engine};
+use http::request::Builder;
+use http::{HeaderMap, Method, Request};
+use serde::{Deserialize, Serialize};
 
 use crate::container::existing::Config;
 use crate::server::Exchange;
@@ -10,6 +12,15 @@ use crate::{GateError, Rule};
 
 /// The registry in the names of the images that the agent makes from its own files.
 const AGENT_REGISTRY: &str = "hearth.invalid";
+const CREDENTIALS_HEADER: &str = "x-registry-auth";
+
+/// The fields of that header that are passed on.
+#[derive(Serialize, Deserialize)]
+struct Credentials {
+    username: String,
+    password: String,
+    serveraddress: String,
+}
 
 #[derive(Deserialize)]
 #[serde(rename_all = "PascalCase")]
@@ -50,12 +61,33 @@ impl Exchange<'_> {
         Ok(self.docker.load(&format!("/images/{id}/json")).await?.0)
     }
 
-    pub(crate) async fn pull_image(&self, repository: &str, tag: &str) -> Result<Reply, GateError> {
+    pub(crate) async fn pull_image(
+        &self,
+        repository: &str,
+        tag: &str,
+        headers: &HeaderMap,
+    ) -> Result<Reply, GateError> {
+        self.require_declared(repository, tag)?;
+        let target = format!("/images/create?fromImage={repository}&tag={tag}");
+        self.docker.send(with_credentials(Method::POST, headers)?, &target, Vec::new()).await
+    }
+
+    pub(crate) async fn inspect_remote_image(
+        &self,
+        name: &str,
+        headers: &HeaderMap,
+    ) -> Result<Reply, GateError> {
+        let (repository, tag) = split(name);
+        self.require_declared(repository, tag)?;
+        let target = format!("/distribution/{name}/json");
+        self.docker.send(with_credentials(Method::GET, headers)?, &target, Vec::new()).await
+    }
+
+    fn require_declared(&self, repository: &str, tag: &str) -> Result<(), GateError> {
         require_not_of_agent(repository)?;
         let is_declared =
             self.declarations.images().iter().any(|name| split(name) == (shorten(repository), tag));
-        Rule::Undeclared.require(is_declared, || format!("no Image declares {tag} of {repository}"))?;
-        self.docker.forward(Method::POST, &format!("/images/create?fromImage={repository}&tag={tag}")).await
+        Rule::Undeclared.require(is_declared, || format!("no Image declares {tag} of {repository}"))
     }
 
     /// By name, since that removes only the name if the image has others. Docker keeps what a container uses.
@@ -71,6 +103,17 @@ impl Exchange<'_> {
         Rule::Undeclared.require(is_declared, || format!("no Image declares {name}"))?;
         self.docker.forward(Method::DELETE, &format!("/images/{name}")).await
     }
+}
+
+/// The head of a request with the caller's credentials for a registry. A refusal never quotes them.
+fn with_credentials(method: Method, headers: &HeaderMap) -> Result<Builder, GateError> {
+    let head = Request::builder().method(method);
+    let Some(header) = headers.get(CREDENTIALS_HEADER) else { return Ok(head) };
+    let json = BASE64_URL_SAFE.decode(header).unwrap_or_default();
+    let checked = serde_json::from_slice::<Credentials>(&json)
+        .and_then(|credentials| serde_json::to_vec(&credentials))
+        .map_err(|_| Rule::Unsupported.refuse(format!("header {CREDENTIALS_HEADER} is invalid")))?;
+    Ok(head.header(CREDENTIALS_HEADER, BASE64_URL_SAFE.encode(checked)))
 }
 
 fn require_not_of_agent(name: &str) -> Result<(), GateError> {

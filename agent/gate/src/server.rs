@@ -8,7 +8,7 @@ use std::time::Duration;
 use bytes::Bytes;
 use http::header::{CONTENT_ENCODING, TRANSFER_ENCODING, UPGRADE};
 use http::request::Parts;
-use http::{Method, Request};
+use http::{HeaderMap, Method, Request};
 use http_body_util::BodyExt;
 use hyper::body::{Body, Incoming};
 use hyper::server::conn::http1;
@@ -117,12 +117,12 @@ impl Gate {
         }
         let docker = Upstream { socket: &self.settings.docker, version };
         let exchange = Exchange { settings: &self.settings, declarations: &*self.declarations, docker };
-        Box::pin(exchange.execute(call)).await
+        Box::pin(exchange.execute(call, &head.headers)).await
     }
 }
 
 impl Exchange<'_> {
-    async fn execute(&self, call: Call) -> Result<Reply, GateError> {
+    async fn execute(&self, call: Call, headers: &HeaderMap) -> Result<Reply, GateError> {
         let docker = &self.docker;
         match call {
             Call::Ping => docker.forward(Method::GET, "/_ping").await,
@@ -139,7 +139,8 @@ impl Exchange<'_> {
             Call::Connect(network, body) => self.connect(&network, body).await,
             Call::Disconnect(network, body) => self.disconnect(&network, body).await,
             Call::InspectImage(name) => docker.forward(Method::GET, &format!("/images/{name}/json")).await,
-            Call::PullImage { repository, tag } => self.pull_image(&repository, &tag).await,
+            Call::PullImage { repository, tag } => self.pull_image(&repository, &tag, headers).await,
+            Call::InspectRemoteImage(name) => self.inspect_remote_image(&name, headers).await,
             Call::RemoveImage(name) => self.remove_image(&name).await,
         }
     }

@@ -5,6 +5,7 @@ use std::path::Path;
 
 use bytes::Bytes;
 use http::header::{CONTENT_TYPE, HOST};
+use http::request::Builder;
 use http::{HeaderValue, Method, Request, Response, StatusCode};
 use http_body_util::combinators::UnsyncBoxBody;
 use http_body_util::{BodyExt, Full, Limited};
@@ -34,11 +35,16 @@ pub(crate) struct Upstream<'a> {
 impl Upstream<'_> {
     /// Returns Docker's response as a stream.
     pub(crate) async fn forward(&self, method: Method, target: &str) -> Result<Reply, GateError> {
-        self.send(method, target, Vec::new()).await
+        self.send(Request::builder().method(method), target, Vec::new()).await
     }
 
     pub(crate) async fn post(&self, target: &str, body: &impl Serialize) -> Result<Reply, GateError> {
-        self.send(Method::POST, target, serde_json::to_vec(body).map_err(unavailable)?).await
+        self.send(
+            Request::builder().method(Method::POST),
+            target,
+            serde_json::to_vec(body).map_err(unavailable)?,
+        )
+        .await
     }
 
     /// Reads a successful response, both parsed and as it was sent.
@@ -56,10 +62,9 @@ impl Upstream<'_> {
         })
     }
 
-    async fn send(&self, method: Method, target: &str, body: Vec<u8>) -> Result<Reply, GateError> {
+    pub(crate) async fn send(&self, head: Builder, target: &str, body: Vec<u8>) -> Result<Reply, GateError> {
         let target = self.version.map_or_else(|| target.to_owned(), |minor| format!("/v1.{minor}{target}"));
-        let head =
-            Request::builder().method(method).uri(target).header(HOST, "docker").header(CONTENT_TYPE, JSON);
+        let head = head.uri(target).header(HOST, "docker").header(CONTENT_TYPE, JSON);
         let request = head.body(Full::new(Bytes::from(body))).map_err(unavailable)?;
         let stream = TokioIo::new(UnixStream::connect(self.socket).await.map_err(unavailable)?);
         let (mut sender, connection) =

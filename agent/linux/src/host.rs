@@ -23,6 +23,9 @@ pub struct LinuxHost {
     pub lan_addresses: fn() -> io::Result<Vec<Ipv4Addr>>,
 }
 
+/// The directory with the rules of all time zones.
+pub const TIME_ZONES: &str = "/usr/share/zoneinfo";
+
 /// The name of the time zone: from `TZ`, unless that names a file, or else from the link `/etc/localtime`.
 pub fn time_zone() -> Option<String> {
     let variable = std::env::var("TZ").ok().filter(|zone| zone.starts_with(char::is_alphabetic));

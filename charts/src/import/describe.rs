@@ -58,6 +58,7 @@ pub(super) fn package(conversion: &Conversion<'_>, services: &Map, compose: &str
     questions.sort_by_key(|question| !question.required);
     let spec = PackageSpec {
         version: text(&listing.version, tag, 40),
+        release_notes: None,
         title: text(&listing.title, &report.name, 30),
         summary: one_line(&summary, 70),
         description: text(&listing.description, &summary, 500),

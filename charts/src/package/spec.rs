@@ -11,6 +11,9 @@ use super::permissions::RequestedPermissions;
 pub struct PackageSpec {
     /// Version of the app. The images in `compose.yaml` have the same one.
     pub version: String,
+    /// What is new in this version, in Markdown. Shown before an update.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub release_notes: Option<String>,
     /// Name of the app as its makers write it.
     pub title: String,
     /// What the app is good for, in one line for people who are not engineers.

@@ -149,6 +149,8 @@ macro_rules! container_contract_tests {
                 pull_fails_when_registry_is_unreachable
                 pull_by_image_id_is_rejected
                 cancelled_pull_can_be_repeated
+                find_newer_compares_tag_without_pulling
+                find_newer_reports_errors_of_registry
                 run_user_resolves_names_from_image
                 read_directory_starts_with_directory_itself
                 remove_is_repeatable

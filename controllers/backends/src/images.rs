@@ -1,4 +1,4 @@
-//! Images of a container engine: inspect, pull and remove.
+//! Images of a container engine: inspect, pull, remove, and find newer versions.
 
 use std::collections::BTreeMap;
 
@@ -20,8 +20,18 @@ pub trait Images: Send + Sync {
     async fn pull(
         &self,
         reference: &str,
+        credentials: Option<&RegistryCredentials>,
         progress: &(dyn Fn(PullProgress) + Send + Sync),
     ) -> Result<(), BackendError>;
+
+    /// The digest that a tag has in its registry, if that is another image for this machine than the digest `current`.
+    /// Nothing is pulled. A reference with a digest has no newer version. The errors are those of [`Images::pull`].
+    async fn find_newer(
+        &self,
+        reference: &str,
+        current: &str,
+        credentials: Option<&RegistryCredentials>,
+    ) -> Result<Option<String>, BackendError>;
 
     /// User and group id of a container's first process; `None` if the image is absent.
     ///
@@ -36,6 +46,27 @@ pub trait Images: Send + Sync {
     /// Removes a local reference, and the image with its last reference. Returns [`BackendError::Conflict`] while a
     /// container uses the image.
     async fn remove(&self, reference: &str) -> Result<(), BackendError>;
+}
+
+/// An account at a registry. Without `Debug`, so that it cannot be logged.
+#[derive(Clone, PartialEq, Eq)]
+pub struct RegistryCredentials {
+    pub username: String,
+    pub password: String,
+}
+
+/// The registry of names without one.
+pub const DOCKER_HUB: &str = "docker.io";
+
+/// Splits a name into its registry and the full path in it, by Docker's rules.
+pub fn split_registry(name: &str) -> (&str, String) {
+    let (registry, path) = match name.split_once('/') {
+        Some(("index.docker.io", path)) => (DOCKER_HUB, path),
+        Some((host, path)) if host.contains(['.', ':']) || host == "localhost" => (host, path),
+        _ => (DOCKER_HUB, name),
+    };
+    let official = if registry == DOCKER_HUB && !path.contains('/') { "library/" } else { "" };
+    (registry, format!("{official}{path}"))
 }
 
 /// A local image.

@@ -21,6 +21,7 @@ use super::image_pins::ImagePins;
 use super::image_update::{has_moving_tag, request};
 use super::image_volumes::ImageMounts;
 use super::record::owner;
+use crate::image::pull_secrets;
 use crate::naming::{child_name, dns_label, image_name};
 
 /// The maximum length of an object name.
@@ -102,8 +103,12 @@ impl<'a> Rendering<'a> {
     pub(super) fn images(&self) -> Vec<Object> {
         let image = |service: &Service| {
             let pull_requested_at = request(self.app()).filter(|_| has_moving_tag(service)).cloned();
-            let spec =
-                ImageSpec { reference: service.image.clone(), pull_requested_at, ..ImageSpec::default() };
+            let spec = ImageSpec {
+                reference: service.image.clone(),
+                pull_requested_at,
+                pull_secrets: pull_secrets(self.app()),
+                ..ImageSpec::default()
+            };
             let mut image = Image::new(&self.image_name(service), spec);
             let mut metadata = self.metadata(Some(&service.name));
             // A cluster-scoped object cannot have an owner in a namespace; the label replaces it.

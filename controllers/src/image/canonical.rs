@@ -1,8 +1,6 @@
 //! Canonical image names: Docker treats `postgres:17` and `docker.io/library/postgres:17` as the same name.
 
-/// The registry of names without one, and its alias.
-const DEFAULT_REGISTRY: &str = "docker.io";
-const DEFAULT_REGISTRY_ALIAS: &str = "index.docker.io";
+use hearth_backends::images::split_registry;
 
 /// The full name: registry, path, and digest or tag.
 pub(super) fn canonical(reference: &str) -> String {
@@ -15,17 +13,11 @@ pub(super) fn canonical(reference: &str) -> String {
         Some((path, tag)) if !tag.contains('/') => (path, tag),
         _ => (named, "latest"),
     };
-    let is_registry = |part: &str| part.contains(['.', ':']) || part == "localhost";
-    let (registry, path) = match path.split_once('/') {
-        Some((registry, path)) if is_registry(registry) => (registry, path),
-        _ => (DEFAULT_REGISTRY, path),
-    };
-    let registry = if registry == DEFAULT_REGISTRY_ALIAS { DEFAULT_REGISTRY } else { registry };
-    let official = if registry == DEFAULT_REGISTRY && !path.contains('/') { "library/" } else { "" };
+    let (registry, path) = split_registry(path);
     match digest {
         // Docker ignores the tag if there is a digest.
-        Some(digest) => format!("{registry}/{official}{path}@{digest}"),
-        None => format!("{registry}/{official}{path}:{tag}"),
+        Some(digest) => format!("{registry}/{path}@{digest}"),
+        None => format!("{registry}/{path}:{tag}"),
     }
 }
 

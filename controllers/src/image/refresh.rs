@@ -3,7 +3,6 @@
 //! A request is tried once. If the registry cannot be reached, the image stays as it is and the request has
 //! failed; repeating it for hours could update an app when nobody expects it.
 
-use hearth_backends::images::PullProgress;
 use hearth_backends::{BackendError, Images};
 use hearth_engine::controller::{Desired, Outcome, StepContext, StepError, Unavailable};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
@@ -12,7 +11,7 @@ use hearth_kinds::{Container, Image, ImageStatus};
 use hearth_meta::labels::{PULL_ERROR, PULLED_FOR};
 use hearth_meta::{Reason, Summary};
 
-use super::{ImageObservation, ImageStep, is_used_elsewhere, pinned, pull_progress};
+use super::{ImageObservation, ImageStep, is_used_elsewhere, pinned, pull};
 use crate::errors::{step_error, unavailable};
 use crate::typed::ResourceExt;
 
@@ -52,8 +51,7 @@ pub(super) async fn pull_again(
     cx: &StepContext,
 ) -> Result<(), StepError> {
     let reference = &desired.object.spec.reference;
-    let report = |progress: PullProgress| (cx.progress)(pull_progress(progress));
-    let error = match images.pull(reference, &report).await {
+    let error = match pull(images, &desired.object, cx).await {
         Ok(()) => None,
         Err(error @ BackendError::Unavailable(_)) => return Err(step_error(error)),
         Err(error) => Some(format!("{reference}: {error}")),

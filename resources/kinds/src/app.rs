@@ -21,8 +21,8 @@ mod updates;
 
 pub use data::{AppData, DataClass};
 pub use updates::{
-    AvailableUpdate, ImagePullSecret, RollbackRequest, UpdateHazard, UpdatePhase, UpdatePolicy, UpdateStatus,
-    UpdateTrigger, UpdateWindow, Updates,
+    AvailableUpdate, ImagePullSecret, RollbackRequest, UpdateCheck, UpdateHazard, UpdatePhase, UpdatePolicy,
+    UpdateStatus, UpdateTrigger, UpdateWindow, Updates,
 };
 
 /// Desired state of an App.
@@ -190,9 +190,12 @@ pub struct AppStatus {
     /// Result of the last request to pull the app's images again.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub image_update: Option<ImageUpdate>,
-    /// A newer version that was found.
+    /// A newer version that was found, unless `update` holds it back.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub available: Option<AvailableUpdate>,
+    /// The last search for a newer version, if it failed or one was requested.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub update_check: Option<UpdateCheck>,
     /// The update or rollback that is in progress, or else the last one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub update: Option<UpdateStatus>,

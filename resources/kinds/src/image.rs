@@ -33,6 +33,18 @@ pub struct ImageSpec {
     /// Request to pull the tag again although the image is on this machine. Each new value does so once.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub pull_requested_at: Option<String>,
+    /// Credentials for the registry. The first Secret that has some for it is used.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub pull_secrets: Vec<PullSecretRef>,
+}
+
+/// A Secret of type `kubernetes.io/dockerconfigjson`.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct PullSecretRef {
+    /// Namespace of the Secret.
+    pub namespace: String,
+    /// Name of the Secret.
+    pub name: String,
 }
 
 /// Pull policy of an Image.

@@ -12,6 +12,10 @@ pub const APP: &str = "hearth.dev/app";
 pub const PACKAGE: &str = "hearth.dev/package";
 /// Annotation on the Secret of an installed app: the digest of the package that it was created for.
 pub const PACKAGE_DIGEST: &str = "hearth.dev/package-digest";
+/// Annotation on an App: the version of the package that its spec was made from.
+pub const PACKAGE_VERSION: &str = "hearth.dev/package-version";
+/// Annotation on an App: what its package declared, to tell the changes of a new version from those of a person.
+pub const PACKAGE_ORIGIN: &str = "hearth.dev/package-origin";
 /// Label on a Package: name of its CatalogSource.
 pub const CATALOG_SOURCE: &str = "hearth.dev/catalog-source";
 /// Label: name of the service in the App.

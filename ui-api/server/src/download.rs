@@ -1,16 +1,11 @@
 //! Downloads small files, such as compose files and packages, with limits on size and time.
 
-use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, bail};
-use bytes::Bytes;
+use hearth_docker::https;
 use http::{Request, StatusCode, header};
 use http_body_util::{BodyExt, Empty, Limited};
-use hyper_rustls::{ConfigBuilderExt, HttpsConnector, HttpsConnectorBuilder};
-use hyper_util::client::legacy::Client;
-use hyper_util::client::legacy::connect::HttpConnector;
-use hyper_util::rt::TokioExecutor;
 use url::Url;
 
 /// Enough for the index of several thousand packages.
@@ -18,20 +13,11 @@ pub(crate) const MAX_FILE_BYTES: usize = 1024 * 1024;
 const MAX_REDIRECTS: usize = 5;
 const TIMEOUT: Duration = Duration::from_secs(20);
 
-/// An HTTP client that trusts the certificate authorities of the machine.
-pub(crate) struct Downloader(Client<HttpsConnector<HttpConnector>, Empty<Bytes>>);
+pub(crate) struct Downloader(https::HttpsClient);
 
 impl Downloader {
     pub(crate) fn new() -> Self {
-        let provider = Arc::new(rustls::crypto::ring::default_provider());
-        let builder = rustls::ClientConfig::builder_with_provider(provider)
-            .with_safe_default_protocol_versions()
-            .expect("ring supports the default versions of TLS");
-        // On a machine without certificate authorities http still works.
-        let roots = builder.clone().with_native_roots();
-        let tls = roots.unwrap_or_else(|_| builder.with_root_certificates(rustls::RootCertStore::empty()));
-        let connector = HttpsConnectorBuilder::new().with_tls_config(tls.with_no_client_auth());
-        Self(Client::builder(TokioExecutor::new()).build(connector.https_or_http().enable_http1().build()))
+        Self(https::client())
     }
 
     /// A file that must exist.

@@ -4,11 +4,12 @@
 //! 2. `observe` reads what is taken, which devices exist, and what a removed app of the same name has left.
 //! 3. `plan` is pure. It makes the App and its Secret from both, with `values` and `grants`.
 //!
-//! `server/install.rs` checks the plan with a dry run, and writes it.
+//! `server/install.rs` checks the plan with a dry run, and writes it. `upgrade` reduces it for an installed app.
 
 use std::collections::BTreeMap;
 
 use hearth_charts::package::{COMPOSE_FILE, FirstSignIn, Need, PACKAGE_FILE, PackageFile, Question};
+use hearth_engine::{Object, Store, WriteError, WriteOptions};
 use hearth_kinds::App;
 use hearth_kinds::access::Access;
 use hearth_kinds::core::Secret;
@@ -22,6 +23,8 @@ use crate::capacity::Capacity;
 pub(crate) mod source;
 pub(crate) mod observe;
 pub(crate) mod plan;
+pub(crate) mod upgrade;
+pub(crate) mod origin;
 mod values;
 mod grants;
 pub(crate) mod limits;
@@ -190,4 +193,24 @@ impl PlanRequest {
     pub(crate) fn namespace(&self) -> &str {
         self.namespace.as_deref().unwrap_or(hearth_kinds::HOUSEHOLD)
     }
+}
+
+/// Of two installations at the same time, the second fails here instead of replacing the passwords of the first.
+pub(crate) async fn save_secret(
+    store: &Store,
+    secret: &Secret,
+    exists: bool,
+    options: &WriteOptions,
+) -> Result<(), WriteError> {
+    let object = Object::from_typed(secret);
+    if !exists {
+        return store.create(object, options).await.map(drop);
+    }
+    let keys = json!(secret.string_data);
+    let add_keys = move |old: &Object| {
+        let mut new = old.clone();
+        new.body.insert("stringData".to_owned(), keys.clone());
+        Ok(new)
+    };
+    store.update(&object.key(), options, add_keys).await.map(drop)
 }

@@ -1,11 +1,12 @@
 //! The server of Hearth: everything that runs for `hearth serve`, and the commands that need no running server.
 //!
-//! [`serve`] reads the settings ([`config`]), opens the store, and starts three parts:
+//! [`serve`] reads the settings ([`config`]), opens the store, and starts four parts:
 //!
 //! - **Controllers.** [`serve::wiring`] connects the backends (Docker, Caddy, Linux, or simulated ones) and starts one
 //!   controller per kind. It is the only place that chooses backends.
 //! - **API server.** [`server`] accepts connections, authenticates the caller, checks permissions, and passes requests for
 //!   resources to `hearth_wire`. Hearth's own endpoints are under `/hearth/v1`.
+//! - **Updates.** `updates` finds new versions of apps and starts the automatic updates.
 //! - **Own objects.** [`serve::bundle`] declares the proxy, [`serve::manifests`] applies the files of a folder.
 //!
 //! [`catalog`] lists the packages, and [`install`] makes an App of one. [`overview`] finds what needs a person, and why.
@@ -37,5 +38,6 @@ pub mod resource;
 pub mod serve;
 pub mod server;
 pub mod support;
+mod updates;
 pub mod validation;
 pub mod object_diff;

@@ -14,7 +14,7 @@ use hearth_backends::containers::{
     EngineInfo, ListedContainer, LogLine, LogOptions, NetworkAttachment, NewContainer, ObservedContainer,
     Usage,
 };
-use hearth_backends::images::{ObservedImage, PullProgress, RunUser};
+use hearth_backends::images::{ObservedImage, PullProgress, RegistryCredentials, RunUser};
 use hearth_backends::networks::{ListedNetwork, NewNetwork, ObservedNetwork, UsedRange};
 use hearth_backends::proxy::{Listeners, ObservedProxy, ProxyRoute};
 use hearth_backends::shares::{Connection, ObservedShares, ShareConfig};
@@ -278,9 +278,25 @@ impl Images for ScheduledBackends {
     async fn pull(
         &self,
         reference: &str,
+        credentials: Option<&RegistryCredentials>,
         progress: &(dyn Fn(PullProgress) + Send + Sync),
     ) -> Result<(), BackendError> {
-        self.write_call(Op::PullImage, reference.to_owned(), self.machine.pull(reference, progress)).await
+        self.write_call(
+            Op::PullImage,
+            reference.to_owned(),
+            self.machine.pull(reference, credentials, progress),
+        )
+        .await
+    }
+
+    async fn find_newer(
+        &self,
+        reference: &str,
+        current: &str,
+        credentials: Option<&RegistryCredentials>,
+    ) -> Result<Option<String>, BackendError> {
+        let call = self.machine.find_newer(reference, current, credentials);
+        self.read_call(Op::FindNewerImage, reference.to_owned(), call).await
     }
 
     async fn run_user(&self, reference: &str, user: Option<&str>) -> Result<Option<RunUser>, BackendError> {

@@ -15,7 +15,7 @@ use hearth_backends::containers::{
     Usage,
 };
 use hearth_backends::host::{Device, Listener};
-use hearth_backends::images::{ObservedImage, PullProgress, RunUser};
+use hearth_backends::images::{ObservedImage, PullProgress, RegistryCredentials, RunUser};
 use hearth_backends::networks::{ListedNetwork, NewNetwork, ObservedNetwork, UsedRange};
 use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, MountedFiles};
 use hearth_backends::{Accounts, BackendError, Containers, Host, Images, Networks, Volumes};
@@ -73,7 +73,12 @@ forward!(Networks {
 
 forward!(Images {
     fn inspect(reference: &str) -> Result<Option<ObservedImage>>;
-    after delivered: fn pull(reference: &str, progress: &(dyn Fn(PullProgress) + Send + Sync)) -> Result<()>;
+    after delivered: fn pull(
+        reference: &str, credentials: Option<&RegistryCredentials>, progress: &(dyn Fn(PullProgress) + Send + Sync)
+    ) -> Result<()>;
+    after delivered: fn find_newer(
+        reference: &str, current: &str, credentials: Option<&RegistryCredentials>
+    ) -> Result<Option<String>>;
     after delivered: fn run_user(reference: &str, user: Option<&str>) -> Result<Option<RunUser>>;
     after delivered: fn read_directory(image_id: &str, path: &str) -> Result<Option<Archive>>;
     after delivered: fn remove(reference: &str) -> Result<()>;

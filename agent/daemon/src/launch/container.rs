@@ -4,6 +4,7 @@ use std::net::SocketAddr;
 use std::path::{Path, PathBuf};
 
 use hearth_docker::system::ServerContainer;
+use hearth_linux::host::TIME_ZONES;
 
 use super::directories;
 use super::images::ImageIds;
@@ -18,7 +19,7 @@ pub(crate) fn name(config: &Config) -> String {
 
 pub(super) fn desired(config: &Config, images: &ImageIds) -> ServerContainer {
     let mut read_only = vec![config.run_dir.clone(), directories::start_permit(config)];
-    let optional = [PathBuf::from(CERTIFICATES)].into_iter().chain(config.manifests.clone());
+    let optional = [CERTIFICATES, TIME_ZONES].map(PathBuf::from).into_iter().chain(config.manifests.clone());
     read_only.extend(optional.filter(|path| path.is_dir()));
     ServerContainer {
         name: name(config),

@@ -133,7 +133,7 @@ async fn missing_socket_is_unavailable() {
     assert!(is_unavailable(docker.stop("aa", Duration::ZERO).await), "must not count as stopped");
     assert!(is_unavailable(Networks::inspect(&docker, "net").await));
     assert!(is_unavailable(Images::inspect(&docker, "web:1").await));
-    assert!(is_unavailable(docker.pull("web:1", &|_| {}).await));
+    assert!(is_unavailable(docker.pull("web:1", None, &|_| {}).await));
     assert!(is_unavailable(docker.logs("aa", &LogOptions::default()).await));
     let mut events = docker.subscribe();
     assert!(is_unavailable(events.next().await.unwrap()));
@@ -228,7 +228,7 @@ async fn dropped_pull_closes_connection() {
         let report = move |_| {
             count.fetch_add(1, Ordering::SeqCst);
         };
-        docker.pull("web:1", &report).await
+        docker.pull("web:1", None, &report).await
     });
     wait_until("it has begun", || reports.load(Ordering::SeqCst) == 1).await;
     assert_eq!(slow.closed_connections.load(Ordering::SeqCst), 0);
@@ -239,12 +239,12 @@ async fn dropped_pull_closes_connection() {
 #[tokio::test]
 async fn interrupted_pull_returns_error() {
     let truncated = MockDocker::new("1.41", |_| Response::Truncated("{\"status\":\"Pulling from web\"}\n"));
-    assert!(is_unavailable(truncated.docker().pull("web:1", &|_| {}).await));
+    assert!(is_unavailable(truncated.docker().pull("web:1", None, &|_| {}).await));
     let full =
         "{\"errorDetail\":{\"message\":\"no space left on device\"},\"error\":\"no space left on device\"}\n";
     let full = MockDocker::new("1.41", move |_| Response::Open(full));
     let failed = Err(BackendError::Failed("no space left on device".to_owned()));
-    assert_eq!(full.docker().pull("web:1", &|_| {}).await, failed);
+    assert_eq!(full.docker().pull("web:1", None, &|_| {}).await, failed);
 }
 
 #[tokio::test]
@@ -252,7 +252,7 @@ async fn pull_requests_exactly_one_tag_or_digest() {
     let docker = MockDocker::new("1.41", |_| Response::Complete(200, ""));
     let digest = format!("sha256:{}", "a".repeat(64));
     for reference in ["web", "127.0.0.1:5000/a/web:2", &format!("web@{digest}"), &format!("web:2@{digest}")] {
-        docker.docker().pull(reference, &|_| {}).await.unwrap();
+        docker.docker().pull(reference, None, &|_| {}).await.unwrap();
     }
     let pulls: Vec<String> = docker.requests().into_iter().filter(|line| line.starts_with("POST")).collect();
     let exact = format!("tag=sha256%3A{}", "a".repeat(64));

@@ -35,7 +35,7 @@ async fn backend_works_through_gate() {
 async fn read_image(gate: &Fixture, reference: &str) -> String {
     let docker = gate.backend();
     gate.state().images.push(reference.into());
-    docker.pull(reference, &|_| {}).await.unwrap();
+    docker.pull(reference, None, &|_| {}).await.unwrap();
     let id = Images::inspect(&docker, reference).await.unwrap().unwrap().id;
     let archive = docker.read_directory(&id, "/bin").await.unwrap().unwrap();
     assert!(!archive.try_concat().await.unwrap().is_empty());

@@ -297,7 +297,7 @@ impl<'a> TestContext<'a> {
     pub async fn pull_image(&self, reference: &str) -> (Result<(), BackendError>, Vec<PullProgress>) {
         let reports = Mutex::new(Vec::new());
         let report = |progress| reports.lock().expect("no test panics while holding the lock").push(progress);
-        let result = self.await_with_clock(self.fixture.images().pull(reference, &report)).await;
+        let result = self.await_with_clock(self.fixture.images().pull(reference, None, &report)).await;
         (result, reports.into_inner().expect("no test panics while holding the lock"))
     }
 

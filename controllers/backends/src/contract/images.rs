@@ -106,9 +106,28 @@ pub(super) async fn pull_by_image_id_is_rejected(context: &TestContext<'_>) {
 pub(super) async fn cancelled_pull_can_be_repeated(context: &TestContext<'_>) {
     let reference = context.fixture.pullable_image().await;
     let report = |_| {};
-    drop(futures::poll!(context.images().pull(&reference, &report)));
+    drop(futures::poll!(context.images().pull(&reference, None, &report)));
     context.pull_image(&reference).await.0.expect("pull_image succeeds");
     assert!(find(context, &reference).await.is_some());
+}
+
+pub(super) async fn find_newer_compares_tag_without_pulling(context: &TestContext<'_>) {
+    let (reference, observed) = pull_new_image(context).await;
+    let (images, earlier) = (context.images(), format!("sha256:{}", "12".repeat(32)));
+    let digest = observed.digest.as_deref().expect("pulled image has a digest");
+    assert_eq!(images.find_newer(&reference, digest, None).await, Ok(None));
+    assert_eq!(images.find_newer(&format!("{reference}@{earlier}"), &earlier, None).await, Ok(None));
+    images.remove(&reference).await.expect("remove succeeds");
+    assert_eq!(images.find_newer(&reference, &earlier, None).await, Ok(observed.digest));
+    assert_eq!(find(context, &reference).await, None);
+}
+
+pub(super) async fn find_newer_reports_errors_of_registry(context: &TestContext<'_>) {
+    let current = format!("sha256:{}", "12".repeat(32));
+    let result = context.images().find_newer(&context.fixture.unknown_image(), &current, None).await;
+    assert!(matches!(result, Err(BackendError::Rejected(_))), "{result:?}");
+    let result = context.images().find_newer(&context.fixture.unreachable_image(), &current, None).await;
+    assert!(matches!(result, Err(BackendError::Failed(_))), "{result:?}");
 }
 
 pub(super) async fn run_user_resolves_names_from_image(context: &TestContext<'_>) {

@@ -83,7 +83,7 @@ pub struct AvailableUpdate {
     /// Release notes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub notes: Option<String>,
-    /// Images that would change.
+    /// Tags that name a newer image, with its digest.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub images: Vec<RevisionImage>,
     /// Permissions that the app does not have yet, with one sentence for each.
@@ -92,6 +92,18 @@ pub struct AvailableUpdate {
     /// Why it is not installed automatically.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub message: Option<String>,
+}
+
+/// How the last search for a newer version ended.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct UpdateCheck {
+    /// The last value of the annotation `hearth.dev/check-requested-at` that was carried out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub requested_at: Option<String>,
+    /// Why it is unknown whether there is a newer version.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
 }
 
 /// An update or a rollback.

@@ -80,14 +80,7 @@ impl Grants<'_> {
         }
         let is_granted = is_chosen && can_grant;
         if is_granted {
-            let Permissions { ports, folders, devices, capabilities, apps, host_network, .. } =
-                permissions.clone();
-            self.permissions.ports.extend(ports);
-            self.permissions.folders.extend(folders);
-            self.permissions.devices.extend(devices);
-            self.permissions.capabilities.extend(capabilities);
-            self.permissions.apps.extend(apps);
-            self.permissions.host_network |= host_network;
+            extend(&mut self.permissions, &permissions);
         }
         let (sentence, reason) = (permissions.sentences().concat(), reason.to_owned());
         self.list.push(Grant { id, sentence, reason, permissions, need, is_granted, obstacle });
@@ -187,6 +180,16 @@ impl Grants<'_> {
             self.problems.push(Problem::new(format!("grants.{id}"), message));
         }
     }
+}
+
+pub(super) fn extend(permissions: &mut Permissions, granted: &Permissions) {
+    let Permissions { ports, folders, devices, capabilities, apps, host_network, .. } = granted.clone();
+    permissions.ports.extend(ports);
+    permissions.folders.extend(folders);
+    permissions.devices.extend(devices);
+    permissions.capabilities.extend(capabilities);
+    permissions.apps.extend(apps);
+    permissions.host_network |= host_network;
 }
 
 pub(super) fn port_grant(request: &RequestedPort) -> PortGrant {

@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use hearth_charts::package::{self, FirstSignIn};
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::access::{Access, Audience};
-use hearth_kinds::app::default_health_deadline;
+use hearth_kinds::app::{AppData, DataClass, default_health_deadline};
 use hearth_kinds::core::Secret;
 use hearth_kinds::{App, AppSpec, HOUSEHOLD};
 use hearth_meta::{ObjectMeta, Problem, labels};
 
 use super::observe::Observed;
 use super::source::Source;
-use super::{Conflict, ConflictKind, InstallPlan, OWN_FILE, PlanRequest, grants, values};
+use super::{Conflict, ConflictKind, InstallPlan, OWN_FILE, PlanRequest, grants, origin, values};
 
 pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) -> InstallPlan {
     let package = &source.package.file.spec;
@@ -29,8 +29,10 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         health_deadline_seconds: package
             .health_deadline_seconds
             .map_or_else(default_health_deadline, i64::from),
+        data: package.data.iter().map(app_data).collect(),
         ..AppSpec::default()
     };
+    let origin = origin::annotations(source, &spec, &grants.list);
     let metadata = |name: &str| ObjectMeta {
         name: Some(name.to_owned()),
         namespace: Some(request.namespace().to_owned()),
@@ -57,7 +59,11 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         effects: Vec::new(),
         effects_unknown: None,
         notes: [notes(source, &spec, observed), grants.notes, source.notes.clone()].concat(),
-        app: App { metadata: metadata(&observed.name), spec, status: None },
+        app: App {
+            metadata: ObjectMeta { annotations: origin, ..metadata(&observed.name) },
+            spec,
+            status: None,
+        },
         secrets: secret.into_iter().collect(),
         questions: values.questions,
         grants: grants.list,
@@ -65,6 +71,15 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         first_sign_in,
         problems: [values.problems, grants.problems, check_kept_data(source, request, observed)].concat(),
     }
+}
+
+fn app_data(data: &package::DataPath) -> AppData {
+    let class = match data.class {
+        package::DataClass::State => DataClass::State,
+        package::DataClass::Files => DataClass::Files,
+        package::DataClass::Cache => DataClass::Cache,
+    };
+    AppData { path: data.path.clone(), class }
 }
 
 /// Kept data stays as closed as it was. Only packages of the catalogue are known to have accounts of their own.
@@ -77,30 +92,6 @@ fn default_access(source: &Source, request: &PlanRequest, observed: &Observed) -
     };
     let earlier = observed.earlier_spec().and_then(|spec| spec.access.clone());
     earlier.or(usual.map(|(who, people)| Access { who, people, ..Access::default() }))
-}
-
-/// Reduces a plan to what a new version may change. The app keeps its permissions, settings and values.
-pub(crate) fn keep_settings(plan: &mut InstallPlan, installed: &AppSpec, request: &PlanRequest) {
-    let new = std::mem::replace(&mut plan.app.spec, installed.clone());
-    let spec = &mut plan.app.spec;
-    (spec.compose, spec.package) = (new.compose, None);
-    spec.main_service = new.main_service;
-    spec.main_port = new.main_port.or(spec.main_port);
-    for value in new.values {
-        match spec.values.iter_mut().find(|old| old.name == value.name) {
-            Some(old) if request.answers.contains_key(&value.name) => *old = value,
-            Some(_) => {}
-            None => spec.values.push(value),
-        }
-    }
-    let granted = installed.permissions.sentences();
-    for grant in &mut plan.grants {
-        let is_default = std::mem::replace(&mut grant.is_granted, granted.contains(&grant.sentence));
-        if is_default && !grant.is_granted {
-            plan.notes.push(format!("Requested, but not in its permissions: {}", grant.sentence));
-        }
-    }
-    plan.conflicts.clear();
 }
 
 /// The value of [`labels::PACKAGE`]. A file cannot pose as a package of the catalogue.

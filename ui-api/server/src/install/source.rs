@@ -12,7 +12,7 @@ use url::Url;
 
 use super::limits::run_parser;
 use super::{Files, Package, PlanRequest};
-use crate::catalog::Catalog;
+use crate::catalog::{Catalog, CatalogEntry};
 use crate::download::Downloader;
 
 /// The most files that are requested next to a compose file, which may name any number.
@@ -23,6 +23,8 @@ pub(crate) struct Source {
     pub(crate) package: Package,
     /// `None` for a person's own files.
     pub(crate) catalog_name: Option<String>,
+    /// Name of its CatalogSource, if it has one.
+    pub(crate) catalog_source: Option<String>,
     /// What the import has left out, or knows against the app.
     pub(crate) notes: Vec<String>,
 }
@@ -32,9 +34,19 @@ pub(crate) enum SourceError {
     Invalid(Vec<Problem>),
 }
 
+impl Source {
+    pub(super) fn of_entry(name: &str, entry: &CatalogEntry) -> Self {
+        Self {
+            catalog_name: Some(name.to_owned()),
+            catalog_source: entry.source.clone(),
+            ..entry.package.clone().into()
+        }
+    }
+}
+
 impl From<Package> for Source {
     fn from(package: Package) -> Self {
-        Self { package, catalog_name: None, notes: Vec::new() }
+        Self { package, catalog_name: None, catalog_source: None, notes: Vec::new() }
     }
 }
 
@@ -70,7 +82,7 @@ pub(crate) async fn load(
 async fn find_in_catalog(name: &str, catalog: &Catalog, store: &Store) -> Result<Source, SourceError> {
     let mut entries = catalog.list(store).await;
     if let Some(entry) = entries.remove(name) {
-        return Ok(Source { catalog_name: Some(name.to_owned()), ..entry.package.into() });
+        return Ok(Source::of_entry(name, &entry));
     }
     let names = || entries.keys().map(String::as_str);
     let similar = nearest(name, names()).or_else(|| names().find(|known| known.starts_with(name)));

@@ -11,7 +11,7 @@ use hearth_backends::{
     Shares, Volumes,
 };
 use hearth_caddy::render::Listen;
-use hearth_controllers::app::INSTALL_SLOTS;
+use hearth_controllers::app::{Findings, INSTALL_SLOTS};
 use hearth_controllers::catalog_source::{CatalogCopies, CatalogSourceController};
 use hearth_controllers::container::ContainerBackends;
 use hearth_controllers::{
@@ -30,6 +30,7 @@ use super::port_conflicts::PortConflicts;
 use crate::addresses::Addresses;
 use crate::config::Config;
 use crate::server::{MachineAccess, ProxyAccess, WebAuthority, dashboard_hosts};
+use crate::updates::Updater;
 
 /// All backends of a server.
 #[derive(Clone)]
@@ -254,7 +255,8 @@ pub async fn start_controllers(
     let agent = config.agent.as_ref().map(Client::new);
     let mirror = agent.map(|agent| Mirror::new(store.clone(), agent));
     mirror.iter().for_each(|mirror| backends.wait_for(mirror));
-    let mut engine = build_engine(store, &backends, config);
+    let findings = Findings::default();
+    let mut engine = build_engine(store, &backends, config, findings.clone());
     engine.add(CatalogSourceController::new(catalog));
     let bundle = Bundle::new(config);
     bundle.apply(store).await?;
@@ -267,12 +269,17 @@ pub async fn start_controllers(
     let manifests = config.manifests.clone().map(ManifestsFolder::new);
     let folder = manifests.clone().map(|folder| tokio::spawn(folder.run(store.clone(), stop.clone())));
     let mirroring = mirror.clone().map(|mirror| tokio::spawn(mirror.run(stop.clone())));
-    let running = [controllers, bundle].into_iter().chain(folder).chain(mirroring).collect();
+    let updater = Updater::new(store.clone(), backends.clone(), findings, config);
+    let running = [controllers, bundle, tokio::spawn(updater.run(stop.clone()))]
+        .into_iter()
+        .chain(folder)
+        .chain(mirroring)
+        .collect();
     Ok(Controllers { backends, engine, mirror, manifests, stop, running })
 }
 
 /// Creates the engine with the controllers of the machine, except those that an agent runs.
-pub fn build_engine(store: &Store, backends: &Backends, config: &Config) -> Engine {
+fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: Findings) -> Engine {
     let (naming, pool) = (Naming::new(&config.name_prefix), config.network_pool);
     let mut engine = Engine::new(store.clone(), store.epoch().unsigned_abs());
     engine.add(ImageController::new(store.clone(), backends.images.clone(), backends.events.clone()));
@@ -316,7 +323,8 @@ pub fn build_engine(store: &Store, backends: &Backends, config: &Config) -> Engi
         engine.add(MdnsNameController::new(backends.names.clone()));
     }
     let apps = AppController::new(store.clone(), backends.volumes.clone());
-    engine.add_with_slots(apps.with_settings(app_settings::load(config)), INSTALL_SLOTS);
+    let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
+    engine.add_with_slots(apps, INSTALL_SLOTS);
     engine.add(UserController::new(store.clone(), backends.accounts.clone()));
     if let (Some(host_config), None) = (&backends.host_config, &config.agent) {
         hearth_controllers::host::add_controllers(&mut engine, store, host_config);

@@ -6,7 +6,6 @@ use axum::http::StatusCode;
 use axum::{Extension, Json};
 use hearth_engine::controller::join_problems;
 use hearth_engine::{Object, WriteError};
-use hearth_kinds::core::Secret;
 use hearth_meta::{Problem, labels};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::json;
@@ -15,7 +14,7 @@ use super::effects;
 use super::state::{ServerAccess, ServerAuthorizer};
 use crate::install::observe::{Observed, Observer};
 use crate::install::source::{self, SourceError};
-use crate::install::{Conflict, ConflictKind, InstallPlan, PlanRequest, plan};
+use crate::install::{Conflict, ConflictKind, InstallPlan, PlanRequest, plan, save_secret, upgrade};
 
 /// `POST /hearth/v1/plan`: writes nothing.
 pub(super) async fn preview(
@@ -48,7 +47,8 @@ pub(super) async fn create(
         return Err(rejection(&plan.problems));
     }
     for secret in &plan.secrets {
-        let saved = save_secret(secret, &observed, &access).await;
+        let saved =
+            save_secret(access.store(), secret, observed.has_secret, &access.write_options(false)).await;
         saved.map_err(|error| write_error(error, "Secret", &observed.secret_name, &access))?;
     }
     let failed = |error| write_error(error, "App", &observed.name, &access);
@@ -118,7 +118,8 @@ async fn prepare(request: &PlanRequest, access: &ServerAccess) -> Result<(Instal
     if request.upgrade {
         let missing =
             || ApiError::new(StatusCode::NOT_FOUND, "NotFound", format!("there is no app/{}", observed.name));
-        plan::keep_settings(&mut plan, observed.installed.as_ref().ok_or_else(missing)?, request);
+        let installed = store.get(&Object::from_typed(&plan.app).key()).and_then(|app| app.typed().ok());
+        upgrade::keep_settings(&mut plan, &installed.ok_or_else(missing)?, request);
     } else if plan.problems.is_empty() {
         dry_run(&mut plan, &observed, access).await?;
     }
@@ -146,21 +147,6 @@ async fn dry_run(plan: &mut InstallPlan, observed: &Observed, access: &ServerAcc
         proposed: format!("{slug}.local"),
     }));
     Ok(())
-}
-
-/// Of two installations at the same time, the second fails here instead of replacing the passwords of the first.
-async fn save_secret(secret: &Secret, observed: &Observed, access: &ServerAccess) -> Result<(), WriteError> {
-    let (store, options, object) = (access.store(), access.write_options(false), Object::from_typed(secret));
-    if !observed.has_secret {
-        return store.create(object, &options).await.map(drop);
-    }
-    let keys = json!(secret.string_data);
-    let add_keys = move |old: &Object| {
-        let mut new = old.clone();
-        new.body.insert("stringData".to_owned(), keys.clone());
-        Ok(new)
-    };
-    store.update(&object.key(), &options, add_keys).await.map(drop)
 }
 
 fn write_error(error: WriteError, kind: &str, name: &str, access: &ServerAccess) -> ApiError {

@@ -100,7 +100,7 @@ async fn dropped_pull_is_aborted_by_docker() {
             }
         });
         let docker = fixture.docker().clone();
-        let pull = tokio::spawn(async move { docker.pull(&reference, &|_| {}).await });
+        let pull = tokio::spawn(async move { docker.pull(&reference, None, &|_| {}).await });
         wait_until("Docker requests the image", || state.started.load(Ordering::SeqCst) > 0).await;
         assert_eq!(state.aborted.load(Ordering::SeqCst), 0);
         pull.abort();

@@ -1,0 +1,67 @@
+//! What a package declared when an App was made from it. A new version is compared with this record, so that it
+//! neither asks again for what a person has declined nor overwrites what a person has changed.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hearth_engine::controller::spec_hash;
+use hearth_kinds::app::AppData;
+use hearth_kinds::permissions::Permissions;
+use hearth_kinds::{App, AppSpec};
+use hearth_meta::labels::{PACKAGE_ORIGIN, PACKAGE_VERSION};
+use kube::ResourceExt;
+use serde::{Deserialize, Serialize};
+use serde_json::json;
+
+use super::Grant;
+use super::source::Source;
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct Origin {
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(crate) catalog_source: Option<String>,
+    pub(super) compose_hash: String,
+    pub(super) internet: bool,
+    /// The [`permission_keys`] of all requests, granted or not.
+    pub(super) requests: BTreeSet<String>,
+    pub(super) data: Vec<AppData>,
+}
+
+impl Origin {
+    pub(crate) fn of(app: &App) -> Option<Self> {
+        serde_json::from_str(app.annotations().get(PACKAGE_ORIGIN)?).ok()
+    }
+}
+
+/// The annotations of an App from the catalogue.
+pub(super) fn annotations(
+    source: &Source,
+    spec: &AppSpec,
+    grants: &[Grant],
+) -> Option<BTreeMap<String, String>> {
+    source.catalog_name.as_ref()?;
+    let origin = Origin {
+        catalog_source: source.catalog_source.clone(),
+        compose_hash: spec_hash(&spec.compose),
+        internet: spec.permissions.internet,
+        requests: grants.iter().flat_map(|grant| permission_keys(&grant.permissions)).collect(),
+        data: spec.data.clone(),
+    };
+    Some(BTreeMap::from([
+        (PACKAGE_VERSION.to_owned(), source.package.file.spec.version.clone()),
+        (PACKAGE_ORIGIN.to_owned(), json!(origin).to_string()),
+    ]))
+}
+
+/// Identifies each grant. A port stays the same one at another number of the machine.
+pub(super) fn permission_keys(permissions: &Permissions) -> BTreeSet<String> {
+    let Permissions { ports, folders, devices, capabilities, apps, host_network, internet: _ } = permissions;
+    let ports = ports.iter().map(|port| spec_hash(&(&port.service, port.container_port, port.protocol)));
+    ports
+        .chain(folders.iter().map(spec_hash))
+        .chain(devices.iter().map(spec_hash))
+        .chain(capabilities.iter().map(spec_hash))
+        .chain(apps.iter().map(spec_hash))
+        .chain(host_network.then(|| "host-network".to_owned()))
+        .collect()
+}

@@ -1,0 +1,99 @@
+//! Pure decisions of the policy `Auto`: whether, when and how an app is updated without a person.
+
+use hearth_kinds::App;
+use hearth_kinds::app::{AvailableUpdate, UpdatePhase, UpdatePolicy, UpdateTrigger, UpdateWindow};
+use hearth_kinds::policy::Power;
+use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, PULL_REQUESTED_AT};
+use hearth_meta::{SignedDuration, Summary, Timestamp};
+use k8s_openapi::jiff::Zoned;
+use k8s_openapi::jiff::civil::Date;
+use kube::ResourceExt;
+
+use super::baseline::{Baseline, held_update, last_update};
+
+#[cfg(test)]
+mod tests;
+
+const MAX_FAILURES: i32 = 3;
+/// How long other apps wait for a download. A misspelled image must not stop the updates of all apps.
+const PULL_PATIENCE: SignedDuration = SignedDuration::from_mins(30);
+/// The same for the later phases, such as those of an app that was paused midway.
+const UPDATE_PATIENCE: SignedDuration = SignedDuration::from_hours(12);
+const MINUTES_PER_DAY: i64 = 24 * 60;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Action {
+    InstallPackage,
+    /// Pulls the tags of the current spec again.
+    Pull,
+    /// Tries the version that has failed again.
+    Retry,
+}
+
+/// What to request in the next window.
+///
+/// # Errors
+/// Why only a person can continue.
+pub(super) fn decide(
+    app: &App,
+    baseline: &Baseline,
+    found: &AvailableUpdate,
+) -> Result<Option<Action>, &'static str> {
+    if found.version.is_some() && found.message.is_none() {
+        return Ok(Some(Action::InstallPackage));
+    }
+    // While a new package waits for a person, the installed one still gets new builds of its images.
+    let Some(held) = held_update(app) else { return Ok((!found.images.is_empty()).then_some(Action::Pull)) };
+    if baseline.is_held_replaced_by(&found.images) {
+        Ok(Some(Action::Pull))
+    } else if held.trigger == UpdateTrigger::Rollback {
+        Err("It includes the version that was undone.")
+    } else if !held.hazards.is_empty() {
+        Err("It includes a change of a database that needs your decision.")
+    } else if held.failures >= MAX_FAILURES {
+        Err("It includes the version that failed three times.")
+    } else {
+        Ok(Some(Action::Retry))
+    }
+}
+
+/// Whether the app's window is open and no update was tried in it yet. Only an app that works is updated, because
+/// otherwise nothing shows whether the new version does.
+pub(super) fn is_due(app: &App, now: &Zoned) -> bool {
+    let (Some(updates), Some(status)) = (&app.spec.updates, &app.status) else { return false };
+    let is_working = app.spec.state == Power::Running
+        && status.common.observed_generation == app.metadata.generation
+        && status.common.summary == Some(Summary::Ready);
+    let window = updates.window.clone().unwrap_or_default();
+    let night = |time: Timestamp| opening_day(&window, &time.to_zoned(now.time_zone().clone()));
+    let tonight = night(now.timestamp());
+    let attempts = [last_request(app), last_update(app).map(|update| update.started_at.0)];
+    let is_tried = attempts.into_iter().any(|attempt| attempt.and_then(night) == tonight);
+    updates.policy == UpdatePolicy::Auto && is_working && tonight.is_some() && !is_tried
+}
+
+/// The day on which the window opened; `None` if it is closed at that time.
+fn opening_day(window: &UpdateWindow, time: &Zoned) -> Option<Date> {
+    let (start, end) = window.minutes()?;
+    let minute = i64::from(time.hour()) * 60 + i64::from(time.minute());
+    let since_start = |minute: i64| (minute - i64::from(start)).rem_euclid(MINUTES_PER_DAY);
+    let day = if minute < i64::from(start) { time.date().yesterday().ok()? } else { time.date() };
+    (since_start(minute) < since_start(end.into())).then_some(day)
+}
+
+/// Whether other apps have to wait for an update of this one.
+pub(super) fn is_busy(app: &App, now: Timestamp) -> bool {
+    let is_within = |patience, since| now.duration_since(since).abs() < patience;
+    if let Some(update) = last_update(app).filter(|update| !update.phase.is_finished()) {
+        let patience = if update.phase == UpdatePhase::Pulling { PULL_PATIENCE } else { UPDATE_PATIENCE };
+        return is_within(patience, update.started_at.0);
+    }
+    let answered = app.status.as_ref().and_then(|status| status.observed_requests.get(PULL_REQUESTED_AT));
+    answered != app.annotations().get(PULL_REQUESTED_AT)
+        && last_request(app).is_some_and(|at| is_within(PULL_PATIENCE, at))
+}
+
+/// When the policy last requested an update of the app.
+pub(super) fn last_request(app: &App) -> Option<Timestamp> {
+    app.annotations().get(PULL_REQUESTED_AT)?.strip_prefix(AUTOMATIC_REQUEST_PREFIX)?.parse().ok()
+}
