@@ -20,6 +20,7 @@ pub mod database;
 
 pub mod image;
 pub mod volume;
+pub mod snapshot;
 pub mod folder;
 pub mod share;
 pub mod network;
@@ -40,5 +41,6 @@ pub use naming::Naming;
 pub use network::NetworkController;
 pub use route::RouteController;
 pub use share::ShareController;
+pub use snapshot::SnapshotController;
 pub use user::UserController;
 pub use volume::VolumeController;

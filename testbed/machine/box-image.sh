@@ -3,7 +3,7 @@
 
 BARE_PACKAGES=systemd,systemd-sysv,dbus,procps,iproute2
 # What Hearth's package depends on, and the clients that tests use.
-BOX_PACKAGES='docker.io avahi-daemon samba samba-vfs-modules acl ca-certificates libnss-mdns smbclient curl'
+BOX_PACKAGES='docker.io avahi-daemon samba samba-vfs-modules zstd acl ca-certificates libnss-mdns smbclient curl'
 
 BARE_IMAGE=hearth/box-bare:$(cat "$TESTBED"/images/box/* - <<<"$BARE_PACKAGES" | sha256sum | cut -c 1-12)
 BOX_IMAGE=hearth/box:$(sha256sum <<<"$BARE_IMAGE $BOX_PACKAGES" | cut -c 1-12)

@@ -16,6 +16,7 @@ ensure_packages() {
     has iptables || missing+=(iptables)
     has ss || missing+=(iproute2)
     is_static busybox || missing+=(busybox-static)
+    has zstd || missing+=(zstd)
     has jq || missing+=(jq)
     has strace || missing+=(strace) # answers for a disk that fails
     has setcap || missing+=(libcap2-bin)

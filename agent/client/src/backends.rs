@@ -17,8 +17,11 @@ use hearth_backends::host::{Device, Listener};
 use hearth_backends::names::ObservedNames;
 use hearth_backends::networks::{RangeUser, UsedRange};
 use hearth_backends::shares::{Connection, ObservedShares, ShareConfig};
+use hearth_backends::snapshots::{Creation, Estimate, NewSnapshot, SnapshotId, SnapshotState};
 use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, MountedFiles};
-use hearth_backends::{Accounts, BackendError, FileSystems, Folders, Host, Names, Shares, Volumes};
+use hearth_backends::{
+    Accounts, BackendError, FileSystems, Folders, Host, Names, Shares, Snapshots, Volumes,
+};
 use hearth_kinds::permissions::Protocol;
 use hyper::Method;
 use serde::de::DeserializeOwned;
@@ -137,6 +140,29 @@ impl Volumes for Client {
 
     async fn read_package(&self, path: &str) -> Result<BTreeMap<String, Vec<u8>>> {
         self.query(Read::Package { path: path.into() }).await.map(|Files(files)| files)
+    }
+}
+
+#[async_trait]
+impl Snapshots for Client {
+    async fn measure(&self, instance: &str, paths: &[String]) -> Result<Estimate> {
+        self.query(Read::MeasureData { instance: instance.into(), paths: paths.to_vec() }).await
+    }
+
+    async fn inspect(&self, id: &SnapshotId) -> Result<Option<SnapshotState>> {
+        self.query(Read::Snapshot(id.clone())).await
+    }
+
+    async fn list(&self) -> Result<Vec<(SnapshotId, SnapshotState)>> {
+        self.query(Read::Snapshots).await
+    }
+
+    async fn create(&self, new: &NewSnapshot) -> Result<Creation> {
+        self.change(Change::CreateSnapshot(new.clone())).await
+    }
+
+    async fn remove(&self, id: &SnapshotId) -> Result<()> {
+        self.change(Change::RemoveSnapshot(id.clone())).await
     }
 }
 

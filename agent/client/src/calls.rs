@@ -5,6 +5,7 @@ use std::collections::BTreeSet;
 
 use hearth_backends::accounts::{AccountRef, AccountSettings};
 use hearth_backends::folders::FolderRef;
+use hearth_backends::snapshots::{NewSnapshot, SnapshotId};
 use hearth_backends::volumes::{DataDir, MountedFiles};
 use hearth_kinds::permissions::Protocol;
 use serde::{Deserialize, Serialize};
@@ -32,6 +33,12 @@ pub enum Read {
     Package {
         path: String,
     },
+    MeasureData {
+        instance: String,
+        paths: Vec<String>,
+    },
+    Snapshot(SnapshotId),
+    Snapshots,
     Account(AccountRef),
     VerifyPassword {
         account: AccountRef,
@@ -83,6 +90,8 @@ pub enum Change {
     RemoveFiles { instance: String },
     WriteMountedFiles(#[serde(with = "encoding::mounted_files")] MountedFiles),
     RemoveMountedFiles { instance: String, container: String },
+    CreateSnapshot(NewSnapshot),
+    RemoveSnapshot(SnapshotId),
     EnsureAccount { account: AccountRef, settings: AccountSettings },
     AdoptAccount(AccountRef),
     RemoveAccount(AccountRef),

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hearth_backends::{
-    Accounts, Containers, FileSystems, Folders, Host, HostConfig, Names, Networks, Shares, Volumes,
+    Accounts, Containers, FileSystems, Folders, Host, HostConfig, Names, Networks, Shares, Snapshots, Volumes,
 };
 use hearth_engine::Store;
 
@@ -41,6 +41,7 @@ pub struct Backends {
     pub networks: Arc<dyn Networks>,
     pub names: Arc<dyn Names>,
     pub volumes: Arc<dyn Volumes>,
+    pub snapshots: Arc<dyn Snapshots>,
     pub folders: Arc<dyn Folders>,
     pub shares: Arc<dyn Shares>,
     pub accounts: Arc<dyn Accounts>,
@@ -53,14 +54,16 @@ impl Backends {
     /// The backends of this machine. None of its services needs to be running.
     pub fn connect(config: &Config) -> anyhow::Result<Self> {
         let docker = Arc::new(hearth_docker::Docker::connect(&config.docker)?);
+        let volumes = Arc::new(
+            hearth_linux::LinuxVolumes::new(config.instances_dir())?
+                .with_former_paths(config.agent_dir().join("former-paths")),
+        );
         Ok(Self {
             containers: docker.clone(),
             networks: docker,
             names: Arc::new(hearth_avahi::Avahi::new(None)),
-            volumes: Arc::new(
-                hearth_linux::LinuxVolumes::new(config.instances_dir())?
-                    .with_former_paths(config.agent_dir().join("former-paths")),
-            ),
+            volumes: volumes.clone(),
+            snapshots: volumes,
             folders: Arc::new(hearth_linux::LinuxFolders::new(
                 config.data_dir.clone(),
                 config.folder_mounts(),
@@ -80,6 +83,7 @@ impl Backends {
             + Networks
             + Names
             + Volumes
+            + Snapshots
             + Folders
             + Shares
             + Accounts
@@ -94,6 +98,7 @@ impl Backends {
             networks: machine.clone(),
             names: machine.clone(),
             volumes: machine.clone(),
+            snapshots: machine.clone(),
             folders: machine.clone(),
             shares: machine.clone(),
             accounts: machine.clone(),

@@ -67,6 +67,12 @@ ops! {
     ListInstances
     InspectAccount
     WriteAccount
+    MeasureData
+    ListSnapshots
+    InspectSnapshot
+    CreateSnapshot
+    RestoreSnapshot
+    RemoveSnapshot
 }
 
 /// A part of the machine that can become unreachable on its own.
@@ -102,6 +108,12 @@ impl Op {
             | Self::ListInstances
             | Self::InspectAccount
             | Self::WriteAccount
+            | Self::MeasureData
+            | Self::ListSnapshots
+            | Self::InspectSnapshot
+            | Self::CreateSnapshot
+            | Self::RestoreSnapshot
+            | Self::RemoveSnapshot
             | Self::ReadPackage => Backend::Disk,
             _ => Backend::Engine,
         }
@@ -127,6 +139,9 @@ impl Op {
             Self::CreateDataDir => Some("create data directory"),
             Self::SetDataDirPermissions => Some("set data directory permissions"),
             Self::RemoveDataDir => Some("remove data directory"),
+            Self::CreateSnapshot => Some("create snapshot"),
+            Self::RestoreSnapshot => Some("restore snapshot"),
+            Self::RemoveSnapshot => Some("remove snapshot"),
             Self::SaveFiles => Some("save files"),
             Self::RemoveFiles => Some("remove files"),
             Self::WriteMountedFiles => Some("write mounted files"),

@@ -8,7 +8,7 @@ use hearth_backends::{BackendError, FileSystems};
 use crate::faults::Backend;
 use crate::machine::Machine;
 
-const DISK_BYTES: u64 = 1 << 40;
+pub(crate) const DISK_BYTES: u64 = 1 << 40;
 
 #[async_trait]
 impl FileSystems for Machine {

@@ -42,6 +42,7 @@ mod events;
 mod proxy;
 mod names;
 mod volumes;
+mod snapshots;
 mod file_systems;
 mod folders;
 mod shares;

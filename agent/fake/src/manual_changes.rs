@@ -285,7 +285,14 @@ impl Machine {
 
     /// Replaces a data directory with an empty one without marker, as if its disk were not mounted.
     pub fn replace_data_dir_with_empty(&self, data_dir: &DataDir) {
-        let empty = Node::Directory { marker: None, uid: 0, gid: 0, mode: 0o755, id: String::new() };
+        let empty = Node::Directory {
+            marker: None,
+            uid: 0,
+            gid: 0,
+            mode: 0o755,
+            id: String::new(),
+            files: BTreeMap::new(),
+        };
         self.update(|state| state.disk.set_node(data_dir, Some(empty)));
     }
 

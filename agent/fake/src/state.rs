@@ -40,6 +40,8 @@ pub(crate) struct State {
     pub(crate) system: System,
     /// How containers behave, by container name or image reference.
     pub(crate) behaviours: BTreeMap<String, Behaviour>,
+    /// What containers write when they start: container name or image reference, file and text.
+    pub(crate) start_writes: Vec<(String, String, String)>,
     /// How often each change was requested, such as `create container photos-web`.
     pub(crate) writes: BTreeMap<String, u64>,
     /// The counter from which ids are generated.

@@ -1,4 +1,4 @@
-//! [`Volumes`] of the fake machine. The contents of data directories are not simulated.
+//! [`Volumes`] of the fake machine.
 
 use std::collections::{BTreeMap, BTreeSet};
 
@@ -15,6 +15,7 @@ use crate::faults::Op;
 use crate::folders::{MOUNT_DIR, SharedFolders};
 use crate::machine::Machine;
 use crate::mounted_files;
+use crate::snapshots::StoredSnapshot;
 use crate::state::fingerprint;
 
 /// Where the instances appear to be.
@@ -40,6 +41,8 @@ pub(crate) struct Disk {
     pub(crate) full: BTreeSet<String>,
     /// The major version of the database in a directory, by the id of the directory.
     pub(crate) databases: BTreeMap<String, Option<u32>>,
+    /// By UID.
+    pub(crate) snapshots: BTreeMap<String, StoredSnapshot>,
     /// The counter from which ids of directories are generated.
     last_id: u64,
 }
@@ -66,6 +69,8 @@ pub(crate) enum Node {
         /// Assigned when it is placed on the disk.
         #[serde(default)]
         id: String,
+        #[serde(default)]
+        files: BTreeMap<String, String>,
     },
 }
 
@@ -132,11 +137,14 @@ impl Disk {
         if let Some(name) = host_path.strip_prefix(MOUNT_DIR) {
             return self.shared.mounts.get(name).map(String::as_str);
         }
-        let DataDir { instance, path } = parse_host_path(host_path)?;
-        match self.instances.get(&instance)?.data.get(&path)? {
+        match self.find(&parse_host_path(host_path)?)? {
             Node::Directory { id, .. } => Some(id),
             Node::Link | Node::File => None,
         }
+    }
+
+    pub(crate) fn find(&self, data_dir: &DataDir) -> Option<&Node> {
+        self.instances.get(&data_dir.instance)?.data.get(&data_dir.path)
     }
 
     pub(crate) fn find_mut(&mut self, data_dir: &DataDir) -> Option<&mut Node> {
@@ -167,7 +175,7 @@ impl Disk {
         })
     }
 
-    fn state(&self, data_dir: &DataDir) -> DataDirState {
+    pub(crate) fn state(&self, data_dir: &DataDir) -> DataDirState {
         if let Some(why) = self.parent_problem(data_dir) {
             return DataDirState::Unsafe(why);
         }
@@ -176,14 +184,16 @@ impl Disk {
         match instance.data.get(&data_dir.path) {
             Some(Node::Link) => DataDirState::Unsafe("it is a link, not a directory".into()),
             Some(Node::File) => DataDirState::Unsafe("it is a file, not a directory".into()),
-            Some(Node::Directory { marker, uid, gid, mode, id }) => DataDirState::Present(ObservedDataDir {
-                marker: marker.clone(),
-                host_path,
-                uid: *uid,
-                gid: *gid,
-                mode: *mode,
-                id: id.clone(),
-            }),
+            Some(Node::Directory { marker, uid, gid, mode, id, .. }) => {
+                DataDirState::Present(ObservedDataDir {
+                    marker: marker.clone(),
+                    host_path,
+                    uid: *uid,
+                    gid: *gid,
+                    mode: *mode,
+                    id: id.clone(),
+                })
+            }
             // A parent directory of others.
             None if instance.holds_below(&data_dir.path) => DataDirState::Present(ObservedDataDir {
                 marker: None,
@@ -278,7 +288,8 @@ impl Volumes for Machine {
                 let (uid, gid) = owner.unwrap_or(first_owner);
                 let mode = mode.unwrap_or(first_mode);
                 let marker = Some(marker.to_owned());
-                let node = Node::Directory { marker, uid, gid, mode, id: String::new() };
+                let node =
+                    Node::Directory { marker, uid, gid, mode, id: String::new(), files: BTreeMap::new() };
                 state.disk.set_node(data_dir, Some(node));
             }
             Ok(())
@@ -438,7 +449,7 @@ fn describe(data_dir: &DataDir) -> String {
     format!("{}/{}", data_dir.instance, data_dir.path)
 }
 
-fn check_data_dir(data_dir: &DataDir) -> Result<(), BackendError> {
+pub(crate) fn check_data_dir(data_dir: &DataDir) -> Result<(), BackendError> {
     check_instance(&data_dir.instance)?;
     check_path(&data_dir.path, MAX_DATA_DIR_DEPTH)
 }

@@ -1,6 +1,6 @@
 //! Backends for the Linux machine itself.
 //!
-//! - [`volumes`]: data directories with their markers, and the files of each instance.
+//! - [`volumes`]: data directories with their markers and snapshots, and the files of each instance.
 //! - [`file_systems`]: free space, and what running containers have mounted.
 //! - [`folders`]: directories of people's files, and their mounts for containers.
 //! - [`accounts`]: people's accounts, passwords and SSH keys.

@@ -2,7 +2,7 @@
 
 use std::io::Write;
 use std::path::Path;
-use std::process::{Command, Output, Stdio};
+use std::process::{Child, Command, Output, Stdio};
 
 use hearth_backends::BackendError;
 
@@ -50,17 +50,25 @@ pub(crate) fn check(command: &[&str], input: &str, no_code: i32) -> Result<bool,
     }
 }
 
-#[expect(clippy::disallowed_methods, reason = "accounts and Samba are managed through their programs")]
+/// Starts a program that converts a stream. It has no time limit, and ends with its input or output.
+pub(crate) fn start_filter(command: &[&str], input: Stdio, output: Stdio) -> std::io::Result<Child> {
+    new_command(command[0]).args(&command[1..]).stdin(input).stdout(output).spawn()
+}
+
+#[expect(clippy::disallowed_methods, reason = "accounts, Samba and zstd are used through their programs")]
+fn new_command(program: &str) -> Command {
+    let mut command = Command::new(program);
+    command.env_clear().envs([("PATH", PATH), ("LC_ALL", "C.UTF-8")]).stderr(Stdio::piped());
+    command
+}
+
 pub(crate) fn output(command: &[&str], input: &str) -> Result<Output, BackendError> {
     let unavailable = |error| BackendError::Unavailable(format!("cannot run {}: {error}", command[0]));
-    let mut child = Command::new("timeout")
+    let mut child = new_command("timeout")
         .args(["--kill-after=5s", TIMEOUT])
         .args(command)
-        .env_clear()
-        .envs([("PATH", PATH), ("LC_ALL", "C.UTF-8")])
         .stdin(Stdio::piped())
         .stdout(Stdio::piped())
-        .stderr(Stdio::piped())
         .spawn()
         .map_err(unavailable)?;
     // If the program exits without reading, its exit code says why.

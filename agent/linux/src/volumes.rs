@@ -4,6 +4,7 @@
 //! instances/<instance>/files/...           the author's and the rendered files (0600, directories 0700)
 //! instances/<instance>/given/<container>/  files that are mounted into one container (directories 0700)
 //! instances/<instance>/data/<path>         a data directory with its marker
+//! instances/<instance>/snapshots/<uid>/    copies of data directories
 //! ```
 //!
 //! An app owns the contents of its data directory and is not trusted with it. Therefore:
@@ -23,11 +24,13 @@ mod data_dir;
 mod deletion;
 pub(crate) mod directory;
 pub(crate) mod error;
+mod exchange;
 mod files;
 mod former_paths;
 mod marker;
 mod mounted_files;
 mod package;
+mod snapshots;
 mod unfinished_deletions;
 
 use std::collections::BTreeMap;
@@ -43,6 +46,7 @@ use rustix::fs::{FlockOperation, Mode};
 use directory::Directory;
 use error::{ReadResultExt, WriteResultExt};
 use marker::Marker;
+use snapshots::Jobs;
 
 /// Prefix of all hidden names. Names of data directories and files must not start with it.
 const HIDDEN_PREFIX: &str = ".hearth-";
@@ -69,10 +73,11 @@ pub fn read_package_directory(directory: &Path) -> Result<BTreeMap<String, Vec<u
     package::read_directory(&Directory::open_root(directory).map_read_error("open", directory)?)
 }
 
-/// [`Volumes`] on the local disk. Clones share the same directory.
+/// [`Volumes`] and their snapshots on the local disk. Clones share the same directory.
 #[derive(Clone)]
 pub struct LinuxVolumes {
     disk: Arc<Disk>,
+    jobs: Jobs,
 }
 
 /// The root directory of all instances, and the kind of marker its file system supports.
@@ -93,14 +98,14 @@ impl LinuxVolumes {
         create_root(&root)?;
         let directory = Directory::open_root(&root).map_setup_error("open", &root)?;
         let marker = Marker::detect(&directory)?;
-        Ok(Self { disk: Arc::new(Disk { root, marker, former_paths: None }) })
+        Ok(Self { disk: Arc::new(Disk { root, marker, former_paths: None }), jobs: Jobs::default() })
     }
 
     /// For a caller that is not trusted: no data directory is created above or below the path of a removed one.
     /// `directory` keeps the list of those paths.
     pub fn with_former_paths(self, directory: PathBuf) -> Self {
         let (root, marker) = (self.disk.root.clone(), self.disk.marker);
-        Self { disk: Arc::new(Disk { root, marker, former_paths: Some(directory) }) }
+        Self { disk: Arc::new(Disk { root, marker, former_paths: Some(directory) }), ..self }
     }
 
     /// Completes deletions that were interrupted when the process died. Call it once at the start of the server. It may

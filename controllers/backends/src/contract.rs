@@ -31,6 +31,7 @@ pub mod events;
 pub mod proxy;
 pub mod names;
 pub mod volumes;
+pub mod snapshots;
 pub mod folders;
 pub mod shares;
 pub mod host;

@@ -29,6 +29,7 @@ use tokio::sync::mpsc;
 use super::scheduler::{EventResult, Fault, Operation, Scheduler};
 
 mod accounts;
+mod snapshots;
 
 /// Replies that are kept for each read, to return a stale one.
 const KEPT_REPLIES: usize = 16;
@@ -111,6 +112,7 @@ impl ScheduledBackends {
             proxy: backends.clone(),
             shares: backends.clone(),
             accounts: backends.clone(),
+            snapshots: backends.clone(),
             volumes: backends,
             // No controller depends on the order of their answers.
             file_systems: Arc::new(machine.clone()),

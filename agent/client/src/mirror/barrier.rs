@@ -17,8 +17,9 @@ use hearth_backends::containers::{
 use hearth_backends::host::{Device, Listener};
 use hearth_backends::images::{ObservedImage, PullProgress, RegistryCredentials, RunUser};
 use hearth_backends::networks::{ListedNetwork, NewNetwork, ObservedNetwork, UsedRange};
+use hearth_backends::snapshots::{Creation, Estimate, NewSnapshot, SnapshotId, SnapshotState};
 use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, MountedFiles};
-use hearth_backends::{Accounts, BackendError, Containers, Host, Images, Networks, Volumes};
+use hearth_backends::{Accounts, BackendError, Containers, Host, Images, Networks, Snapshots, Volumes};
 use hearth_kinds::permissions::Protocol;
 
 use super::Mirror;
@@ -104,6 +105,14 @@ forward!(Volumes {
     after delivered: fn remove_files(instance: &str) -> Result<()>;
     after delivered: fn write_mounted_files(files: &MountedFiles) -> Result<Vec<String>>;
     after delivered: fn remove_mounted_files(instance: &str, container: &str) -> Result<()>;
+});
+
+forward!(Snapshots {
+    fn measure(instance: &str, paths: &[String]) -> Result<Estimate>;
+    fn inspect(id: &SnapshotId) -> Result<Option<SnapshotState>>;
+    fn list() -> Result<Vec<(SnapshotId, SnapshotState)>>;
+    after delivered: fn create(new: &NewSnapshot) -> Result<Creation>;
+    after delivered: fn remove(id: &SnapshotId) -> Result<()>;
 });
 
 // People must be able to sign in to a server that is refused, to learn why.

@@ -24,7 +24,8 @@ pub(super) fn routes() -> Router<Arc<Agent>> {
 }
 
 async fn read(State(agent): State<Arc<Agent>>, Json(call): Json<Read>) -> Result<Response, ApiError> {
-    let Backends { volumes, accounts, host, file_systems, folders, shares, names, .. } = &agent.backends;
+    let Backends { volumes, snapshots, accounts, host, file_systems, folders, shares, names, .. } =
+        &agent.backends;
     check_path(&agent, &call).await?;
     match call {
         Read::DataDir(data_dir) => reply(volumes.inspect(&data_dir).await),
@@ -33,6 +34,9 @@ async fn read(State(agent): State<Arc<Agent>>, Json(call): Json<Read>) -> Result
         Read::Files { instance } => reply(volumes.load_files(&instance).await.map(|files| files.map(Files))),
         Read::MountedFiles(files) => reply(volumes.find_mounted_files(&files).await),
         Read::Package { path } => reply(volumes.read_package(&path).await.map(Files)),
+        Read::MeasureData { instance, paths } => reply(snapshots.measure(&instance, &paths).await),
+        Read::Snapshot(id) => reply(snapshots.inspect(&id).await),
+        Read::Snapshots => reply(snapshots.list().await),
         Read::Account(account) => reply(accounts.inspect(&account).await),
         Read::VerifyPassword { account, password } => {
             reply(accounts.verify_password(&account, &password).await)
@@ -77,7 +81,7 @@ async fn check_path(agent: &Agent, call: &Read) -> Result<(), BackendError> {
 }
 
 async fn change(State(agent): State<Arc<Agent>>, Json(call): Json<Change>) -> Result<Response, ApiError> {
-    let Backends { volumes, accounts, .. } = backends_for_change(&agent)?;
+    let Backends { volumes, snapshots, accounts, .. } = backends_for_change(&agent)?;
     reply(match call {
         Change::CreateDataDir(new) => {
             volumes.create(&new.data_dir, &new.marker, new.owner, new.mode, None).await
@@ -93,6 +97,8 @@ async fn change(State(agent): State<Arc<Agent>>, Json(call): Json<Change>) -> Re
         Change::RemoveMountedFiles { instance, container } => {
             volumes.remove_mounted_files(&instance, &container).await
         }
+        Change::CreateSnapshot(new) => return reply(snapshots.create(&new).await),
+        Change::RemoveSnapshot(id) => snapshots.remove(&id).await,
         Change::EnsureAccount { account, settings } => accounts.ensure(&account, &settings).await,
         Change::AdoptAccount(account) => accounts.adopt(&account).await,
         Change::RemoveAccount(account) => accounts.remove(&account).await,

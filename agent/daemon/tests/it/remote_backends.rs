@@ -34,11 +34,14 @@ struct Served {
 }
 
 /// Serves a fake machine, without the policy for accounts and folders.
-async fn serve(folder: &Path, volumes: Option<Arc<dyn Volumes>>) -> Served {
+async fn serve(folder: &Path, volumes: Option<Arc<hearth_linux::LinuxVolumes>>) -> Served {
     let machine = Machine::new(Arc::new(SystemClock::start()));
     machine.set_latency(Latency::NONE);
     let mut backends = Backends::simulated(machine.clone());
-    backends.volumes = volumes.unwrap_or(backends.volumes);
+    if let Some(volumes) = volumes {
+        backends.snapshots = volumes.clone();
+        backends.volumes = volumes;
+    }
     let config = Config { data_dir: folder.into(), ..Config::in_folder(folder) };
     let mut agent = Agent::open(config.clone(), backends.clone()).await.unwrap();
     Arc::get_mut(&mut agent).unwrap().backends = backends;

@@ -13,6 +13,7 @@ use crate::containers::record::{Container, HealthStatus, Line, Settings, Status}
 use crate::families::entrypoint::run_entrypoint;
 use crate::manual_changes::Behaviour;
 use crate::proxy::ProxyState;
+use crate::snapshots::run_start_writes;
 use crate::state::{Moment, State};
 
 /// Docker's restart delays: the first one, doubled each time up to the maximum.
@@ -117,6 +118,7 @@ pub(crate) fn start(state: &mut State, name: &str) -> Result<(), BackendError> {
         };
         return fail_start(state, name, code, error);
     }
+    run_start_writes(state, name);
     let program = if program == Program::Default { run_entrypoint(state, name) } else { program };
     let now = state.now.clone();
     let Some(container) = state.containers.get_mut(name) else { return Ok(()) };

@@ -15,6 +15,7 @@ use hearth_backends::contract::proxy::{ProxyFixture, UPSTREAM_BODY};
 use hearth_backends::contract::volumes::VolumeFixture;
 use hearth_backends::host::Listener;
 use hearth_backends::proxy::ObservedRoute;
+use hearth_backends::snapshots::{SnapshotId, Snapshots};
 use hearth_backends::volumes::{DataDir, MountedFile};
 use hearth_backends::{Containers, Events, Images, Networks, Proxy, Volumes};
 use hearth_engine::{Clock, ManualClock};
@@ -228,11 +229,27 @@ impl VolumeFixture for Fixture {
         &self.machine
     }
 
+    fn snapshots(&self) -> &dyn Snapshots {
+        &self.machine
+    }
+
+    fn write_text(&self, data_dir: &DataDir, text: &str) {
+        self.machine.write_data(data_dir, "text", text);
+    }
+
+    fn read_text(&self, data_dir: &DataDir) -> Option<String> {
+        self.machine.read_data(data_dir).remove("text")
+    }
+
+    fn damage_snapshot(&self, _: &SnapshotId) {
+        self.machine.damage_snapshots();
+    }
+
     fn can_change_owner(&self) -> bool {
         true
     }
 
-    // The contents are not simulated, so there are no links.
+    // Only plain files are simulated.
     async fn fill_with_hostile_content(&self, _data_dir: &DataDir) {}
 
     async fn linked_files_are_intact(&self) -> bool {

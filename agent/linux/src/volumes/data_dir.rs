@@ -21,7 +21,7 @@ pub(super) const DEFAULT_MODE: u32 = 0o755;
 const MODE_BITS: u32 = 0o7777;
 
 /// The parent directory of a data directory, or why it cannot be opened.
-enum Location<'a> {
+pub(super) enum Location<'a> {
     ParentAbsent,
     /// A component of the path is not usable; the text is for display.
     Unsafe(String),
@@ -251,7 +251,7 @@ impl Disk {
     /// Opens all parent directories of a data directory, with `enter` for each level.
     ///
     /// Below `data/` no parent may be a data directory itself, since its app could move what is in it.
-    fn locate<'a>(
+    pub(super) fn locate<'a>(
         &self,
         root: Directory,
         data_dir: &'a DataDir,
@@ -365,11 +365,11 @@ fn parse_mode(mode: u32) -> Result<Mode, BackendError> {
     Ok(Mode::from_raw_mode(mode))
 }
 
-fn last(parents: &[Directory]) -> &Directory {
+pub(super) fn last(parents: &[Directory]) -> &Directory {
     parents.last().expect("parents start with the root")
 }
 
-fn describe(data_dir: &DataDir) -> String {
+pub(super) fn describe(data_dir: &DataDir) -> String {
     format!("data directory {:?} of instance {:?}", data_dir.path, data_dir.instance)
 }
 

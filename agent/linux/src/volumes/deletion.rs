@@ -61,7 +61,7 @@ fn purge(parent: &Directory, prefix: &str) -> Result<(), BackendError> {
 }
 
 /// Deletes a file or a directory with its contents. Two processes may do so at once.
-fn delete(parent: &Directory, name: &CStr) -> Result<(), BackendError> {
+pub(super) fn delete(parent: &Directory, name: &CStr) -> Result<(), BackendError> {
     if unlink_file(parent.fd(), name, parent)? {
         return Ok(());
     }

@@ -3,6 +3,7 @@
 mod crash;
 mod fixture;
 mod hostile_caller;
+mod snapshots;
 
 use std::collections::BTreeMap;
 use std::os::unix::fs::{PermissionsExt as _, symlink};

@@ -23,13 +23,29 @@ use super::mounted_files::{
     mounted_files_reject_invalid_names_and_modes, remove_files_deletes_mounted_files_and_keeps_data,
     remove_mounted_files_affects_only_its_container,
 };
+use super::snapshots::{
+    restore_empties_new_path_and_keeps_unlisted, restore_happens_once_and_can_be_undone,
+    restore_keeps_markers_and_recreates_lost_data, restore_of_unusable_snapshot_changes_nothing,
+    snapshot_is_listed_until_it_is_removed, snapshot_refuses_link_and_absent_directory,
+};
+use crate::snapshots::SnapshotId;
 use crate::volumes::{DataDir, DataDirState, ListedDataDir, MountedFile, ObservedDataDir};
-use crate::{BackendError, Volumes};
+use crate::{BackendError, Snapshots, Volumes};
 
 /// An empty root directory for instances, and ways to tamper with it.
 #[async_trait]
 pub trait VolumeFixture: Send + Sync {
     fn volumes(&self) -> &dyn Volumes;
+
+    fn snapshots(&self) -> &dyn Snapshots;
+
+    /// Writes the file `text` of a data directory.
+    fn write_text(&self, data_dir: &DataDir, text: &str);
+
+    fn read_text(&self, data_dir: &DataDir) -> Option<String>;
+
+    /// Damages the copy of the second data directory.
+    fn damage_snapshot(&self, id: &SnapshotId);
 
     /// Only root can change owners.
     fn can_change_owner(&self) -> bool;
@@ -126,6 +142,12 @@ macro_rules! volume_contract_tests {
             read_package_rejects_large_package
             read_package_returns_not_found_when_absent
             read_package_rejects_relative_path
+            restore_happens_once_and_can_be_undone
+            restore_keeps_markers_and_recreates_lost_data
+            restore_empties_new_path_and_keeps_unlisted
+            restore_of_unusable_snapshot_changes_nothing
+            snapshot_refuses_link_and_absent_directory
+            snapshot_is_listed_until_it_is_removed
         }
     };
 }

@@ -8,7 +8,7 @@ use hearth_agent_client::mirror::Mirror;
 use hearth_agent_client::{Client, RemoteFolders};
 use hearth_backends::{
     Accounts, Containers, Events, FileSystems, Folders, Host, HostConfig, Images, Names, Networks, Proxy,
-    Shares, Volumes,
+    Shares, Snapshots, Volumes,
 };
 use hearth_caddy::render::Listen;
 use hearth_controllers::app::{Findings, INSTALL_SLOTS};
@@ -16,7 +16,8 @@ use hearth_controllers::catalog_source::{CatalogCopies, CatalogSourceController}
 use hearth_controllers::container::ContainerBackends;
 use hearth_controllers::{
     AppController, ContainerController, FolderController, ImageController, MdnsNameController, Naming,
-    NetworkController, RouteController, ShareController, UserController, VolumeController,
+    NetworkController, RouteController, ShareController, SnapshotController, UserController,
+    VolumeController,
 };
 use hearth_engine::{Clock, Engine, Store};
 use hearth_fake::Machine;
@@ -42,6 +43,7 @@ pub struct Backends {
     pub proxy: Arc<dyn Proxy>,
     pub names: Arc<dyn Names>,
     pub volumes: Arc<dyn Volumes>,
+    pub snapshots: Arc<dyn Snapshots>,
     pub folders: Arc<dyn Folders>,
     pub shares: Arc<dyn Shares>,
     pub accounts: Arc<dyn Accounts>,
@@ -61,6 +63,7 @@ impl From<Machine> for Backends {
             proxy: Arc::new(machine.clone()),
             names: Arc::new(machine.clone()),
             volumes: Arc::new(machine.clone()),
+            snapshots: Arc::new(machine.clone()),
             folders: Arc::new(machine.clone()),
             shares: Arc::new(machine.clone()),
             accounts: Arc::new(machine.clone()),
@@ -78,6 +81,7 @@ impl Backends {
         self.networks = mirror.barrier(self.networks.clone());
         self.images = mirror.barrier(self.images.clone());
         self.volumes = mirror.barrier(self.volumes.clone());
+        self.snapshots = mirror.barrier(self.snapshots.clone());
         self.accounts = mirror.barrier(self.accounts.clone());
         self.host = mirror.barrier(self.host.clone());
     }
@@ -154,6 +158,7 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         return Ok(backends_of_agent(config, Client::new(socket), docker, caddy));
     }
     let host = Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses });
+    let volumes = Arc::new(hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?);
     Ok(Backends {
         containers: Arc::new(docker.clone()),
         networks: Arc::new(docker.clone()),
@@ -161,7 +166,8 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         events: Arc::new(docker),
         proxy: Arc::new(PortConflicts(Arc::new(caddy), host.clone())),
         names: Arc::new(hearth_avahi::Avahi::new(None)),
-        volumes: Arc::new(hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?),
+        volumes: volumes.clone(),
+        snapshots: volumes,
         folders: Arc::new(hearth_linux::LinuxFolders::new(config.data_dir.clone(), folder_mounts(config))),
         accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir)),
         shares: Arc::new(hearth_linux::Samba),
@@ -192,6 +198,7 @@ fn backends_of_agent(
         proxy: Arc::new(PortConflicts(Arc::new(caddy.with_host(agent.clone())), agent.clone())),
         names: agent.clone(),
         volumes: agent.clone(),
+        snapshots: agent.clone(),
         folders,
         accounts: agent.clone(),
         shares: agent.clone(),
@@ -289,6 +296,7 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
         backends.images.clone(),
         backends.file_systems.clone(),
     ));
+    engine.add(SnapshotController::new(store.clone(), backends.snapshots.clone()));
     engine.add(NetworkController::new(
         store.clone(),
         backends.networks.clone(),

@@ -7,6 +7,7 @@ use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
 use hearth_backends::contract::volumes::VolumeFixture;
+use hearth_backends::snapshots::{SnapshotId, Snapshots};
 use hearth_backends::volumes::{DataDir, MountedFile, Volumes};
 use hearth_linux::LinuxVolumes;
 use tempfile::TempDir;
@@ -50,9 +51,31 @@ fn clear(path: &Path) {
 }
 
 #[async_trait]
-impl<V: Volumes> VolumeFixture for Fixture<V> {
+impl<V: Volumes + Snapshots> VolumeFixture for Fixture<V> {
     fn volumes(&self) -> &dyn Volumes {
         &self.volumes
+    }
+
+    fn snapshots(&self) -> &dyn Snapshots {
+        &self.volumes
+    }
+
+    fn write_text(&self, data_dir: &DataDir, text: &str) {
+        std::fs::write(self.path(data_dir).join("text"), text).unwrap();
+    }
+
+    fn read_text(&self, data_dir: &DataDir) -> Option<String> {
+        std::fs::read_to_string(self.path(data_dir).join("text")).ok()
+    }
+
+    fn damage_snapshot(&self, id: &SnapshotId) {
+        let snapshot = self.directory.path().join(format!("instances/{}/snapshots/{}", id.instance, id.uid));
+        let Ok(mut archive) = std::fs::read(snapshot.join("1.tar.zst")) else {
+            return clear(&snapshot.join("1/text"));
+        };
+        // The checksum, so that the damage shows only after everything was unpacked.
+        *archive.last_mut().unwrap() ^= 1;
+        std::fs::write(snapshot.join("1.tar.zst"), archive).unwrap();
     }
 
     fn can_change_owner(&self) -> bool {

@@ -1,0 +1,267 @@
+//! [`Snapshots`] of the fake machine, and the files in its data directories.
+//!
+//! Each call of `create` makes one step, so that a crash can leave every state that the real backend has.
+
+use std::collections::BTreeMap;
+
+use async_trait::async_trait;
+use hearth_backends::snapshots::{
+    CopyProgress, Creation, Estimate, NewSnapshot, ObservedSnapshot, SnapshotId, SnapshotState,
+};
+use hearth_backends::volumes::{DataDir, DataDirState};
+use hearth_backends::{BackendError, Snapshots};
+use hearth_kinds::snapshot::SnapshotMethod;
+use serde::{Deserialize, Serialize};
+
+use crate::faults::Op;
+use crate::file_systems::DISK_BYTES;
+use crate::machine::Machine;
+use crate::state::State;
+use crate::volumes::{Disk, Node, check_data_dir, check_instance, host_path, parse_host_path};
+
+/// The size that every data directory appears to have.
+const DIRECTORY_BYTES: u64 = 48_000_000;
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+pub(crate) struct StoredSnapshot {
+    instance: String,
+    /// `None` while it is incomplete.
+    observed: Option<ObservedSnapshot>,
+    directories: BTreeMap<String, SavedDir>,
+    /// Restored directories that are not yet in their place.
+    replacements: BTreeMap<String, SavedDir>,
+    is_damaged: bool,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+struct SavedDir {
+    marker: Option<String>,
+    owner: (u32, u32),
+    mode: u32,
+    files: BTreeMap<String, String>,
+    has_database: bool,
+    database_version: Option<u32>,
+}
+
+impl StoredSnapshot {
+    fn state(&self) -> SnapshotState {
+        match &self.observed {
+            None => SnapshotState::Incomplete,
+            Some(_) if !self.replacements.is_empty() => SnapshotState::Replacing,
+            Some(observed) => SnapshotState::Complete(observed.clone()),
+        }
+    }
+}
+
+#[async_trait]
+impl Snapshots for Machine {
+    async fn measure(&self, instance: &str, paths: &[String]) -> Result<Estimate, BackendError> {
+        self.call(Op::MeasureData, instance, |state| {
+            state.disk.copy_all(instance, paths)?;
+            Ok(state.disk.estimate(instance, paths))
+        })
+        .await
+    }
+
+    async fn create(&self, new: &NewSnapshot) -> Result<Creation, BackendError> {
+        check_id(&new.id)?;
+        let op = if new.restore_from.is_some() { Op::RestoreSnapshot } else { Op::CreateSnapshot };
+        self.call(op, &new.id.instance, |state| state.disk.advance_snapshot(new)).await
+    }
+
+    async fn inspect(&self, id: &SnapshotId) -> Result<Option<SnapshotState>, BackendError> {
+        check_id(id)?;
+        self.call(Op::InspectSnapshot, &id.instance, |state| Ok(state.disk.snapshot_state(id))).await
+    }
+
+    async fn list(&self) -> Result<Vec<(SnapshotId, SnapshotState)>, BackendError> {
+        let listed = |(uid, stored): (&String, &StoredSnapshot)| {
+            (SnapshotId { instance: stored.instance.clone(), uid: uid.clone() }, stored.state())
+        };
+        self.call(Op::ListSnapshots, "", |state| Ok(state.disk.snapshots.iter().map(listed).collect())).await
+    }
+
+    async fn remove(&self, id: &SnapshotId) -> Result<(), BackendError> {
+        check_id(id)?;
+        self.call(Op::RemoveSnapshot, &id.instance, |state| {
+            while state.disk.snapshot_state(id) == Some(SnapshotState::Replacing) {
+                state.disk.replace_next(id);
+            }
+            state.disk.snapshots.retain(|uid, stored| (uid, &stored.instance) != (&id.uid, &id.instance));
+            Ok(())
+        })
+        .await
+    }
+}
+
+impl Disk {
+    fn find_snapshot(&self, instance: &str, uid: &str) -> Option<&StoredSnapshot> {
+        self.snapshots.get(uid).filter(|stored| stored.instance == instance)
+    }
+
+    fn snapshot_state(&self, id: &SnapshotId) -> Option<SnapshotState> {
+        self.find_snapshot(&id.instance, &id.uid).map(StoredSnapshot::state)
+    }
+
+    fn advance_snapshot(&mut self, new: &NewSnapshot) -> Result<Creation, BackendError> {
+        let SnapshotId { instance, uid } = &new.id;
+        let estimate = self.estimate(instance, &new.paths);
+        let mut stored = StoredSnapshot { instance: instance.clone(), ..StoredSnapshot::default() };
+        match self.snapshot_state(&new.id) {
+            None => drop(self.snapshots.insert(uid.clone(), stored)),
+            Some(SnapshotState::Incomplete) => {
+                self.snapshots.remove(uid);
+                let method = if let Some(source) = &new.restore_from {
+                    let source = self.find_snapshot(instance, source);
+                    let Some(source) =
+                        source.filter(|source| source.observed.is_some() && !source.is_damaged)
+                    else {
+                        return Ok(Creation::SourceUnusable("the snapshot is absent or damaged".into()));
+                    };
+                    self.prepare_restore(&mut stored, source, &new.paths)?;
+                    SnapshotMethod::Move
+                } else {
+                    stored.directories = self.copy_all(instance, &new.paths)?;
+                    SnapshotMethod::Archive
+                };
+                if estimate.shortage().is_some() {
+                    return Ok(Creation::NoSpace(estimate));
+                }
+                stored.observed = Some(ObservedSnapshot {
+                    method,
+                    bytes: estimate.data_bytes,
+                    taken_at: new.taken_at.clone(),
+                });
+                self.snapshots.insert(uid.clone(), stored);
+            }
+            Some(_) => self.replace_next(&new.id),
+        }
+        Ok(match self.snapshot_state(&new.id) {
+            Some(SnapshotState::Complete(_)) => Creation::Complete,
+            _ => Creation::Running(CopyProgress {
+                done_bytes: estimate.data_bytes / 2,
+                total_bytes: estimate.data_bytes,
+            }),
+        })
+    }
+
+    fn prepare_restore(
+        &self,
+        new: &mut StoredSnapshot,
+        source: &StoredSnapshot,
+        paths: &[String],
+    ) -> Result<(), BackendError> {
+        for path in paths {
+            let mut restored = source.directories.get(path).cloned();
+            if let Some(current) = self.copy(&data_dir(&new.instance, path))? {
+                let empty = SavedDir { files: BTreeMap::new(), has_database: false, ..current.clone() };
+                restored.get_or_insert(empty).marker.clone_from(&current.marker);
+                new.directories.insert(path.clone(), current);
+            }
+            new.replacements.extend(restored.map(|restored| (path.clone(), restored)));
+        }
+        Ok(())
+    }
+
+    fn replace_next(&mut self, id: &SnapshotId) {
+        let next = self.snapshots.get_mut(&id.uid).and_then(|stored| stored.replacements.pop_first());
+        let Some((path, saved)) = next else { return };
+        let SavedDir { marker, owner: (uid, gid), mode, files, has_database, database_version } = saved;
+        let data_dir = data_dir(&id.instance, &path);
+        self.set_node(&data_dir, Some(Node::Directory { marker, uid, gid, mode, id: String::new(), files }));
+        let directory = self.directory_id(&host_path(&data_dir)).filter(|_| has_database).map(str::to_owned);
+        self.databases.extend(directory.map(|id| (id, database_version)));
+    }
+
+    fn copy_all(&self, instance: &str, paths: &[String]) -> Result<BTreeMap<String, SavedDir>, BackendError> {
+        let copy = |path: &String| match self.copy(&data_dir(instance, path))? {
+            Some(saved) => Ok((path.clone(), saved)),
+            None => Err(BackendError::NotFound(format!("data directory {path:?} does not exist"))),
+        };
+        paths.iter().map(copy).collect()
+    }
+
+    fn copy(&self, data_dir: &DataDir) -> Result<Option<SavedDir>, BackendError> {
+        check_data_dir(data_dir)?;
+        match self.state(data_dir) {
+            DataDirState::Absent => Ok(None),
+            DataDirState::Present(found) if found.marker.is_some() => Ok(Some(SavedDir {
+                marker: found.marker,
+                owner: (found.uid, found.gid),
+                mode: found.mode,
+                files: self.files(data_dir),
+                has_database: self.databases.contains_key(&found.id),
+                database_version: self.databases.get(&found.id).copied().flatten(),
+            })),
+            _ => Err(BackendError::Conflict(format!("{:?} is not a data directory", data_dir.path))),
+        }
+    }
+
+    fn estimate(&self, instance: &str, paths: &[String]) -> Estimate {
+        let is_full = paths.iter().any(|path| self.full.contains(&host_path(&data_dir(instance, path))));
+        let data_bytes = DIRECTORY_BYTES * paths.len() as u64;
+        Estimate {
+            data_bytes,
+            needed_bytes: 2 * data_bytes,
+            free_bytes: if is_full { 0 } else { DISK_BYTES / 2 },
+        }
+    }
+
+    fn files(&self, data_dir: &DataDir) -> BTreeMap<String, String> {
+        match self.find(data_dir) {
+            Some(Node::Directory { files, .. }) => files.clone(),
+            _ => BTreeMap::new(),
+        }
+    }
+}
+
+/// The data of apps.
+impl Machine {
+    /// Creates or replaces a file in a data directory, if that exists.
+    pub fn write_data(&self, data_dir: &DataDir, file: &str, text: &str) {
+        self.update(|state| {
+            if let Some(Node::Directory { files, .. }) = state.disk.find_mut(data_dir) {
+                files.insert(file.into(), text.into());
+            }
+        });
+    }
+
+    /// The files of a data directory by name.
+    pub fn read_data(&self, data_dir: &DataDir) -> BTreeMap<String, String> {
+        self.read_state(|state| state.disk.files(data_dir))
+    }
+
+    /// At each start, a container or those of an image append text to a file in every data directory they can write to.
+    pub fn write_on_start(&self, name_or_reference: &str, file: &str, text: &str) {
+        self.update(|state| state.start_writes.push((name_or_reference.into(), file.into(), text.into())));
+    }
+
+    /// Damages all snapshots, which only a restore notices.
+    pub fn damage_snapshots(&self) {
+        self.update(|state| state.disk.snapshots.values_mut().for_each(|stored| stored.is_damaged = true));
+    }
+}
+
+/// Carries out [`Machine::write_on_start`] for a container that starts.
+pub(crate) fn run_start_writes(state: &mut State, name: &str) {
+    let Some(container) = state.containers.get(name) else { return };
+    for (writer, file, text) in &state.start_writes {
+        if !state.matches_name(container, writer) {
+            continue;
+        }
+        let writable = container.settings.mounts.iter().filter(|(_, _, read_only)| !read_only);
+        for data_dir in writable.filter_map(|(host_path, ..)| parse_host_path(host_path)) {
+            if let Some(Node::Directory { files, .. }) = state.disk.find_mut(&data_dir) {
+                files.entry(file.clone()).or_default().push_str(text);
+            }
+        }
+    }
+}
+
+fn data_dir(instance: &str, path: &str) -> DataDir {
+    DataDir { instance: instance.into(), path: path.into() }
+}
+
+fn check_id(id: &SnapshotId) -> Result<(), BackendError> {
+    check_instance(&id.instance).and(check_instance(&id.uid))
+}

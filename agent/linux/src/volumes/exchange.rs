@@ -1,0 +1,60 @@
+//! Finds a data directory by its path alone, and puts another directory in its place.
+
+use hearth_backends::BackendError;
+use hearth_backends::volumes::DataDir;
+use rustix::fs::RenameFlags;
+
+use super::Disk;
+use super::data_dir::{Location, describe, last};
+use super::directory::{Directory, Lookup};
+use super::error::WriteResultExt;
+
+impl Disk {
+    /// Opens a data directory and returns its marker. Anything else at its path is a conflict.
+    pub(super) fn find_marked(
+        &self,
+        data_dir: &DataDir,
+    ) -> Result<Option<(Directory, String)>, BackendError> {
+        let problem = match self.locate(self.open()?, data_dir, Directory::find)? {
+            Location::ParentAbsent => return Ok(None),
+            Location::Unsafe(problem) => problem,
+            Location::Found(parents, name) => match last(&parents).find(name)? {
+                Lookup::Absent => return Ok(None),
+                Lookup::Other(kind) => format!("it is {kind}"),
+                Lookup::Directory(directory) => match self.marker.read(&directory)? {
+                    Some(marker) => return Ok(Some((directory, marker))),
+                    None => "it has no marker".into(),
+                },
+            },
+        };
+        Err(BackendError::Conflict(format!("cannot use {}: {problem}", describe(data_dir))))
+    }
+
+    /// Exchanges a data directory with `new`, which takes over its marker. If it is absent, `new` is only moved.
+    /// Requires the lock on the root.
+    pub(super) fn exchange(
+        &self,
+        data_dir: &DataDir,
+        new: &Directory,
+        (new_parent, new_name): (&Directory, &str),
+    ) -> Result<(), BackendError> {
+        let flags = if let Some((_, marker)) = self.find_marked(data_dir)? {
+            self.marker.replace(new, &marker)?;
+            new.sync()?;
+            RenameFlags::EXCHANGE
+        } else {
+            self.check_former_paths(data_dir)?;
+            RenameFlags::NOREPLACE
+        };
+        let Location::Found(parents, name) =
+            self.locate(self.open()?, data_dir, Directory::find_or_create)?
+        else {
+            return Err(BackendError::Conflict(format!("a parent of {} has changed", describe(data_dir))));
+        };
+        let parent = last(&parents);
+        rustix::fs::renameat_with(new_parent.fd(), new_name, parent.fd(), name, flags)
+            .map_write_error("replace", &parent.path_of(name))?;
+        parent.sync()?;
+        new_parent.sync()
+    }
+}

@@ -1,0 +1,208 @@
+//! The Snapshot controller copies the data of an app, restores such a copy, and deletes it after seven days.
+//!
+//! - **Reads** the copy on the disk, the update in the App's status, and the other Snapshots of the namespace.
+//! - **Owns** the copy. The App controller creates the Snapshots, and keeps the app stopped until they are taken.
+//! - **Triggered by** changes of Snapshots and of the App's update, and by the periodic listing once it has expired.
+//! - **Never** takes or restores a Snapshot twice, since the data is newer by then, and never deletes one that a
+//!   running update or restore needs. A copy that has lost its object is kept until it expires.
+//! - **When a copy fails** `status.failure` says why, and the app can run again. A restore is retried until it
+//!   succeeds, unless its source is absent or damaged.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::Snapshots;
+use hearth_backends::snapshots::{CopyProgress, Creation, NewSnapshot, SnapshotId, SnapshotState};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext, StepError,
+    Unavailable, Watch, Watches,
+};
+use hearth_engine::store::{Deletion, Preconditions};
+use hearth_engine::{Key, Object, Query, Store, WriteOptions};
+use hearth_kinds::{App, Snapshot};
+use hearth_meta::{ObjectRef, Progress, Reason, Time, Unit};
+
+use crate::errors::{step_error, unavailable};
+use crate::typed::{ResourceExt, TypedObjects};
+pub use plan::SnapshotStep;
+
+mod plan;
+
+pub struct SnapshotController {
+    store: Store,
+    typed: TypedObjects,
+    snapshots: Arc<dyn Snapshots>,
+}
+
+/// Observed state of a Snapshot, and of the objects that use it.
+#[derive(Default)]
+pub struct SnapshotObservation {
+    state: Option<SnapshotState>,
+    /// Whether an update or rollback of the App is running.
+    is_app_updating: bool,
+    /// The App whose running update names it, and the Snapshots that are about to restore it.
+    needed_by: Vec<ObjectRef>,
+}
+
+impl SnapshotController {
+    pub fn new(store: Store, snapshots: Arc<dyn Snapshots>) -> Self {
+        Self { store, typed: TypedObjects::default(), snapshots }
+    }
+
+    async fn take(&self, desired: &Desired<Snapshot>, cx: &StepContext) -> Result<(), StepError> {
+        let spec = &desired.object.spec;
+        // Only the backend knows whether it still needs a source that was deleted.
+        let uid_of = |name: &String| {
+            let source = self.store.get(&Key::new("Snapshot", desired.namespace(), name));
+            source.as_ref().map_or("deleted", |source| source.uid()).to_owned()
+        };
+        let new = NewSnapshot {
+            id: id(desired),
+            paths: spec.paths.clone(),
+            restore_from: spec.restore_from.as_ref().map(uid_of),
+            taken_at: Time(desired.now),
+        };
+        loop {
+            match self.snapshots.create(&new).await.map_err(step_error)? {
+                Creation::Running(copied) => (cx.progress)(progress(&new, copied)),
+                Creation::Complete => return Ok(()),
+                Creation::NoSpace(estimate) => {
+                    return Err(StepError::new(Reason::DiskFull, estimate.shortage().unwrap_or_default()));
+                }
+                Creation::SourceUnusable(why) => return Err(StepError::new(Reason::DataMissing, why)),
+            }
+        }
+    }
+
+    async fn expire(&self, desired: &Desired<Snapshot>) -> Result<(), StepError> {
+        let deletion = Deletion {
+            key: Key::new("Snapshot", desired.namespace(), desired.name()),
+            preconditions: Preconditions { uid: Some(desired.uid().to_owned()), resource_version: None },
+        };
+        let deleted = self.store.delete(deletion, &WriteOptions::controller(Self::NAME)).await;
+        deleted.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
+    }
+}
+
+#[async_trait]
+impl Controller for SnapshotController {
+    type Kind = Snapshot;
+    type Observed = SnapshotObservation;
+    type Step = SnapshotStep;
+
+    const NAME: &'static str = "snapshot";
+
+    fn watches(&self) -> Watches {
+        let of_app = |app: &Object, store: &Store| {
+            let query =
+                Query::of("Snapshot").in_namespace(app.metadata.namespace.as_deref().unwrap_or_default());
+            let snapshots = store.list(&query).items.into_iter();
+            snapshots
+                .filter(|snapshot| snapshot.spec()["app"] == app.name())
+                .map(|snapshot| snapshot.key())
+                .collect()
+        };
+        let source = |snapshot: &Object, _: &Store| {
+            let namespace = snapshot.metadata.namespace.as_deref().unwrap_or_default();
+            Vec::from_iter(
+                snapshot.spec()["restoreFrom"].as_str().map(|name| Key::new("Snapshot", namespace, name)),
+            )
+        };
+        let apps =
+            Watch::new("App", of_app).if_changed(|old, new| old.status()["update"] != new.status()["update"]);
+        Watches { owned: Vec::new(), related: vec![apps, Watch::new("Snapshot", source)] }
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let now = self.store.clock().now();
+        let resource = |(SnapshotId { instance, uid }, state)| {
+            let is_kept =
+                matches!(&state, SnapshotState::Complete(copy) if now < plan::expiry(&copy.taken_at).0);
+            // Without a lineage it is not removed as an orphan.
+            let has_lineage = !is_kept || self.store.by_uid(&uid).is_some();
+            ExternalResource {
+                name: format!("{instance}/snapshots/{uid}"),
+                uid,
+                lineage: if has_lineage { self.store.lineage().to_owned() } else { String::new() },
+                fingerprint: is_kept.to_string(),
+                store_version: 0,
+            }
+        };
+        Ok(self.snapshots.list().await.map_err(unavailable)?.into_iter().map(resource).collect())
+    }
+
+    async fn observe(&self, desired: &[Desired<Snapshot>]) -> Result<SnapshotObservation, Unavailable> {
+        let Some(desired) = desired.first() else { return Ok(SnapshotObservation::default()) };
+        let state = self.snapshots.inspect(&id(desired)).await.map_err(unavailable)?;
+        let app_key = Key::new("App", desired.namespace(), &desired.object.spec.app);
+        let app = self.store.get(&app_key).map(|app| self.typed.read::<App>(&app)).transpose()?;
+        let update = app.as_ref().and_then(|app| app.status.as_ref()?.update.as_ref());
+        let update = update.filter(|update| !update.phase.is_finished());
+        let is_this = |name: &Option<String>| name.as_deref() == Some(desired.name());
+        let others = self
+            .typed
+            .list::<Snapshot>(&self.store, &Query::of("Snapshot").in_namespace(desired.namespace()))?;
+        let restores =
+            others.iter().filter(|other| is_this(&other.spec.restore_from) && plan::is_pending(other));
+        let mut needed_by = Vec::from_iter(restores.map(|restore| restore.reference()));
+        needed_by.extend(update.filter(|update| is_this(&update.snapshot)).map(|_| app_key.reference()));
+        Ok(SnapshotObservation { state, is_app_updating: update.is_some(), needed_by })
+    }
+
+    fn diff(&self, desired: &Desired<Snapshot>, observed: &SnapshotObservation) -> Comparison {
+        match observed.state {
+            Some(SnapshotState::Complete(_)) => Comparison::Owned(Vec::new()),
+            Some(_) if desired.deleting => Comparison::Owned(Vec::new()),
+            _ => Comparison::Absent,
+        }
+    }
+
+    fn plan(&self, desired: &[Desired<Snapshot>], observed: &SnapshotObservation) -> Plan<SnapshotStep> {
+        desired.first().map_or_else(Plan::nothing, |desired| plan::plan(desired, observed))
+    }
+
+    async fn act(
+        &self,
+        step: &SnapshotStep,
+        desired: &[Desired<Snapshot>],
+        cx: &StepContext,
+    ) -> Result<(), StepError> {
+        let Some(desired) = desired.first() else { return Ok(()) };
+        match step {
+            SnapshotStep::Copy | SnapshotStep::Restore { .. } => self.take(desired, cx).await,
+            SnapshotStep::Expire => self.expire(desired).await,
+            SnapshotStep::Delete => self.snapshots.remove(&id(desired)).await.map_err(step_error),
+        }
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Snapshot>,
+        observed: Result<&SnapshotObservation, &Unavailable>,
+        outcome: &Outcome<SnapshotStep>,
+    ) -> StatusReport<Snapshot> {
+        plan::status(desired, observed, outcome)
+    }
+
+    async fn remove_orphan(&self, orphan: &ExternalResource) -> Result<(), StepError> {
+        let instance = orphan.name.split('/').next().unwrap_or_default().to_owned();
+        self.snapshots.remove(&SnapshotId { instance, uid: orphan.uid.clone() }).await.map_err(step_error)
+    }
+}
+
+fn id(desired: &Desired<Snapshot>) -> SnapshotId {
+    SnapshotId { instance: desired.object.spec.instance.clone(), uid: desired.uid().to_owned() }
+}
+
+fn progress(new: &NewSnapshot, copied: CopyProgress) -> Progress {
+    Progress {
+        step: if new.restore_from.is_some() { "Restoring" } else { "Copying" }.into(),
+        index: 1,
+        total: 1,
+        unit: Some(Unit::Bytes),
+        done: copied.done_bytes.try_into().ok(),
+        of: copied.total_bytes.try_into().ok().filter(|total| *total > 0),
+        started_at: None,
+        last_advance_at: None,
+    }
+}
