@@ -1,10 +1,10 @@
 //! The App controller makes the child objects of an app match its compose file.
 //!
 //! - **Reads** the compose file or package, the app's files in its instance folder, and its child objects.
-//! - **Owns** the app's Images, Network, Volumes, Containers, Route, MdnsName and Revisions, and the files in
-//!   the instance folder. It never calls Docker; the controllers of the children do.
+//! - **Owns** the app's Images, Network, Volumes, Containers, Route, MdnsName, Revisions and Snapshots, and the
+//!   files in the instance folder. It never calls Docker; the controllers of the children do.
 //! - **Triggered by** changes of the App and of its children.
-//! - **Updates** only once every new image is present, so that the old containers keep running until then. It
+//! - **Updates** in a transaction that puts back the old version and its data if the new one fails (`update`). It
 //!   deletes data only if the App itself is deleted with `dataPolicy: Delete`.
 //! - **On an invalid compose file** the status shows `InvalidSpec` with every problem, and the app keeps
 //!   running as it was last admitted. Otherwise the status shows the worst problem of the children.
@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use futures::stream::BoxStream;
-use hearth_backends::Volumes;
+use hearth_backends::{Snapshots, Volumes};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusEvent, StatusReport, StepContext,
     StepError, Trigger, Unavailable, Watch, Watches,
@@ -24,6 +24,7 @@ use hearth_meta::labels;
 
 use crate::route::app_access::has_new_host;
 use crate::typed::TypedObjects;
+use update::observe::NotesByApp;
 
 mod admission;
 mod address;
@@ -38,9 +39,11 @@ mod service;
 mod grants;
 mod image_pins;
 mod image_volumes;
-mod image_update;
 mod renamed_folders;
+mod step;
 mod plan;
+mod stop;
+mod update;
 mod teardown;
 mod act;
 mod status;
@@ -48,9 +51,10 @@ mod status;
 pub use admission::{compose_warnings, validate_inline_compose};
 pub use available::{Finding, Findings};
 pub use observe::AppObservation;
-pub use plan::AppStep;
 pub use record::{RECORD, Record};
 pub use settings::AppSettings;
+pub use step::AppStep;
+pub use update::{AppOutline, outline, snapshot_for_rollback};
 
 /// How many apps are installed or updated at once, so that a slow disk is not overloaded.
 pub const INSTALL_SLOTS: usize = 3;
@@ -59,18 +63,22 @@ pub struct AppController {
     store: Store,
     typed: TypedObjects,
     volumes: Arc<dyn Volumes>,
+    snapshots: Arc<dyn Snapshots>,
     settings: AppSettings,
     findings: Findings,
+    notes: NotesByApp,
 }
 
 impl AppController {
-    pub fn new(store: Store, volumes: Arc<dyn Volumes>) -> Self {
+    pub fn new(store: Store, volumes: Arc<dyn Volumes>, snapshots: Arc<dyn Snapshots>) -> Self {
         Self {
             store,
             typed: TypedObjects::default(),
             volumes,
-            settings: AppSettings::default(),
+            snapshots,
             findings: Findings::default(),
+            notes: NotesByApp::default(),
+            settings: AppSettings::default(),
         }
     }
 
@@ -94,7 +102,7 @@ impl Controller for AppController {
     const NAME: &'static str = "app";
 
     fn watches(&self) -> Watches {
-        let kinds = ["Image", "Container", "Network", "Volume", "Route", "MdnsName", "Revision"];
+        let kinds = ["Image", "Container", "Network", "Volume", "Route", "MdnsName", "Revision", "Snapshot"];
         let related = kinds.map(|kind| Watch::new(kind, apps_of_child).if_changed(is_relevant_change));
         let granted = Watch::new("App", apps_that_may_call).if_changed(has_new_host);
         Watches { owned: Vec::new(), related: related.into_iter().chain([granted]).collect() }
@@ -111,7 +119,9 @@ impl Controller for AppController {
 
     async fn observe(&self, desired: &[Desired<App>]) -> Result<AppObservation, Unavailable> {
         match desired.first() {
-            Some(desired) => self.observe_app(desired).await,
+            Some(desired) => {
+                self.observe_app(desired).await.inspect_err(|_| self.notes.forget(desired.uid()))
+            }
             None => Err(Unavailable("no App to observe".into())),
         }
     }
@@ -156,8 +166,7 @@ impl Controller for AppController {
     }
 
     fn status_events(&self, before: Option<&AppStatus>, after: &AppStatus) -> Vec<StatusEvent> {
-        let before = before.and_then(|before| before.image_update.as_ref());
-        image_update::event(before, after.image_update.as_ref()).into_iter().collect()
+        update::report::event(before, after).into_iter().collect()
     }
 }
 

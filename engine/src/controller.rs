@@ -172,11 +172,15 @@ pub trait Controller: Send + Sync + 'static {
 
 /// Hash of a spec, in hexadecimal. Equal specs have equal hashes.
 pub fn spec_hash<T: serde::Serialize>(spec: &T) -> String {
-    use sha2::{Digest, Sha256};
     // Through `Value`, whose maps are sorted, so that the order of fields in a struct does not matter.
     let value = serde_json::to_value(spec).unwrap_or_default();
-    let text = serde_json::to_vec(&value).unwrap_or_default();
-    crate::store::hex(&Sha256::digest(text)[..16])
+    content_hash(&serde_json::to_vec(&value).unwrap_or_default())
+}
+
+/// Hash of some bytes, in hexadecimal.
+pub fn content_hash(bytes: &[u8]) -> String {
+    use sha2::{Digest, Sha256};
+    crate::store::hex(&Sha256::digest(bytes)[..16])
 }
 
 /// The desired state of one object.

@@ -1,6 +1,7 @@
 //! Carries out one step on the store or on the app's files.
 
 use futures::future::join_all;
+use hearth_backends::BackendError;
 use hearth_engine::controller::{Desired, StepError};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
@@ -10,18 +11,19 @@ use hearth_meta::labels::OWNER_UID;
 
 use super::observe::list_children;
 use super::record::{RECORD, deletion_record};
-use super::{AppController, AppStep};
+use super::update::journal::Journal;
+use super::{AppController, AppObservation, AppStep};
 use crate::errors::step_error;
 
 impl AppController {
     pub(super) async fn execute(&self, step: &AppStep, desired: &Desired<App>) -> Result<(), StepError> {
         match step {
             AppStep::SaveFiles | AppStep::SaveRecord { .. } => {
-                let observed = self.observe_app(desired).await;
-                let observed = observed
-                    .map_err(|error| StepError::new(Reason::BackendUnavailable, error.to_string()))?;
+                let observed = self.observe_again(desired).await?;
                 self.volumes.save_files(desired.uid(), &observed.files).await.map_err(step_error)
             }
+            AppStep::Decide(journal) => self.save_journal(journal, desired).await,
+            AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
             AppStep::RecordDeletion => self.record_deletion(desired).await,
             AppStep::Rename { local_name } => self.rename(desired, local_name.clone()).await,
             AppStep::RemoveFiles => self.volumes.remove_files(desired.uid()).await.map_err(step_error),
@@ -35,6 +37,35 @@ impl AppController {
                 self.delete(Key::new(kind, namespace, name), uid).await
             }
         }
+    }
+
+    async fn observe_again(&self, desired: &Desired<App>) -> Result<AppObservation, StepError> {
+        let observed = self.observe_app(desired).await;
+        observed.map_err(|error| StepError::new(Reason::BackendUnavailable, error.to_string()))
+    }
+
+    /// Also saves the recovery record if it can, so that it names the Snapshots that the journal relies on.
+    async fn save_journal(&self, journal: &Journal, desired: &Desired<App>) -> Result<(), StepError> {
+        let observed = self.observe_again(desired).await?;
+        let mut files = if observed.files_saved && !desired.deleting {
+            observed.files
+        } else {
+            self.volumes.load_files(desired.uid()).await.map_err(step_error)?.unwrap_or_default()
+        };
+        journal.write(&observed.updates.sources, &mut files);
+        self.volumes.save_files(desired.uid(), &files).await.map_err(step_error)
+    }
+
+    async fn check_space(&self, paths: &[String], desired: &Desired<App>) -> Result<(), StepError> {
+        let space = match self.snapshots.measure(desired.uid(), paths).await {
+            Ok(estimate) => estimate.shortage().map_or(Ok(()), Err),
+            Err(error @ (BackendError::Unavailable(_) | BackendError::Failed(_))) => {
+                return Err(step_error(error));
+            }
+            Err(error) => Err(format!("The app's data cannot be copied: {error}")),
+        };
+        self.notes.record_space(desired.uid(), space);
+        Ok(())
     }
 
     /// Keeps a name that a person has chosen meanwhile.

@@ -79,7 +79,7 @@ fn waiting_page(rendering: &Rendering<'_>, children: &Children) -> Splash {
     // The main service may only wait for the child that has failed.
     let has_failed = children.all.iter().any(|child| {
         matches!(child.summary(), Some(Summary::Failed | Summary::NeedsYou))
-            && child.object.kind != "Route"
+            && !["Route", "Snapshot"].contains(&child.object.kind.as_str())
             && !child.object.is_terminating()
     });
     match rendering.app().spec.state {

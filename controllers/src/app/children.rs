@@ -8,7 +8,7 @@ use hearth_engine::controller::Unavailable;
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::network::Subnet;
 use hearth_kinds::route::ANY_PORT;
-use hearth_kinds::{Container, Image, MdnsName, Network, Revision, Route, Volume};
+use hearth_kinds::{Container, Image, MdnsName, Network, Revision, Route, Snapshot, Volume};
 use hearth_meta::{CommonStatus, HasCommonStatus, Reason, Resource, Summary};
 
 use super::render::Rendering;
@@ -26,6 +26,7 @@ pub(super) struct Children {
     pub(super) routes: Vec<Arc<Route>>,
     pub(super) mdns_names: Vec<Arc<MdnsName>>,
     pub(super) revisions: Vec<Arc<Revision>>,
+    pub(super) snapshots: Vec<Arc<Snapshot>>,
 }
 
 /// A child of any kind.
@@ -56,6 +57,7 @@ impl Children {
                 "Route" => add(&mut children.routes, &object, typed)?,
                 "MdnsName" => add(&mut children.mdns_names, &object, typed)?,
                 "Revision" => add(&mut children.revisions, &object, typed)?,
+                "Snapshot" => add(&mut children.snapshots, &object, typed)?,
                 _ => None,
             };
             children.all.push(Child { object, status });
@@ -88,13 +90,29 @@ impl Children {
         named(&self.containers, name)
     }
 
+    pub(super) fn snapshot(&self, name: &str) -> Option<&Snapshot> {
+        named(&self.snapshots, name)
+    }
+
+    pub(super) fn has_snapshot_of(&self, revision: &str) -> bool {
+        self.snapshots.iter().any(|snapshot| snapshot.spec.revision == revision)
+    }
+
+    /// Whether the stored children are the declared ones.
+    pub(super) fn are_applied(&self, declared: &[Object]) -> bool {
+        declared.iter().all(|declared| {
+            let stored = self.find(&declared.kind, declared.name());
+            stored.is_some_and(|stored| matches_declared(declared, &stored.object))
+        })
+    }
+
     /// The children that keep the app from being ready: those that are not ready themselves, and those that
     /// are still needed but are being deleted.
     pub(super) fn unready(&self, rendering: &Rendering<'_>) -> Vec<&Child> {
         let is_unready = |child: &&Child| match child.object.kind.as_str() {
-            "Revision" => false,
-            // Only unused images are deleted.
-            "Image" if child.object.is_terminating() => false,
+            "Revision" | "Snapshot" => false,
+            // The app runs without the images of other versions.
+            "Image" if child.object.is_terminating() || !rendering.contains(&child.object) => false,
             _ if child.object.is_terminating() => rendering.contains(&child.object),
             "MdnsName" => !self.is_name_settled(child),
             _ => child.summary() != Some(Summary::Ready),

@@ -1,16 +1,15 @@
 //! Which exact image each service runs.
 //!
 //! A container keeps the digest that it was declared with, even if the tag now names another image on this
-//! machine. The tag is resolved again only if a person requests it (see `image_update`) or the pinned image is
-//! lost. Otherwise an update is a new reference in the compose file.
+//! machine. Only an update resolves the tag again.
 
 use std::collections::BTreeMap;
 
-use hearth_kinds::{Container, Image, ImageStatus};
+use hearth_charts::admit::Service;
+use hearth_kinds::ImageStatus;
 use hearth_meta::{ObjectRef, Summary};
 
 use super::children::Children;
-use super::image_update::are_tags_pulled;
 use super::render::Rendering;
 use crate::typed::ResourceExt;
 
@@ -36,7 +35,6 @@ pub(super) fn known_image_pins(
 ) -> (ImagePins, Vec<ObjectRef>) {
     let mut pins = ImagePins::new();
     let mut missing = Vec::new();
-    let is_update = are_tags_pulled(rendering, children);
     for service in rendering.services() {
         let name = rendering.image_name(service);
         let image = children.image(&name);
@@ -44,9 +42,10 @@ pub(super) fn known_image_pins(
         let declared = children
             .container(&rendering.container_name(&service.name))
             .filter(|container| container.spec.image.image == name)
-            .filter(|container| !is_update && !has_lost_image(container, image))
             .map(|container| container.spec.image.digest.as_str());
-        match (image, declared.or(resolved)) {
+        let recorded =
+            rendering.version.pinned_image(&service.name).and_then(|image| image.digest.as_deref());
+        match (image, recorded.or(declared).or(resolved)) {
             (_, Some(pin)) => drop(pins.insert(service.name.clone(), pin.to_owned())),
             (Some(image), None) => missing.push(image.reference()),
             (None, None) => {}
@@ -55,8 +54,15 @@ pub(super) fn known_image_pins(
     (pins, missing)
 }
 
+/// Whether a service's image can change without a change of the compose file.
+pub(super) fn has_moving_tag(service: &Service) -> bool {
+    !service.image.contains('@')
+}
+
 /// Whether a container waits for its image although the tag is present: then the pinned image was removed.
-fn has_lost_image(container: &Container, image: Option<&Image>) -> bool {
+pub(super) fn has_lost_image(rendering: &Rendering<'_>, service: &Service, children: &Children) -> bool {
+    let Some(container) = children.container(&rendering.container_name(&service.name)) else { return false };
+    let image = children.image(&rendering.image_name(service));
     let Some(image) = image.filter(|image| image.summary() == Some(Summary::Ready)) else { return false };
     let mut blocked_by = container.status.iter().flat_map(|status| &status.common.blocked_by);
     container.summary() == Some(Summary::Waiting)

@@ -7,6 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::{Component, Path, PathBuf};
 
 use hearth_charts::admit::{DataMount, Service};
+use hearth_kinds::ImageStatus;
 
 use super::children::Children;
 use super::grants::is_for;
@@ -82,8 +83,14 @@ pub(super) fn unmounted_data(
 /// The paths at which the image of a service keeps data. A job keeps none.
 fn declared_paths(rendering: &Rendering<'_>, children: &Children, service: &Service) -> BTreeSet<String> {
     let image = children.image(&rendering.image_name(service)).filter(|_| !service.job);
-    let declared =
-        image.and_then(|image| image.status.as_ref()).into_iter().flat_map(|status| &status.volumes);
+    let status = image.and_then(|image| image.status.as_ref());
+    if let Some(pinned) = rendering.version.pinned_image(&service.name)
+        && pinned.digest.as_deref() != status.and_then(ImageStatus::pinned_id)
+    {
+        // The tag names another image by now.
+        return pinned.volumes.iter().cloned().collect();
+    }
+    let declared = status.into_iter().flat_map(|status| &status.volumes);
     let is_data = |path: &PathBuf| {
         path.is_absolute()
             && path.parent().is_some()

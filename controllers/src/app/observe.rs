@@ -19,6 +19,8 @@ use super::children::Children;
 use super::image_volumes::image_mounts;
 use super::record::{RECORD, belongs_to_existing_app, has_same_source, read_app, reconcile_request, record};
 use super::render::Rendering;
+use super::update::observe::UpdateObservation;
+use super::update::version::Version;
 use super::{AppController, AppSettings};
 use crate::completed_jobs::{self, COMPLETED_JOBS_FILE, CompletedJob, CompletedJobs};
 use crate::errors::unavailable;
@@ -30,7 +32,7 @@ pub(super) type Files = BTreeMap<String, Vec<u8>>;
 /// Observed state of an app.
 #[derive(Debug)]
 pub struct AppObservation {
-    /// The current source or, if that is rejected, the one that was admitted last.
+    /// The source that should run now. It differs from the spec if that is rejected, held back or not reached yet.
     pub(super) source: Option<Source>,
     /// Why the current source is rejected; empty if it is admitted.
     pub(super) problems: Vec<Problem>,
@@ -48,25 +50,34 @@ pub struct AppObservation {
     pub(super) settings: AppSettings,
     /// The hosts of other apps that this one may call.
     pub(super) granted_hosts: Vec<String>,
+    pub(super) updates: UpdateObservation,
 }
 
 /// An admitted source.
-#[derive(Debug)]
+#[derive(Clone, Debug)]
 pub(super) struct Source {
     /// The app with the spec that was admitted.
     pub(super) desired: Desired<App>,
     pub(super) admitted: AdmittedApp,
     /// Keyed hashes of the package files that services mount, by path.
     pub(super) hashes: BTreeMap<String, String>,
+    pub(super) version: Version,
+    /// Whether it comes from the kept sources instead of the spec.
+    pub(super) is_kept: bool,
 }
 
 impl Source {
+    pub(super) fn new(desired: Desired<App>, admitted: AdmittedApp) -> Self {
+        Self { desired, admitted, hashes: BTreeMap::new(), version: Version::default(), is_kept: false }
+    }
+
     pub(super) fn rendering<'a>(&'a self, children: &'a Children) -> Rendering<'a> {
-        let Self { desired, admitted, hashes } = self;
+        let Self { desired, admitted, hashes, version, .. } = self;
         let subnet = children.subnet(desired.name());
         let mut rendering = Rendering {
             desired,
             admitted,
+            version,
             hashes,
             subnet,
             granted_hosts: &[],
@@ -82,8 +93,19 @@ impl Source {
 impl AppObservation {
     /// `None` if no source was ever admitted.
     pub(super) fn rendering(&self) -> Option<Rendering<'_>> {
-        let source = self.source.as_ref()?;
-        Some(Rendering { granted_hosts: &self.granted_hosts, ..source.rendering(&self.children) })
+        self.source.as_ref().map(|source| self.render(source))
+    }
+
+    pub(super) fn render<'a>(&'a self, source: &'a Source) -> Rendering<'a> {
+        Rendering { granted_hosts: &self.granted_hosts, ..source.rendering(&self.children) }
+    }
+
+    /// The source that runs once a pending update has succeeded.
+    pub(super) fn next_source(&self) -> Option<&Source> {
+        let declared = self.updates.declared.as_ref();
+        declared
+            .filter(|declared| !self.updates.journal.holds_source(&declared.version))
+            .or(self.source.as_ref())
     }
 }
 
@@ -99,19 +121,23 @@ impl AppController {
             false => self.declared_files(desired, saved.as_ref(), &objects).await?,
         };
         let children = Children::read(objects, &self.typed)?;
-        let mut observed = evaluate(desired, declared, saved, children, &self.settings);
+        let mut observed = evaluate(desired, declared, saved.clone(), children, &self.settings);
         observed.granted_hosts = granted_hosts(&self.store, desired.namespace(), &desired.object);
         // Orphaned children keep using the files.
         observed.has_files &= !is_orphaning;
         if let Some(source) = &mut observed.source {
-            // The hash is keyed, so that nobody can guess the content of a file from its hash in the
-            // Container's spec.
-            let services = source.admitted.services.iter();
-            let paths = services.flat_map(|service| &service.files).filter_map(|file| file.package_path());
-            let hash = |path: &str| Some((path.to_owned(), self.store.keyed_hash(observed.files.get(path)?)));
-            source.hashes = paths.filter_map(hash).collect();
+            self.hash_mounted_files(source, &observed.files);
         }
+        self.observe_updates(desired, &saved.unwrap_or_default(), &mut observed)?;
         Ok(observed)
+    }
+
+    /// The hash is keyed, so that nobody can guess the content of a file from its hash in the Container's spec.
+    pub(super) fn hash_mounted_files(&self, source: &mut Source, files: &Files) {
+        let services = source.admitted.services.iter();
+        let paths = services.flat_map(|service| &service.files).filter_map(|file| file.package_path());
+        let hash = |path: &str| Some((path.to_owned(), self.store.keyed_hash(files.get(path)?)));
+        source.hashes = paths.filter_map(hash).collect();
     }
 
     /// The app's own files as they are written, and the recovery record. A package is copied when the app is
@@ -143,7 +169,7 @@ impl AppController {
 
 /// Whether the app is deleted without its children, except for its address. They keep its label, keep using its
 /// folder, and become its children again if it is recovered.
-fn is_orphaning(desired: &Desired<App>) -> bool {
+pub(super) fn is_orphaning(desired: &Desired<App>) -> bool {
     let mut finalizers = desired.object.metadata.finalizers.iter().flatten();
     desired.deleting && finalizers.any(|finalizer| finalizer == ORPHAN_FINALIZER)
 }
@@ -167,6 +193,7 @@ pub(super) fn evaluate(
         children,
         settings: settings.clone(),
         granted_hosts: Vec::new(),
+        updates: UpdateObservation::default(),
     };
     if desired.deleting {
         return without_source;
@@ -176,7 +203,7 @@ pub(super) fn evaluate(
         .and_then(|files| admit_app(&desired.object, &files, settings).map(|admitted| (files, admitted)))
     {
         Ok((mut files, admitted)) => {
-            let source = Source { desired: desired.clone(), admitted, hashes: BTreeMap::new() };
+            let source = Source::new(desired.clone(), admitted);
             add_completed_jobs(&mut files, saved.as_ref(), &source, &without_source.children);
             AppObservation {
                 files_saved: saved.as_ref().is_some_and(|saved| has_same_source(saved, &files)),
@@ -198,8 +225,13 @@ pub(super) fn evaluate(
     }
 }
 
-/// Writes which jobs have completed: from the status of their Containers, or else from the saved file.
-fn add_completed_jobs(files: &mut Files, saved: Option<&Files>, source: &Source, children: &Children) {
+/// Writes which jobs have completed: from the status of their Containers, a kept version, or else the saved file.
+pub(super) fn add_completed_jobs(
+    files: &mut Files,
+    saved: Option<&Files>,
+    source: &Source,
+    children: &Children,
+) {
     // The copy of a package still contains the saved file.
     files.remove(COMPLETED_JOBS_FILE);
     let Ok(before) = saved.map_or_else(|| Ok(CompletedJobs::new()), completed_jobs::parse) else {
@@ -213,7 +245,10 @@ fn add_completed_jobs(files: &mut Files, saved: Option<&Files>, source: &Source,
     let jobs: CompletedJobs = names
         .filter_map(|name| {
             let job = children.container(&name).and_then(completed_job);
-            Some((name.clone(), job.or_else(|| before.get(&name).cloned())?))
+            Some((
+                name.clone(),
+                job.or_else(|| source.version.jobs.get(&name).or(before.get(&name)).cloned())?,
+            ))
         })
         .collect();
     if !jobs.is_empty() {
@@ -237,18 +272,27 @@ pub(super) fn is_package_copy_current(app: &App, saved: &Files) -> bool {
     })
 }
 
-/// The source in the saved files. Its name and whether the app runs are still decided by the current spec.
-fn last_admitted(desired: &Desired<App>, saved: &Files, settings: &AppSettings) -> Option<Source> {
+/// The source in the saved files. Its name, its access and whether the app runs are still decided by the current spec.
+pub(super) fn last_admitted(desired: &Desired<App>, saved: &Files, settings: &AppSettings) -> Option<Source> {
     let mut app = App::clone(&desired.object);
-    app.spec =
-        AppSpec { state: app.spec.state, local_name: app.spec.local_name.take(), ..read_app(saved)?.spec };
+    let before = read_app(saved)?;
+    let annotations = app.metadata.annotations.get_or_insert_default();
+    annotations.remove(labels::PACKAGE_VERSION);
+    annotations.extend(before.metadata.annotations.into_iter().flatten());
+    app.spec = AppSpec {
+        state: app.spec.state,
+        local_name: app.spec.local_name.take(),
+        access: app.spec.access.take(),
+        ..before.spec
+    };
     let admitted = admit_app(&app, saved, settings).ok()?;
     let desired = Desired { object: Arc::new(app), ..desired.clone() };
-    Some(Source { desired, admitted, hashes: BTreeMap::new() })
+    Some(Source::new(desired, admitted))
 }
 
 /// Kinds of children in the namespace of the app.
-const NAMESPACED_KINDS: [&str; 6] = ["Container", "Network", "Volume", "Route", "MdnsName", "Revision"];
+const NAMESPACED_KINDS: [&str; 7] =
+    ["Container", "Network", "Volume", "Route", "MdnsName", "Revision", "Snapshot"];
 
 /// The objects that name the app as their owner or carry its uid as a label. Images are cluster-scoped and
 /// have only the label; other children may have lost one of the two when a person replaced them.

@@ -1,15 +1,15 @@
 //! Plans the child objects of an app, one step at a time.
 //!
 //! In this order: apply who may open it and stop what should be stopped, whatever else is wrong;
-//! save the app's files; delete unused
+//! advance an update; save the app's files; delete unused
 //! images, which cancels their pull; create the network and a page that says the app is starting; wait for
 //! every image; change the containers; switch the address to the app; save the recovery record.
 
 use hearth_engine::Object;
 use hearth_engine::controller::{Comparison, Desired, Plan, Step, Wait, join_problems, spec_hash};
 use hearth_kinds::route::{RouteMode, Splash};
-use hearth_kinds::{App, Container, ContainerSpec, DataPolicy, Power, Route, RouteSpec};
-use hearth_meta::{FieldDiff, ObjectMeta, Reason, Resource};
+use hearth_kinds::{App, DataPolicy, Power};
+use hearth_meta::{FieldDiff, Reason};
 
 use super::address::{declared_route, route_without_images, routes_with_new_access};
 use super::children::{Children, matches_declared};
@@ -18,31 +18,16 @@ use super::observe::AppObservation;
 use super::record::RECORD;
 use super::renamed_folders::abandoned_data;
 use super::render::{Rendering, versioned_spec};
-use super::{local_name, teardown};
+use super::step::{AppStep, delete};
+use super::stop::stop;
+use super::update::images::needed_images;
+use super::{local_name, teardown, update};
 use crate::typed::ResourceExt;
 
 /// Placeholder for the digest of an image that is not pulled yet, in a preview.
 const UNKNOWN_DIGEST: &str = "sha256:0000000000000000000000000000000000000000000000000000000000000000";
 /// How many revisions of an app are kept.
 const MAX_REVISIONS: usize = 10;
-
-#[derive(Clone, Debug, PartialEq)]
-pub enum AppStep {
-    /// Writes the app's files into its instance folder.
-    SaveFiles,
-    /// Writes the list of children into the recovery record. The hash makes a new record a new step.
-    SaveRecord { hash: String },
-    /// Marks the app as deleted in the recovery record, so that recovery does not bring it back.
-    RecordDeletion,
-    /// Writes `spec.localName`, because another device has the first name of the app.
-    Rename { local_name: String },
-    /// Creates or updates these children, in this order.
-    Apply(Vec<Object>),
-    /// Deletes a child if it still has this uid.
-    Delete { kind: String, name: String, uid: String },
-    /// Deletes the app's files from its instance folder.
-    RemoveFiles,
-}
 
 pub(super) fn compare(desired: &Desired<App>, observed: &AppObservation) -> Comparison {
     if desired.deleting {
@@ -62,6 +47,9 @@ pub(super) fn compare(desired: &Desired<App>, observed: &AppObservation) -> Comp
             differences.push(FieldDiff::new(field, Some("as declared".into()), stored));
         }
     }
+    if observed.updates.journal.transaction.is_some() && desired.object.spec.state == Power::Running {
+        differences.push(FieldDiff::new("update", Some("finished".into()), Some("in progress".into())));
+    }
     if !observed.problems.is_empty() {
         let admitted = "the last valid version".to_owned();
         differences.push(FieldDiff::new("spec", Some("as declared".into()), Some(admitted)));
@@ -76,7 +64,11 @@ pub(super) fn desired_hash(desired: &Desired<App>, observed: &AppObservation) ->
         let children = declared_children(&rendering, &pins);
         Some(children.iter().map(|child| (child.key().to_string(), child.spec().clone())).collect::<Vec<_>>())
     });
-    spec_hash(&(&desired.object.spec, rendered))
+    match &observed.updates.journal.transaction {
+        // What a transaction does to the children is no drift.
+        Some(transaction) => spec_hash(&(&desired.object.spec, rendered, transaction)),
+        None => spec_hash(&(&desired.object.spec, rendered)),
+    }
 }
 
 /// The children whose spec follows from the app alone. The Route also depends on which containers are ready.
@@ -119,6 +111,11 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
         // Stopping needs neither an image nor a valid compose file.
         return Plan::steps(stops);
     }
+    update::plan(desired, observed).unwrap_or_else(|| plan_source(observed))
+}
+
+/// Makes the children match the source that should run now.
+pub(super) fn plan_source(observed: &AppObservation) -> Plan<AppStep> {
     let plan = observed.rendering().map(|rendering| plan_children(&rendering, observed));
     match plan {
         Some(plan) if observed.problems.is_empty() || !plan.steps.is_empty() => plan,
@@ -127,30 +124,10 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
     }
 }
 
-/// Stops an app that should not run: its address first, then its containers.
-fn stop(desired: &Desired<App>, children: &Children) -> Vec<AppStep> {
-    if desired.object.spec.state != Power::Stopped {
-        return Vec::new();
-    }
-    let stop_route = |route: &Route| {
-        let (mode, splash) = (RouteMode::Splash, Some(Splash::Stopped));
-        let spec = RouteSpec { mode, splash, upstream: None, ..route.spec.clone() };
-        (spec != route.spec).then(|| apply_one(&Route { spec, ..route.clone() }))
-    };
-    let stop_container = |container: &Container| {
-        let spec = ContainerSpec { power: Power::Stopped, ..container.spec.clone() };
-        (spec != container.spec).then(|| apply_one(&Container { spec, ..container.clone() }))
-    };
-    let routes = children.routes.iter().filter(|route| !route.is_terminating());
-    let containers = children.containers.iter().filter(|container| !container.is_terminating());
-    let routes = routes.filter_map(|route| stop_route(route));
-    routes.chain(containers.filter_map(|container| stop_container(container))).collect()
-}
-
 fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<AppStep> {
     let children = &observed.children;
     let abandoned = abandoned_data(rendering, children);
-    if !abandoned.is_empty() {
+    if !abandoned.is_empty() && !observed.source.as_ref().is_some_and(|source| source.is_kept) {
         // The app would start without its data. The user has to decide.
         return Plan::blocked(Reason::InvalidSpec, abandoned.join("; "));
     }
@@ -161,7 +138,7 @@ fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<A
     if let Some(local_name) = local_name::fallback(rendering, children, &observed.settings.machine_name) {
         return Plan::steps(vec![AppStep::Rename { local_name }]);
     }
-    let preparation = prepare(rendering, children);
+    let preparation = prepare(rendering, observed);
     if !preparation.is_empty() {
         return Plan::steps(preparation);
     }
@@ -180,7 +157,7 @@ fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<A
         return wait_for_children(rendering, children);
     }
     let mut steps = delete_removed_services(&containers, children);
-    steps.extend(update_revisions(rendering, children, &pins, &containers));
+    steps.extend(update_revisions(rendering, observed, &pins, &containers));
     steps.extend(apply_changed(&containers, children));
     // After all Containers, because their users and images decide how a data directory is created.
     steps.extend(apply_changed(&rendering.volumes(), children));
@@ -188,10 +165,12 @@ fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<A
     let holds_slot = rendering.app().spec.state == Power::Running
         && (steps.iter().any(|step| installs(step, children)) || children.any_container_starting());
     if steps.is_empty() {
-        steps.extend(update_route(rendering, children));
+        steps.extend(update_route(rendering, observed));
     }
     if steps.is_empty() && !observed.record_saved {
-        steps.push(AppStep::SaveRecord { hash: spec_hash(&observed.files.get(RECORD)) });
+        steps.push(AppStep::SaveRecord {
+            hash: spec_hash(&(observed.files.get(RECORD), &observed.updates.journal)),
+        });
     }
     if !steps.is_empty() {
         return Plan { holds_slot, ..Plan::steps(steps) };
@@ -221,18 +200,22 @@ pub(super) fn preview(desired: &Desired<App>, observed: &AppObservation) -> Vec<
         return teardown::plan(desired, observed).steps;
     }
     let stops = stop(desired, children);
-    let Some(rendering) = observed.rendering().filter(|_| stops.is_empty()) else { return stops };
+    let Some(rendering) =
+        observed.next_source().filter(|_| stops.is_empty()).map(|source| observed.render(source))
+    else {
+        return stops;
+    };
     let mut pins = known_image_pins(&rendering, children).0;
     for service in rendering.services() {
         pins.entry(service.name.clone()).or_insert_with(|| UNKNOWN_DIGEST.to_owned());
     }
     let mut containers = rendering.containers(&pins);
     containers.iter_mut().for_each(|container| refer_to_existing_image(container, children));
-    let mut steps = prepare(&rendering, children);
+    let mut steps = prepare(&rendering, observed);
     steps.extend(delete_removed_services(&containers, children));
     steps.extend(apply_changed(&rendering.volumes(), children));
     steps.extend(apply_changed(&containers, children));
-    steps.extend(update_route(&rendering, children));
+    steps.extend(update_route(&rendering, observed));
     steps
 }
 
@@ -248,8 +231,8 @@ fn refer_to_existing_image(container: &mut Object, children: &Children) {
 }
 
 /// Everything that can be done before the images are present.
-fn prepare(rendering: &Rendering<'_>, children: &Children) -> Vec<AppStep> {
-    let images = rendering.images();
+fn prepare(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<AppStep> {
+    let (children, images) = (&observed.children, needed_images(observed));
     let is_declared = |name: &str| images.iter().any(|image| image.name() == name);
     let is_used = |name: &str| children.containers.iter().any(|container| container.spec.image.image == name);
     // While containers are being replaced, the images that are present stay: a user who reverts the update
@@ -280,7 +263,7 @@ fn delete_removed_services(declared: &[Object], children: &Children) -> Vec<AppS
     removed.map(|stored| delete("Container", &stored.metadata)).collect()
 }
 
-fn apply_changed(declared: &[Object], children: &Children) -> Vec<AppStep> {
+pub(super) fn apply_changed(declared: &[Object], children: &Children) -> Vec<AppStep> {
     let is_changed = |child: &&Object| match children.find(&child.kind, child.name()) {
         // A child that is being deleted is created again later.
         Some(stored) => !stored.object.is_terminating() && !matches_declared(child, &stored.object),
@@ -301,10 +284,11 @@ fn installs(step: &AppStep, children: &Children) -> bool {
 /// Creates the Revision of the current version and deletes the oldest ones.
 fn update_revisions(
     rendering: &Rendering<'_>,
-    children: &Children,
+    observed: &AppObservation,
     pins: &ImagePins,
     containers: &[Object],
 ) -> Vec<AppStep> {
+    let children = &observed.children;
     let mut revisions: Vec<_> = children.revisions.iter().collect();
     revisions.sort_by_key(|revision| revision.spec.number);
     let current = rendering.revision_name(pins, containers);
@@ -315,13 +299,21 @@ fn update_revisions(
     }
     let surplus = revisions.len().saturating_sub(MAX_REVISIONS);
     let oldest = revisions.iter().take(surplus);
-    let deleted = oldest.filter(|revision| revision.name() != current && !revision.is_terminating());
+    let fallback = observed.updates.journal.current.as_ref().and_then(|version| version.revision.as_deref());
+    let is_needed = |name: &str| name == current || Some(name) == fallback || children.has_snapshot_of(name);
+    let deleted = oldest.filter(|revision| !is_needed(revision.name()) && !revision.is_terminating());
     steps.extend(deleted.map(|revision| delete("Revision", &revision.metadata)));
     steps
 }
 
-fn update_route(rendering: &Rendering<'_>, children: &Children) -> Vec<AppStep> {
-    let declared = declared_route(rendering, children);
+fn update_route(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<AppStep> {
+    let children = &observed.children;
+    let declared =
+        if observed.updates.journal.keeps_app_closed() && rendering.app().spec.state == Power::Running {
+            rendering.route(RouteMode::Splash, Splash::Updating)
+        } else {
+            declared_route(rendering, children)
+        };
     let is_declared = |name: &str| declared.as_ref().is_some_and(|route| route.name() == name);
     let routes = children.routes.iter();
     let removed = routes.filter(|stored| !stored.is_terminating() && !is_declared(stored.name()));
@@ -331,55 +323,4 @@ fn update_route(rendering: &Rendering<'_>, children: &Children) -> Vec<AppStep> 
     steps.extend(unused.map(|stored| delete("MdnsName", &stored.metadata)));
     steps.extend(apply_changed(declared.as_slice(), children));
     steps
-}
-
-pub(super) fn delete(kind: &str, metadata: &ObjectMeta) -> AppStep {
-    let name = metadata.name.clone().unwrap_or_default();
-    AppStep::Delete { kind: kind.to_owned(), name, uid: metadata.uid.clone().unwrap_or_default() }
-}
-
-pub(super) fn apply_one<K: Resource>(child: &K) -> AppStep {
-    AppStep::Apply(vec![Object::from_typed(child)])
-}
-
-fn names(children: &[Object]) -> String {
-    children.iter().map(|child| format!("{} {}", child.kind, child.name())).collect::<Vec<_>>().join(", ")
-}
-
-impl Step for AppStep {
-    fn description(&self) -> String {
-        match self {
-            Self::SaveFiles => "Save the app's files".into(),
-            Self::SaveRecord { .. } => "Record the app's resources for recovery".into(),
-            Self::RecordDeletion => "Record the deletion of the app".into(),
-            Self::Rename { local_name } => format!("Change the address to {local_name}.local"),
-            Self::Apply(children) => format!("Apply {}", names(children)),
-            Self::Delete { kind, name, .. } => format!("Delete {kind} {name}"),
-            Self::RemoveFiles => "Delete the app's files".into(),
-        }
-    }
-
-    fn writes(&self) -> &[Object] {
-        match self {
-            Self::Apply(children) => children,
-            _ => &[],
-        }
-    }
-
-    fn event(&self) -> (&'static str, String) {
-        match self {
-            Self::SaveFiles => ("FilesSaved", "Saved the app's files".into()),
-            Self::SaveRecord { .. } => ("Recorded", "Recorded the app's resources for recovery".into()),
-            Self::RecordDeletion => ("DeletionRecorded", "Recorded the deletion of the app".into()),
-            Self::Rename { local_name } => (
-                "Renamed",
-                format!(
-                    "Changed the address to {local_name}.local, because another device has the first name"
-                ),
-            ),
-            Self::Apply(children) => ("Applied", format!("Applied {}", names(children))),
-            Self::Delete { kind, name, .. } => ("Deleted", format!("Deleted {kind} {name}")),
-            Self::RemoveFiles => ("FilesDeleted", "Deleted the app's files".into()),
-        }
-    }
 }

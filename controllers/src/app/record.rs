@@ -15,17 +15,21 @@ use hearth_meta::{OwnerReference, labels};
 use serde_json::{Map, Value, json};
 
 use super::observe::Files;
+use super::update::journal::is_journal_file;
 
 /// Path of the record in the instance folder.
 pub const RECORD: &str = ".hearth/app.json";
 
 /// The kinds of children in the record, in the order in which they are restored. Revisions and MdnsNames are
 /// rendered again.
-const RECORDED_KINDS: [&str; 5] = ["Image", "Network", "Volume", "Container", "Route"];
+const RECORDED_KINDS: [&str; 6] = ["Image", "Network", "Volume", "Snapshot", "Container", "Route"];
 
 /// Status fields that cannot be observed again, by kind.
-const RECORDED_STATUS: [(&str, &[&str]); 2] =
-    [("Volume", &["madeAt"]), ("Container", &["completedAt", "completedFor"])];
+const RECORDED_STATUS: [(&str, &[&str]); 3] = [
+    ("Volume", &["madeAt"]),
+    ("Snapshot", &["takenAt", "failure"]),
+    ("Container", &["completedAt", "completedFor"]),
+];
 
 const CHILDREN_FIELD: &str = "parts";
 const LINEAGE_FIELD: &str = "lineage";
@@ -130,9 +134,17 @@ pub(super) fn record(app: &App, lineage: &str, children: &[Arc<Object>]) -> Vec<
     });
     let annotations = app.metadata.annotations.iter().flatten();
     // The first shows whether the copy of a package is current; the second restores the link to the manifest
-    // file.
-    let kept = annotations
-        .filter(|(name, _)| [labels::RECONCILE_REQUESTED_AT, labels::DECLARED_IN].contains(&name.as_str()));
+    // file; the others name the installed package.
+    let kept = annotations.filter(|(name, _)| {
+        [
+            labels::RECONCILE_REQUESTED_AT,
+            labels::DECLARED_IN,
+            labels::PACKAGE_VERSION,
+            labels::PACKAGE_DIGEST,
+            labels::PACKAGE_ORIGIN,
+        ]
+        .contains(&name.as_str())
+    });
     let kept: BTreeMap<_, _> = kept.collect();
     if !kept.is_empty() {
         record["metadata"]["annotations"] = json!(kept);
@@ -189,10 +201,12 @@ pub(super) fn belongs_to_existing_app(files: &Files) -> bool {
     files.get(RECORD).and_then(|bytes| Record::parse(bytes).ok()).is_some_and(|record| !record.is_deleted)
 }
 
-/// Whether the saved files contain the same app files and spec. Their list of children may be older.
+/// Whether the saved files contain the same app files and spec. Their list of children and their journal may be
+/// older.
 pub(super) fn has_same_source(saved: &Files, desired: &Files) -> bool {
     let source = |files: &Files| {
         let mut files = files.clone();
+        files.retain(|path, _| !is_journal_file(path));
         let record = files.remove(RECORD).and_then(|record| serde_json::from_slice::<Value>(&record).ok());
         let app = record.map(|record| [record["metadata"].clone(), record["spec"].clone()]);
         (files, app)

@@ -1,6 +1,6 @@
 //! Renders an admitted compose file as child objects. Equal inputs give equal objects.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_charts::admit::{AdmittedApp, DataMount, Service};
 use hearth_engine::Object;
@@ -17,10 +17,10 @@ use kube::Resource;
 
 use super::address::MainPort;
 use super::grants::is_other_protocol;
-use super::image_pins::ImagePins;
-use super::image_update::{has_moving_tag, request};
+use super::image_pins::{ImagePins, has_moving_tag};
 use super::image_volumes::ImageMounts;
 use super::record::owner;
+use super::update::version::Version;
 use crate::image::pull_secrets;
 use crate::naming::{child_name, dns_label, image_name};
 
@@ -30,6 +30,7 @@ const MAX_NAME_LENGTH: usize = 63;
 pub(super) struct Rendering<'a> {
     pub(super) desired: &'a Desired<App>,
     pub(super) admitted: &'a AdmittedApp,
+    pub(super) version: &'a Version,
     /// Keyed hashes of the package files that services mount, by path.
     pub(super) hashes: &'a BTreeMap<String, String>,
     /// `None` until the app's network object exists.
@@ -100,25 +101,22 @@ impl<'a> Rendering<'a> {
         declared.map_or_else(|| MainPort::of_image(self.main_image, may_be_web), MainPort::Known)
     }
 
-    pub(super) fn images(&self) -> Vec<Object> {
-        let image = |service: &Service| {
-            let pull_requested_at = request(self.app()).filter(|_| has_moving_tag(service)).cloned();
-            let spec = ImageSpec {
-                reference: service.image.clone(),
-                pull_requested_at,
-                pull_secrets: pull_secrets(self.app()),
-                ..ImageSpec::default()
-            };
-            let mut image = Image::new(&self.image_name(service), spec);
-            let mut metadata = self.metadata(Some(&service.name));
-            // A cluster-scoped object cannot have an owner in a namespace; the label replaces it.
-            metadata.owner_references = None;
-            metadata.namespace = None;
-            metadata.name = image.metadata.name.take();
-            image.metadata = metadata;
-            Object::from_typed(&image)
+    /// The Image of a service, with or without the App's request to pull its tag again.
+    pub(super) fn image(&self, service: &Service, follows_requests: bool) -> Object {
+        let annotations = self.app().metadata.annotations.as_ref();
+        let request = annotations.and_then(|annotations| annotations.get(labels::PULL_REQUESTED_AT));
+        let pull_requested_at = request.filter(|_| follows_requests && has_moving_tag(service)).cloned();
+        let spec = ImageSpec {
+            reference: service.image.clone(),
+            pull_requested_at,
+            pull_secrets: pull_secrets(self.app()),
+            ..ImageSpec::default()
         };
-        self.services().iter().map(image).collect()
+        let mut image = self.child(Image::new(&self.image_name(service), spec), Some(&service.name));
+        // A cluster-scoped object cannot have an owner in a namespace; the label replaces it.
+        image.metadata.owner_references = None;
+        image.metadata.namespace = None;
+        image
     }
 
     pub(super) fn network(&self) -> Object {
@@ -130,13 +128,13 @@ impl<'a> Rendering<'a> {
         self.child(Network::new(self.desired.name(), spec), None)
     }
 
+    /// The paths of its Volumes.
+    pub(super) fn data_paths(&self) -> BTreeSet<&str> {
+        let mounts = self.services().iter().flat_map(|service| self.data_mounts(service));
+        mounts.map(|mount| mount.source.as_str()).collect()
+    }
+
     pub(super) fn volumes(&self) -> Vec<Object> {
-        let paths: std::collections::BTreeSet<&str> = self
-            .services()
-            .iter()
-            .flat_map(|service| self.data_mounts(service))
-            .map(|mount| mount.source.as_str())
-            .collect();
         let volume = |path: &str| {
             let spec = VolumeSpec {
                 instance: self.desired.uid().to_owned(),
@@ -148,7 +146,7 @@ impl<'a> Rendering<'a> {
             };
             self.child(Volume::new(&self.volume_name(path), spec), None)
         };
-        paths.into_iter().map(volume).collect()
+        self.data_paths().into_iter().map(volume).collect()
     }
 
     pub(super) fn containers(&self, pins: &ImagePins) -> Vec<Object> {
@@ -222,27 +220,24 @@ impl<'a> Rendering<'a> {
         mut child: K,
         service: Option<&str>,
     ) -> Object {
-        let name = child.meta_mut().name.take();
-        *child.meta_mut() = self.metadata(service);
-        child.meta_mut().name = name;
+        let mut metadata = child_metadata(self.desired, child.meta().name.as_deref().unwrap_or_default());
+        let service = service.map(|service| (labels::SERVICE.to_owned(), service.to_owned()));
+        metadata.labels.get_or_insert_default().extend(service);
+        *child.meta_mut() = metadata;
         let mut object = Object::from_typed(&child);
         object.body.remove("status");
         object
     }
+}
 
-    fn metadata(&self, service: Option<&str>) -> ObjectMeta {
-        let mut labels = BTreeMap::from([
-            (labels::APP.to_owned(), self.desired.name().to_owned()),
-            (labels::OWNER_UID.to_owned(), self.desired.uid().to_owned()),
-        ]);
-        labels.extend(service.map(|service| (labels::SERVICE.to_owned(), service.to_owned())));
-        let owner = owner(self.desired.name(), self.desired.uid());
-        ObjectMeta {
-            namespace: Some(self.desired.namespace().to_owned()),
-            labels: Some(labels),
-            owner_references: Some(vec![owner]),
-            ..ObjectMeta::default()
-        }
+pub(super) fn child_metadata(app: &Desired<App>, name: &str) -> ObjectMeta {
+    let labels = [(labels::APP, app.name()), (labels::OWNER_UID, app.uid())];
+    ObjectMeta {
+        name: Some(name.to_owned()),
+        namespace: Some(app.namespace().to_owned()),
+        labels: Some(labels.map(|(name, value)| (name.to_owned(), value.to_owned())).into()),
+        owner_references: Some(vec![owner(app.name(), app.uid())]),
+        ..ObjectMeta::default()
     }
 }
 

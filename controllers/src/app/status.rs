@@ -18,7 +18,8 @@ use super::image_pins::{ImagePins, image_pins};
 use super::image_volumes::unmounted_data;
 use super::observe::AppObservation;
 use super::render::Rendering;
-use super::{image_update, local_name};
+use super::update::machine::Stage;
+use super::{local_name, update};
 use crate::typed::ResourceExt;
 
 /// The stages of an installation: pull, start, route.
@@ -62,12 +63,13 @@ pub(super) fn report(
         if let Ok(pins) = image_pins(&rendering, children) {
             let containers = rendering.containers(&pins);
             let version = (&pins, containers.as_slice());
-            let update = image_update::result(&rendering, children, version, status.revision.as_deref());
-            status.image_update = update.or(status.image_update);
             status.revision = current_revision(&rendering, children, version).or(status.revision);
         }
         match outcome {
-            Outcome::Waiting(_) => summarize(&mut common, &rendering, children),
+            Outcome::Waiting(_) => match observed.updates.journal.transaction.as_ref().map(|it| it.stage) {
+                None => summarize(&mut common, &rendering, children),
+                Some(stage) => summarize_update(&mut common, stage, observed),
+            },
             // The last valid version keeps running although the new spec is rejected.
             Outcome::Blocked(_) if is_main_service_ready(&rendering, children) => {
                 common.summary = Some(Summary::Degraded);
@@ -75,6 +77,7 @@ pub(super) fn report(
             _ => {}
         }
     }
+    update::report::add_to_status(&mut status, observed);
     status.common = common;
     let admitted = admitted_condition(desired, observed).into_iter();
     let conditions = admitted.chain(conditions(&status, &observed.children));
@@ -140,7 +143,7 @@ fn current_revision(
     (pins, containers): (&ImagePins, &[Object]),
 ) -> Option<String> {
     let name = rendering.revision_name(pins, containers);
-    let is_applied = image_update::are_applied(containers, children);
+    let is_applied = children.are_applied(containers);
     children.find("Revision", &name).filter(|_| is_applied).map(|_| name)
 }
 
@@ -180,6 +183,41 @@ fn summarize(common: &mut CommonStatus, rendering: &Rendering<'_>, children: &Ch
     common.blocked_by = unready.iter().map(|child| child.object.key().reference()).collect();
     if common.summary == Some(Summary::Progressing) {
         common.progress = Some(progress(rendering, children));
+    }
+}
+
+/// While an update can still be undone, a service that fails is no failure of the app.
+fn summarize_update(common: &mut CommonStatus, stage: Stage, observed: &AppObservation) {
+    let children = &observed.children;
+    let source = if stage == Stage::Pulling { &observed.updates.target } else { &observed.source };
+    let Some(rendering) = source.as_ref().map(|source| observed.render(source)) else { return };
+    let mut awaited = common.blocked_by.iter().filter(|awaited| awaited.kind == "Snapshot");
+    if let Some(status) = awaited.find_map(|awaited| children.find("Snapshot", &awaited.name)?.status.clone())
+    {
+        common.progress = status.progress;
+        if matches!(status.summary, Some(Summary::NeedsYou | Summary::Failed | Summary::Degraded)) {
+            (common.summary, common.reason, common.message) = (status.summary, status.reason, status.message);
+        }
+        return;
+    }
+    let mut worst = common.clone();
+    summarize(&mut worst, &rendering, children);
+    let is_failing = matches!(worst.summary, Some(Summary::Failed | Summary::Degraded));
+    if is_failing
+        && !matches!(
+            worst.reason,
+            Some(
+                Reason::BackendUnavailable
+                    | Reason::AgentUnavailable
+                    | Reason::ImagePullFailed
+                    | Reason::Stalled
+            )
+        )
+    {
+        (common.message, common.blocked_by) = (worst.message, worst.blocked_by);
+    } else if worst.summary != Some(Summary::Progressing) || matches!(stage, Stage::Pulling | Stage::Starting)
+    {
+        *common = worst;
     }
 }
 

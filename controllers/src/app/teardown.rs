@@ -8,18 +8,29 @@ use hearth_kinds::{App, Container, DataPolicy, Volume, VolumeSpec};
 use hearth_meta::Reason;
 
 use super::children::{Child, Children};
-use super::observe::AppObservation;
-use super::plan::{AppStep, apply_one, delete};
+use super::observe::{AppObservation, is_orphaning};
+use super::step::{AppStep, apply_one, delete};
+use super::update;
 use crate::typed::ResourceExt;
 
 pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> {
+    let deletes_data = desired.object.spec.data_policy == DataPolicy::Delete;
+    if !deletes_data
+        && !is_orphaning(desired)
+        && observed.updates.journal.keeps_app_closed()
+        && let Some(plan) = update::plan(desired, observed)
+    {
+        // The data that stays must not be what an unfinished update has left.
+        return plan;
+    }
     if observed.is_recorded {
         // First, so that recovery after a lost store does not bring back a half-deleted app.
         return Plan::steps(vec![AppStep::RecordDeletion]);
     }
-    let deletes_data = desired.object.spec.data_policy == DataPolicy::Delete;
     let children = &observed.children;
-    for stage in [&["Route", "MdnsName", "Container"][..], &["Network", "Volume", "Revision", "Image"]] {
+    for stage in
+        [&["Route", "MdnsName", "Container"][..], &["Network", "Volume", "Snapshot", "Revision", "Image"]]
+    {
         let stage: Vec<&Child> = stage.iter().flat_map(|kind| children.of_kind(kind)).collect();
         let is_needed = |child: &Child| {
             child.object.kind == "Container" && has_dependents(child.object.name(), &children.containers)
@@ -44,7 +55,7 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Plan<Ap
 }
 
 /// Whether a container has to stay until its dependents are deleted. In a dependency cycle none has to.
-fn has_dependents(name: &str, containers: &[Arc<Container>]) -> bool {
+pub(super) fn has_dependents(name: &str, containers: &[Arc<Container>]) -> bool {
     let is_dependency = |name: &str| {
         let mut dependencies = containers.iter().flat_map(|container| &container.spec.depends_on);
         dependencies.any(|dependency| dependency.container == name)

@@ -10,14 +10,14 @@ use hearth_kinds::{App, AppSpec, DataPolicy, Power};
 use hearth_meta::{Reason, Timestamp};
 use serde_json::json;
 
+use super::AppStep;
 use super::children::Children;
 use super::observe::{AppObservation, Files, Source};
-use super::plan::{AppStep, plan};
+use super::plan::plan;
 use crate::typed::TypedObjects;
 
 mod changes;
 mod grants;
-mod image_update;
 mod image_volumes;
 mod mdns_name;
 mod record;
@@ -50,8 +50,7 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
     let values = BTreeMap::from([("PW".to_owned(), Value::Secret)]);
     let package = Package { files: &files, values: &values, devices: &[], main_service: Some("web") };
     let admitted = admit(&package);
-    let source =
-        admitted.map(|admitted| Source { desired: desired.clone(), admitted, hashes: BTreeMap::new() });
+    let source = admitted.map(|admitted| Source::new(desired.clone(), admitted));
     AppObservation {
         problems: source.as_ref().err().cloned().unwrap_or_default(),
         source: source.ok(),
@@ -60,6 +59,7 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
         record_saved: true,
         is_recorded: false,
         has_files: true,
+        updates: Default::default(),
         children: read(children),
         settings: super::AppSettings::default(),
         granted_hosts: desired

@@ -74,7 +74,9 @@ impl ContainerController {
 
     /// A file of the app's package, once the instance folder contains the version with the declared hash.
     fn app_file(&self, files: &BTreeMap<String, Vec<u8>>, declared: &AppFile) -> Result<Vec<u8>, Blocker> {
-        let bytes = files.get(&declared.path).filter(|bytes| self.store.keyed_hash(bytes) == declared.hash);
+        // The file of an earlier version of the app is kept under another path.
+        let mut candidates = files.get(&declared.path).into_iter().chain(files.values());
+        let bytes = candidates.find(|bytes| self.store.keyed_hash(bytes) == declared.hash);
         let blocker =
             || (Reason::DependencyNotReady, format!("Waiting for file {} of the app", declared.path));
         bytes.cloned().ok_or_else(blocker)

@@ -11,7 +11,12 @@ use serde_json::Value;
 pub(super) fn watches() -> Watches {
     let related = vec![
         Watch::new("Image", |image, store| {
-            containers_where(store, None, |spec| spec["image"]["ref"] == image.name())
+            // A pinned image that was lost is pulled by its digest, through an Image of its own.
+            let digest =
+                image.spec()["reference"].as_str().and_then(|reference| reference.rsplit('@').next());
+            containers_where(store, None, |spec| {
+                spec["image"]["ref"] == image.name() || spec["image"]["digest"].as_str() == digest
+            })
         }),
         Watch::new("Secret", |secret, store| {
             containers_where(store, namespace(secret), |spec| uses_secret(spec, secret.name()))

@@ -10,6 +10,7 @@ const REFRESH_INTERVAL_SECONDS: u32 = 2;
 pub(super) fn page(title: &str, splash: Option<Splash>) -> RouteAction {
     let (heading, text) = match splash.unwrap_or(Splash::Starting) {
         Splash::Starting => ("is starting", "This page opens the app as soon as it is ready."),
+        Splash::Updating => ("is being updated", "This page opens the app as soon as it is back."),
         Splash::Stopped => ("is stopped", "You can start it again in Hearth."),
         Splash::Failed => ("is not running", "Open Hearth to see why. Hearth keeps trying to start it."),
     };

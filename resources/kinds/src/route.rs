@@ -79,6 +79,8 @@ pub enum RouteMode {
 pub enum Splash {
     /// The app is starting.
     Starting,
+    /// The app is being updated.
+    Updating,
     /// The app is stopped.
     Stopped,
     /// The app failed.

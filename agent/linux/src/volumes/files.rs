@@ -32,7 +32,10 @@ impl Disk {
         let instance_directory = require_directory(root.find_or_create(instance)?, &root, instance)?;
         let directory =
             require_directory(instance_directory.find_or_create(FILES_DIR)?, &instance_directory, FILES_DIR)?;
-        for (path, bytes) in files {
+        // Hearth's records describe the other files, so they must never be newer than those.
+        let (records, others): (Vec<_>, Vec<_>) =
+            files.iter().partition(|(path, _)| path.starts_with(".hearth/"));
+        for (path, bytes) in others.into_iter().chain(records) {
             save(&directory, path, bytes)?;
         }
         // Last, so that at any time each file has its old or its new content.

@@ -11,12 +11,13 @@ use hearth_meta::{ConditionStatus, Problem, Reason, Summary, Time, Timestamp};
 use serde_json::json;
 
 use super::super::AppSettings;
+use super::super::AppStep;
 use super::super::act::{check_ownership, with_declared_fields};
 use super::super::admission::{inline_files, validate_inline_compose};
 use super::super::children::matches_declared;
 use super::super::image_pins::image_pins;
 use super::super::observe::{AppObservation, Files, evaluate, is_package_copy_current};
-use super::super::plan::{AppStep, compare, desired_hash, plan};
+use super::super::plan::{compare, desired_hash, plan};
 use super::super::record::{RECORD, record};
 use super::super::status::report;
 use super::{COMPOSE, converge, desired, observe, plan_steps, read, ready, without_images};
@@ -249,7 +250,7 @@ fn desired_hash_includes_rendered_children() {
 }
 
 #[test]
-fn container_keeps_pinned_image_until_image_is_lost() {
+fn container_keeps_pinned_image_when_its_tag_moves() {
     let (mut children, ..) = converge(&desired(|_| {}), Vec::new(), ready);
     let image =
         children.iter().find(|c| c.kind == "Image" && c.name().contains("web")).unwrap().name().to_owned();
@@ -262,13 +263,6 @@ fn container_keeps_pinned_image_until_image_is_lost() {
     assert_eq!(pin(&children), before);
     let (children, log, _) = converge(&desired(|_| {}), children, ready);
     assert!(log.is_empty(), "{log:?}");
-
-    let mut lost = children.clone();
-    let blocked = json!({"summary": "Waiting", "blockedBy": [{"kind": "Image", "name": image}]});
-    set_status(&mut lost, "Container", "photos-web", blocked);
-    assert_eq!(pin(&lost), "sha256:moved");
-    set_status(&mut lost, "Image", &image, json!({"summary": "Progressing"}));
-    assert_eq!(pin(&lost), before, "the pull may bring the pinned image back");
 
     let newer = desired(|spec| spec.compose = Some(COMPOSE.replace("web:1", "web:2")));
     let (children, ..) = converge(&newer, children, ready);

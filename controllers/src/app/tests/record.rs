@@ -8,10 +8,11 @@ use hearth_kinds::App;
 use serde_json::json;
 
 use super::super::AppSettings;
+use super::super::AppStep;
 use super::super::admission::inline_files;
 use super::super::children::Children;
 use super::super::observe::{AppObservation, Files, evaluate};
-use super::super::plan::{AppStep, compare, plan};
+use super::super::plan::{compare, plan};
 use super::super::record::{RECORD, Record, belongs_to_existing_app, deletion_record, record};
 use super::{COMPOSE, converge, desired, ready};
 use crate::typed::TypedObjects;

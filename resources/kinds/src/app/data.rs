@@ -7,7 +7,7 @@ use serde::{Deserialize, Serialize};
 /// A data directory and its class.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct AppData {
-    /// The directory as the compose file mounts it, such as `./config`, or the name of a volume.
+    /// The directory as the compose file mounts it, such as `./config`.
     #[schemars(length(min = 1))]
     pub path: String,
     /// How its content is treated.

@@ -330,7 +330,7 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
         ));
         engine.add(MdnsNameController::new(backends.names.clone()));
     }
-    let apps = AppController::new(store.clone(), backends.volumes.clone());
+    let apps = AppController::new(store.clone(), backends.volumes.clone(), backends.snapshots.clone());
     let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
     engine.add_with_slots(apps, INSTALL_SLOTS);
     engine.add(UserController::new(store.clone(), backends.accounts.clone()));

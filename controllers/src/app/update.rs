@@ -1,0 +1,60 @@
+//! Updates and rollbacks as transactions: an app ends with the new version on its data, or with the old version on
+//! the data that it had before.
+//!
+//! - [`machine`] is the state machine. Start there.
+//! - [`start`] decides when a transaction begins and what cancels it.
+//! - [`stages`] plans the work of each stage and reports when it is done or has failed.
+//! - [`journal`] is what survives a crash. A decision is saved there before anything acts on it.
+//! - [`observe`] chooses the version that the rest of the controller renders, from those that [`sources`] keeps.
+//!
+//! Only [`observe`] has side effects.
+
+use hearth_engine::controller::{Desired, Plan};
+use hearth_kinds::App;
+
+use super::observe::AppObservation;
+use super::step::AppStep;
+use machine::{Event, Stage};
+use stages::Work;
+
+mod data;
+mod health;
+pub(super) mod images;
+pub(super) mod journal;
+pub(super) mod machine;
+pub(super) mod observe;
+pub(super) mod report;
+pub(super) mod sources;
+mod stages;
+mod start;
+pub(super) mod version;
+
+pub use data::{AppOutline, outline, snapshot_for_rollback};
+
+/// `None` if no transaction is in progress or due.
+pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<Plan<AppStep>> {
+    let journal = &observed.updates.journal;
+    let decide = |journal| Plan::steps(vec![AppStep::Decide(Box::new(journal))]);
+    let Some(mut transaction) = journal.transaction.clone() else {
+        return start::begin(desired, observed).map(decide);
+    };
+    let event = match start::cancellation(&transaction, desired, observed) {
+        Some(cause) => Event::Cancelled(cause),
+        None => match stages::work(&mut transaction, desired, observed) {
+            Work::Pending(plan) => return Some(keep_slot(plan, transaction.stage)),
+            Work::Done => Event::Done,
+            Work::Failed(message) => Event::Failed(message),
+        },
+    };
+    // An app waits for its install slot while it still serves.
+    let holds_slot = transaction.stage == Stage::Checking && event == Event::Done;
+    Some(Plan { holds_slot, ..decide(machine::advance(journal, transaction, event, desired.now)) })
+}
+
+/// An app that is down keeps its install slot, but its steps never queue for one.
+fn keep_slot(plan: Plan<AppStep>, stage: Stage) -> Plan<AppStep> {
+    match stage {
+        Stage::Pulling | Stage::Checking => plan,
+        _ => Plan { holds_slot: plan.steps.is_empty() && plan.wait.is_some(), ..plan },
+    }
+}

@@ -1,0 +1,109 @@
+//! When a transaction begins, and what cancels it.
+
+use hearth_engine::controller::Desired;
+use hearth_kinds::App;
+use hearth_kinds::app::{RollbackRequest, UpdateTrigger};
+use hearth_meta::Time;
+use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, ROLLBACK};
+
+use super::data::{snapshot_for_rollback, state_paths};
+use super::images::has_lost_image_for_good;
+use super::journal::{Journal, Transaction};
+use super::machine::{Event, Stage, advance};
+use super::stages::has_lost_snapshot;
+use crate::app::observe::AppObservation;
+use crate::typed::ResourceExt;
+
+/// The journal with a new transaction, if one is due.
+pub(super) fn begin(desired: &Desired<App>, observed: &AppObservation) -> Option<Journal> {
+    let journal = &observed.updates.journal;
+    let current = journal.current.as_ref().filter(|_| !desired.deleting)?;
+    let declared = observed.updates.declared.as_ref().map_or(current, |declared| &declared.version);
+    let requests = journal.open_requests(&desired.object);
+    let is_due = !requests.is_empty()
+        || declared.is_other_release(current) && !journal.holds_source(declared)
+        || journal.hold.is_none() && has_lost_image_for_good(observed);
+    if !is_due {
+        return None;
+    }
+    let is_automatic =
+        !requests.is_empty() && requests.values().all(|it| it.starts_with(AUTOMATIC_REQUEST_PREFIX));
+    let rollback = requests.get(ROLLBACK).cloned();
+    let trigger = match rollback {
+        Some(_) => UpdateTrigger::Rollback,
+        None if is_automatic => UpdateTrigger::Auto,
+        None => UpdateTrigger::Manual,
+    };
+    let mut transaction =
+        Transaction { requests, ..Transaction::new(trigger, current, declared, Time(desired.now)) };
+    if let Some(Err(refusal)) = rollback.map(|request| aim_rollback(&mut transaction, &request, observed)) {
+        return Some(advance(journal, transaction, Event::Failed(refusal), desired.now));
+    }
+    Some(Journal {
+        transaction: Some(transaction),
+        transactions: journal.transactions + 1,
+        ..journal.clone()
+    })
+}
+
+/// Sets the version and the data that a rollback returns to.
+///
+/// # Errors
+/// Why it is refused.
+fn aim_rollback(
+    transaction: &mut Transaction,
+    request: &str,
+    observed: &AppObservation,
+) -> Result<(), String> {
+    let RollbackRequest { target, keep_data } = RollbackRequest::parse(request);
+    let children = &observed.children;
+    let named = children.snapshot(&target);
+    let name = named.map_or(&target, |snapshot| &snapshot.spec.revision);
+    let version = observed.updates.journal.revisions.get(name);
+    transaction.to =
+        version.cloned().ok_or_else(|| format!("{name} is not a kept revision or snapshot of this app"))?;
+    let needs_data =
+        !transaction.to.has_same_images(&transaction.from) && !state_paths(transaction, children).is_empty();
+    if keep_data || named.is_none() && !needs_data {
+        return Ok(());
+    }
+    let revisions = || children.revisions.iter().map(AsRef::as_ref);
+    let newest = || {
+        let revision = children.revisions.iter().find(|revision| revision.name() == name)?;
+        snapshot_for_rollback(revision, revisions(), children.snapshots.iter().map(AsRef::as_ref))
+    };
+    let snapshot = named.or_else(newest).filter(|snapshot| snapshot.is_usable()).ok_or_else(|| {
+        format!(
+            "The data of {name} is no longer kept, and that version may not understand the present data; to try it \
+             anyway, roll back with keep-data"
+        )
+    })?;
+    transaction.restore_from = Some(snapshot.name().to_owned());
+    Ok(())
+}
+
+/// Why the transaction should not go on.
+pub(super) fn cancellation(
+    transaction: &Transaction,
+    desired: &Desired<App>,
+    observed: &AppObservation,
+) -> Option<&'static str> {
+    let requests = observed.updates.journal.open_requests(&desired.object);
+    let new_rollback =
+        requests.get(ROLLBACK).filter(|request| transaction.requests.get(ROLLBACK) != Some(request));
+    let is_possible = |request: &String| aim_rollback(&mut transaction.clone(), request, observed).is_ok();
+    let declared = observed.updates.declared.as_ref();
+    let is_edited = declared.is_some_and(|declared| declared.version.source != transaction.declared.source);
+    match transaction.stage {
+        // Half of a restore belongs to neither version.
+        Stage::Restoring => None,
+        Stage::Reverting if !has_lost_snapshot(transaction, desired, observed) => None,
+        _ if desired.deleting => Some("The app was deleted"),
+        _ if new_rollback.is_some_and(is_possible) => Some("A rollback was requested"),
+        Stage::Reverting | Stage::Reopening(_) => None,
+        _ if transaction.is_rollback() => None,
+        _ if is_edited => Some("The app was changed during the update"),
+        Stage::Pulling if requests != transaction.requests => Some("Another update was requested"),
+        _ => None,
+    }
+}
