@@ -35,6 +35,11 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     let agent = Agent::open(config, backends).await?;
     let config = &agent.config;
     finish_deletions(config);
+    if config.launches_server
+        && let Err(error) = hearth_linux::LinuxAccounts::forbid_ssh_passwords().await
+    {
+        tracing::warn!(%error, "cannot restrict SSH to keys; no account gets a shell until that works");
+    }
     let stop = CancellationToken::new();
     let mut tasks = JoinSet::new();
 

@@ -50,6 +50,15 @@ impl LinuxAccounts {
         Self { allows_ssh_passwords: false, ..self }
     }
 
+    /// Call this before the untrusted caller runs. sshd reads its rules when a connection begins, so one that waits for an
+    /// account to get its shell would otherwise still be asked for the password.
+    ///
+    /// # Errors
+    /// If the rules cannot be written or loaded.
+    pub async fn forbid_ssh_passwords() -> Result<(), BackendError> {
+        run_blocking(|| if ssh::forbids_passwords()? { Ok(()) } else { ssh::forbid_passwords() }).await
+    }
+
     /// Whether Hearth has ever created an account on this machine.
     ///
     /// # Errors

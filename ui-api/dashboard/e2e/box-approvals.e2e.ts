@@ -64,6 +64,8 @@ async function approveAsRoot(server: Box): Promise<void> {
   await apply(server, 'User', 'cleo', { role: 'Admin', allow: ['SSH'], sshKeys: [`${KEY} \u202eevil`] });
   await expectStatus(server, 'user/cleo', 'NeedsYou ApprovalRequired');
   expect(await server.run('getent passwd cleo')).toContain('nologin');
+  // A connection that begins now keeps these rules after the approval.
+  expect(await server.run('cat /etc/ssh/sshd_config.d/*')).toContain('AuthenticationMethods publickey');
   expect(await server.run('hearth agent approve user/cleo --yes 2>&1 || true')).toContain('does not approve SSH keys');
   const onTerminal = "echo yes | script --quiet --return --command 'hearth agent approve user/cleo' /dev/null";
   expect(await server.run(onTerminal)).toContain('\\u{202e}evil');

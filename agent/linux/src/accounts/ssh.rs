@@ -40,10 +40,16 @@ pub(super) fn configure() -> Result<(), BackendError> {
     reload()
 }
 
+fn keys_only_rules() -> String {
+    format!("# Written by Hearth.\nMatch Group {PEOPLE_GROUP}\n    AuthenticationMethods publickey\n")
+}
+
+pub(super) fn forbids_passwords() -> Result<bool, BackendError> {
+    Ok(files::load(KEYS_ONLY_RULES)? == keys_only_rules())
+}
+
 pub(super) fn forbid_passwords() -> Result<(), BackendError> {
-    let rules =
-        format!("# Written by Hearth.\nMatch Group {PEOPLE_GROUP}\n    AuthenticationMethods publickey\n");
-    files::save(KEYS_ONLY_RULES, &rules)?;
+    files::save(KEYS_ONLY_RULES, &keys_only_rules())?;
     reload()
 }
 

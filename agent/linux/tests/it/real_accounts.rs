@@ -187,6 +187,20 @@ async fn caller_gets_neither_records_nor_ssh_by_password() {
     }
 }
 
+/// A connection keeps the rules with which it began, and can wait until the account has a shell.
+#[tokio::test]
+async fn passwords_are_forbidden_before_an_account_gets_ssh() {
+    if !private_host::enter(&[]) {
+        return;
+    }
+    LinuxAccounts::forbid_ssh_passwords().await.unwrap();
+    ensure(&files_only()).await;
+    assert!(succeeds("mkdir -p /run/sshd; ssh-keygen -q -t ed25519 -N '' -f /run/key"));
+    assert!(succeeds(
+        "/usr/sbin/sshd -T -h /run/key -C user=anna | grep -x 'authenticationmethods publickey'"
+    ));
+}
+
 /// sshd checks the account when a connection names it, but reads the keys again at each attempt.
 #[tokio::test]
 async fn waiting_connection_cannot_use_keys_of_account_without_ssh() {
