@@ -64,10 +64,10 @@ impl Backends {
             names: Arc::new(hearth_avahi::Avahi::new(None)),
             volumes: volumes.clone(),
             snapshots: volumes,
-            folders: Arc::new(hearth_linux::LinuxFolders::new(
-                config.data_dir.clone(),
-                config.folder_mounts(),
-            )),
+            folders: Arc::new(
+                hearth_linux::LinuxFolders::new(config.data_dir.clone(), config.folder_mounts())
+                    .without_system_directories(),
+            ),
             shares: Arc::new(hearth_linux::Samba),
             accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir).without_ssh_passwords()),
             host: Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses }),

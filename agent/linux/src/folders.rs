@@ -21,6 +21,7 @@ use crate::volumes::directory::{Directory, Lookup};
 use crate::volumes::error::{ReadResultExt, WriteResultExt};
 
 mod mounts;
+mod system_directories;
 
 use mounts::Mounts;
 
@@ -32,6 +33,7 @@ const OPEN_ACL: &[u8] =
 pub struct LinuxFolders {
     data_dir: PathBuf,
     mounts: Arc<Mounts>,
+    allows_system_directories: bool,
 }
 
 /// The directory of a folder, or why there is none.
@@ -41,7 +43,12 @@ impl LinuxFolders {
     /// `mount_dir` gets the mounts for containers. It must be outside of `data_dir`, so that deleting or copying that
     /// never reaches people's disks.
     pub fn new(data_dir: PathBuf, mount_dir: PathBuf) -> Self {
-        Self { data_dir, mounts: Arc::new(Mounts::new(mount_dir)) }
+        Self { data_dir, mounts: Arc::new(Mounts::new(mount_dir)), allows_system_directories: true }
+    }
+
+    /// For a caller that is not trusted: a folder is unsafe if a directory of the system was moved or mounted into it.
+    pub fn without_system_directories(self) -> Self {
+        Self { allows_system_directories: false, ..self }
     }
 
     async fn run<T: Send + 'static>(
@@ -65,7 +72,18 @@ impl LinuxFolders {
             let message = format!("{path} overlaps Hearth's data directory; choose another spec.path");
             return Ok(Err(FolderState::Unsafe(message)));
         }
-        open_below(Path::new("/"), path.trim_start_matches('/'))
+        // First, because opening may mount the disk.
+        let opened = open_below(Path::new("/"), path.trim_start_matches('/'))?;
+        if opened.is_ok()
+            && !self.allows_system_directories
+            && let Some(system) = system_directories::find(Path::new(path), &data_dir)?
+        {
+            return Ok(Err(FolderState::Unsafe(format!(
+                "{path} has files of {}, with which an app could take over the machine; choose another spec.path",
+                system.display()
+            ))));
+        }
+        Ok(opened)
     }
 
     fn open_existing(&self, folder: &FolderRef, subfolder: &str) -> Result<Directory, BackendError> {

@@ -77,7 +77,7 @@ pub fn host_path(path: &Path) -> PathBuf {
 
 /// The table of the mounts that Docker sees.
 pub(crate) fn host_mount_table() -> &'static Path {
-    Path::new(if is_sandboxed() { "/proc/1/mounts" } else { "/proc/self/mounts" })
+    Path::new(if is_sandboxed() { "/proc/1/mountinfo" } else { "/proc/self/mountinfo" })
 }
 
 #[cfg(test)]

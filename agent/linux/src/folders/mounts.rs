@@ -113,15 +113,31 @@ pub(super) fn protect(path: &Path) -> Result<(), BackendError> {
     run("mount", &["-o", PROTECTED], path)
 }
 
-pub(super) fn mount_points() -> Result<Vec<PathBuf>, BackendError> {
+/// A line of `mountinfo`.
+pub(super) struct Mount {
+    /// The same for all subvolumes of a file system, unlike the device of a file.
+    pub(super) device: String,
+    /// The mounted directory, from the top of its file system.
+    pub(super) source: PathBuf,
+    pub(super) point: PathBuf,
+}
+
+impl Mount {
+    pub(super) fn parse(line: &str) -> Option<Self> {
+        let mut fields =
+            line.split(' ').skip(2).map(|text| text.replace("\\040", " ").replace("\\134", "\\"));
+        Some(Self { device: fields.next()?, source: fields.next()?.into(), point: fields.next()?.into() })
+    }
+}
+
+pub(super) fn list_mounts() -> Result<Vec<Mount>, BackendError> {
     let file = host_mount_table();
     let table = std::fs::read(file).map_err(|error| unreadable(file, &error))?;
-    let unescape = |path: &str| path.replace("\\040", " ").replace("\\134", "\\").into();
-    Ok(String::from_utf8_lossy(&table)
-        .lines()
-        .filter_map(|line| line.split(' ').nth(1))
-        .map(unescape)
-        .collect())
+    Ok(String::from_utf8_lossy(&table).lines().filter_map(Mount::parse).collect())
+}
+
+pub(super) fn mount_points() -> Result<Vec<PathBuf>, BackendError> {
+    Ok(list_mounts()?.into_iter().map(|mount| mount.point).collect())
 }
 
 /// Unlike the system call, mount(8) keeps the other options of a mount when it changes some.
