@@ -116,6 +116,7 @@ impl Client {
     async fn connect(connection: &ConnectionOptions<'_>) -> Result<Self, Failure> {
         let (context, namespace) = (connection.context, connection.namespace);
         let path = kubeconfig::find(connection.kubeconfig);
+        kubeconfig::check_location(&path)?;
         if kubeconfig::is_socket(&path) {
             if connection.server.is_some() {
                 let message = format!("--server cannot be used with the socket {}", path.display());

@@ -68,6 +68,18 @@ pub(super) fn is_socket(path: &Path) -> bool {
     std::fs::metadata(path).is_ok_and(|metadata| metadata.file_type().is_socket())
 }
 
+/// A file of a launched server could name programs to run, and its socket could be a link to that of Docker.
+pub(super) fn check_location(path: &Path) -> Result<(), Failure> {
+    if std::path::absolute(path).is_ok_and(|path| path.ancestors().any(crate::server_dir::is_server_dir)) {
+        return Err(Failure::usage(format!(
+            "the server can change {}, so it is not trusted",
+            path.display()
+        ))
+        .hint(format!("use {ADMIN_FILE}, which the agent has checked")));
+    }
+    Ok(())
+}
+
 /// Loads a context of a kubeconfig file, with another server address if `server` is set.
 pub(super) async fn load(
     path: &Path,
@@ -75,12 +87,6 @@ pub(super) async fn load(
     server: Option<&str>,
 ) -> Result<kube::Config, Failure> {
     let file_name = path.display();
-    // It could name programs to run and files to send.
-    if std::path::absolute(path).is_ok_and(|path| path.parent().is_some_and(crate::server_dir::is_server_dir))
-    {
-        return Err(Failure::usage(format!("the server can change {file_name}, so it is not trusted"))
-            .hint(format!("use {ADMIN_FILE}, which the agent has checked")));
-    }
     match std::fs::metadata(path).map_err(|error| error.kind()) {
         Err(std::io::ErrorKind::NotFound) => {
             let message = format!("there is no kubeconfig file {file_name}");

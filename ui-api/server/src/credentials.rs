@@ -105,7 +105,7 @@ pub fn kubeconfig(endpoint: &Endpoint, token: &str, user: &str, namespace: &str)
 /// Writes a kubeconfig file that only its owner can read.
 ///
 /// # Errors
-/// If the file cannot be written.
+/// If the token or the address is not one word, or the file cannot be written.
 pub fn write_kubeconfig(
     file: &Path,
     endpoint: &Endpoint,
@@ -113,6 +113,12 @@ pub fn write_kubeconfig(
     user: &str,
     namespace: &str,
 ) -> anyhow::Result<()> {
+    // Both may come from a compromised server, and a further line could name a program for clients to run.
+    for (field, text) in [("token", token), ("address", endpoint.server.as_str())] {
+        let is_word = text.starts_with(|c: char| c.is_ascii_alphanumeric())
+            && text.chars().all(|c| c.is_ascii_graphic());
+        anyhow::ensure!(is_word, "the server's {field} contains invalid characters");
+    }
     private_file::write(file, &kubeconfig(endpoint, token, user, namespace))
 }
 

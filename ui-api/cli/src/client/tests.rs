@@ -1,7 +1,8 @@
-//! A server that accepts requests and never responds.
+//! Servers that never respond, or are hostile.
 
 use std::time::Duration;
 
+use hearth_server::credentials::{Endpoint, write_kubeconfig};
 use tokio::net::UnixListener;
 
 use super::super::exit::{Exit, Failure};
@@ -50,4 +51,31 @@ async fn request_times_out_with_hint_if_server_is_silent() {
         assert!(failure.hint.contains("hearth doctor --data-dir DIR"), "{}", failure.hint);
     }
     silent.abort();
+}
+
+#[tokio::test]
+async fn does_not_follow_the_socket_of_a_launched_server() {
+    let folder = tempfile::tempdir().unwrap();
+    let [docker, link] = ["docker.sock", "server/hearth.sock"].map(|name| folder.path().join(name));
+    for directory in ["agent", "server"] {
+        std::fs::create_dir(folder.path().join(directory)).unwrap();
+    }
+    let _listener = UnixListener::bind(&docker).unwrap();
+    std::os::unix::fs::symlink(docker, &link).unwrap();
+    let options = ConnectionOptions { kubeconfig: Some(&link), ..ConnectionOptions::default() };
+    assert!(options.client().await.err().unwrap().message.contains("not trusted"));
+}
+
+#[test]
+fn server_cannot_add_a_program_to_a_new_kubeconfig() {
+    let folder = tempfile::tempdir().unwrap();
+    let write = |server: &str, token| {
+        let endpoint = Endpoint { server: server.into(), authority: "PEM".into() };
+        write_kubeconfig(&folder.path().join("config"), &endpoint, token, "anna", "anna")
+    };
+    write("https://[::1]:8420", "hearth_0a").unwrap();
+    for text in ["null\n    exec: {command: sh}", "null\u{2028}users:", "'open"] {
+        write("https://home", text).unwrap_err();
+        write(text, "hearth_0a").unwrap_err();
+    }
 }

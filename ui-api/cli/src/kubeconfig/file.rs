@@ -38,6 +38,7 @@ pub(in super::super) struct Entry<'a> {
 impl File {
     /// Reads a file. A missing one is treated as empty.
     pub(in super::super) fn read(path: &Path) -> Result<Self, Failure> {
+        super::check_location(path)?;
         // Writing replaces the file, which must not replace a symbolic link.
         let path = std::fs::canonicalize(path).unwrap_or_else(|_| path.to_owned());
         let text = private_file::read(&path)
