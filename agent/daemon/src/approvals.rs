@@ -11,7 +11,8 @@ use hearth_agent_client::approvals::{APPROVED, Grant, Listing, Privilege};
 use hearth_backends::BackendError;
 use hearth_backends::accounts::check_password;
 use hearth_engine::store::{EventKind, NewEvent};
-use hearth_engine::{Object, Store};
+use hearth_engine::{Key, Object, Store};
+use hearth_kinds::user::{User, UserRole};
 
 use crate::policy::Throttle;
 
@@ -76,8 +77,11 @@ impl Approvals {
         if grants.iter().any(Grant::needs_root) {
             return Err(BackendError::ApprovalRequired(HOW_TO_APPROVE_SSH.into()));
         }
-        let Some(name) = self.find_approver(password, None).await? else {
-            let names = self.list().approvers.join(" or ");
+        let record = self.record.read();
+        let names = record.approvers.keys().map(String::as_str);
+        let names = Vec::from_iter(names.filter(|name| !self.is_suspended(name)));
+        let Some(name) = self.find_approver(password, &names).await? else {
+            let names = names.join(" or ");
             let problem = match names.as_str() {
                 "" => "No password can approve yet".to_owned(),
                 _ => format!("This is not the approval password of {names}"),
@@ -87,6 +91,12 @@ impl Approvals {
             )));
         };
         self.approve(grants, &name).await
+    }
+
+    /// Whether the person is disabled or no admin. Root may also name an approver who is no User.
+    fn is_suspended(&self, name: &str) -> bool {
+        let is_admin = |user: User| user.is_active() && user.spec.role == UserRole::Admin;
+        self.store.get(&Key::new("User", "", name)).is_some_and(|user| !user.typed().is_ok_and(is_admin))
     }
 
     pub(crate) async fn approve(&self, grants: &[Grant], approver: &str) -> Result<(), BackendError> {
@@ -141,7 +151,7 @@ impl Approvals {
     /// Does nothing unless `old` is the password of this approver.
     pub(crate) async fn change_password(&self, name: &str, old: &str, new: &str) -> Result<(), BackendError> {
         let before = self.record.read();
-        if !before.approvers.contains_key(name) || self.find_approver(old, Some(name)).await?.is_none() {
+        if !before.approvers.contains_key(name) || self.find_approver(old, &[name]).await?.is_none() {
             return Ok(());
         }
         let hash = PasswordHash::new(new).await?;
@@ -153,14 +163,10 @@ impl Approvals {
         })
     }
 
-    async fn find_approver(
-        &self,
-        password: &str,
-        only: Option<&str>,
-    ) -> Result<Option<String>, BackendError> {
+    async fn find_approver(&self, password: &str, among: &[&str]) -> Result<Option<String>, BackendError> {
         let attempt = self.throttle.begin().await;
         for (name, hash) in &self.record.read().approvers {
-            if only.is_none_or(|only| only == name) && hash.matches(password).await? {
+            if among.contains(&name.as_str()) && hash.matches(password).await? {
                 attempt.succeed();
                 return Ok(Some(name.clone()));
             }

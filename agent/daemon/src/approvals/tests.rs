@@ -99,6 +99,18 @@ async fn used_machine_gets_approvers_only_from_root() {
 }
 
 #[tokio::test]
+async fn only_an_enabled_admin_approves() {
+    for (role, enabled, approves) in [("Admin", true, true), ("Admin", false, false), ("Member", true, false)]
+    {
+        let fixture = Fixture::new(true).await;
+        fixture.add_account("anna", "the first one").await;
+        fixture.declare("User", json!({ "role": role, "enabled": enabled })).await;
+        assert_eq!(fixture.accepts("the first one").await, approves, "{role}, {enabled}");
+        assert_eq!(fixture.approvals.list().approvers, ["anna"], "the server hides no approver from root");
+    }
+}
+
+#[tokio::test]
 async fn approval_covers_one_grant_while_it_is_declared() {
     let fixture = Fixture::new(true).await;
     let approvals = &fixture.approvals;
