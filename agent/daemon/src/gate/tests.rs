@@ -128,3 +128,19 @@ fn server_cannot_choose_what_runs_in_the_proxy() {
         assert!(!is_standard(spec), "{field}");
     }
 }
+
+/// The name of a Container is part of the path of its mounted files.
+#[tokio::test]
+async fn server_cannot_declare_a_path_as_a_name() {
+    let (gate, _folder) = start().await;
+    for name in [".", "..", "a/../../data", "web: It is harmless", "web-1.a"] {
+        let copy = json!({
+            "apiVersion": "hearth.dev/v1", "kind": "Container",
+            "metadata": { "namespace": "household", "name": name, "uid": "web", "generation": 1 },
+            "spec": { "image": { "ref": "web", "digest": "sha256:a" } },
+        });
+        let changes = json!({ "lineage": "store", "copies": [copy], "deletions": [] });
+        let applied = gate.agent.mirror.apply(&serde_json::from_value(changes).unwrap()).await.unwrap();
+        assert_eq!(applied.rejected.is_empty(), name == "web-1.a", "{name}");
+    }
+}

@@ -134,6 +134,10 @@ impl Mirror {
                 "needs valid UIDs and a generation",
             )]));
         }
+        if !is_plain_name(copy.name()) {
+            let message = "must start with a letter or a digit, and have only those, dots and hyphens";
+            return Err(WriteError::Invalid(vec![Problem::new("metadata.name", message)]));
+        }
         if is_run_by_agent(&copy.kind) && self.store.by_uid(copy.uid()).is_some() {
             copy.body.remove("status");
         }
@@ -231,6 +235,12 @@ fn is_namespace(copy: &Object) -> bool {
 fn is_id(text: &str) -> bool {
     (1..=MAX_ID_LENGTH).contains(&text.len())
         && text.bytes().all(|byte| byte.is_ascii_alphanumeric() || byte == b'-')
+}
+
+/// Names end up in paths and in what root approves, and not every kind checks its own.
+fn is_plain_name(name: &str) -> bool {
+    name.starts_with(|c: char| c.is_ascii_alphanumeric())
+        && name.chars().all(|c| c.is_ascii_alphanumeric() || ".-".contains(c))
 }
 
 fn options() -> WriteOptions {
