@@ -103,6 +103,7 @@ async fn removed_proxy_is_recreated_with_all_routes(server: &TestServer) {
     server.wait_until_ready("page").await;
     assert_ne!(server.container_id("system/caddy").await, id);
     assert_eq!(server.container_id("page-web").await, app);
+    assert_eq!(server.count_events("Route", "page", "Drifted", "").await, 0, "nobody changed the route");
     assert_eq!(server.get_page("nobody").await.status, 404);
 }
 
