@@ -37,7 +37,7 @@ finish_checks() {
             PASSED=$((PASSED + 1))
         else
             FAILED=$((FAILED + 1))
-            tail -n 60 "$RUN_DIR/check-$name.log" >&2
+            tail -n 60 "$RUN_DIR/check-$name.log" >&2 || true
             printf 'error: the check "%s" failed; the whole log is %s\n' "$name" "$RUN_DIR/check-$name.log" >&2
         fi
     done

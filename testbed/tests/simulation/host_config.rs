@@ -1,4 +1,4 @@
-//! Files, units and packages follow their objects, whatever is changed by hand.
+//! Files, units and packages follow their objects, also after manual changes.
 
 use std::time::Duration;
 

@@ -1,4 +1,4 @@
-//! What no container gets, whatever is declared. A compromised server writes its own declarations, so these limits are what
+//! What no container gets, even if declared. A compromised server writes its own declarations, so these limits are what
 //! protects the host.
 
 use std::io::ErrorKind;

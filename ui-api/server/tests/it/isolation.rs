@@ -200,7 +200,7 @@ async fn ask(anna: &ApiClient, request: &Try) -> Answer {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn objects_of_others_look_like_missing_ones() {
-    let (server, anna) = start_with_users().await;
+    let (server, _) = start_with_users().await;
     let mut count = 0;
     for kind in kinds(&server).await {
         let of = |namespace: &str| match kind.namespaced {
@@ -212,6 +212,8 @@ async fn objects_of_others_look_like_missing_ones() {
         let by_namespace =
             NAMESPACES.map(|namespace| (tries(&of(namespace), &kind, namespace, NAMES[0]), namespace));
         for [(there, named), (missing, unnamed)] in [by_name, by_namespace] {
+            // One token would spend minutes waiting for its rate limit.
+            let anna = server.create_user(&format!("anna-{count}"), "Member", &["anna"]).await;
             for (there, missing) in there.iter().zip(&missing) {
                 let answers = (ask(&anna, there).await, ask(&anna, missing).await);
                 let (seen, unseen) = (masked(&answers.0, named), masked(&answers.1, unnamed));
