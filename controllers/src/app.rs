@@ -54,6 +54,7 @@ pub use observe::AppObservation;
 pub use record::{RECORD, Record};
 pub use settings::AppSettings;
 pub use step::AppStep;
+pub(crate) use update::journal::Journal;
 pub use update::{AppOutline, outline, snapshot_for_rollback};
 
 /// How many apps are installed or updated at once, so that a slow disk is not overloaded.

@@ -20,6 +20,7 @@ use super::grants::ResolvedGrants;
 use super::mounted_files::{Blocker, MountedFilesState};
 use super::runs::may_complete;
 use super::user::UserProblem;
+use crate::app::Journal;
 use crate::completed_jobs::{self, CompletedJob};
 use crate::errors::unavailable;
 use crate::image::find_image;
@@ -108,7 +109,7 @@ impl ContainerController {
         let container = async { self.backends.containers.inspect(&name).await.map_err(unavailable) };
         let image = find_image(&self.store, self.backends.images.as_ref(), &spec.image);
         // In parallel, because Docker answers slowly for a container that has just exited.
-        let (mut container, (image, image_reference), volumes) =
+        let (mut container, (image, image_reference), mut volumes) =
             try_join3(container, image, self.volumes(desired)).await?;
         let env = spec.env.iter().map(|env| (env.name.clone(), self.desired_env(desired, env))).collect();
         let hidden_variables =
@@ -122,6 +123,12 @@ impl ContainerController {
         let exists =
             matches!(ownership, Ownership::Current | Ownership::Previous) || !renamed_containers.is_empty();
         let own_container = container.as_ref().filter(|_| ownership == Ownership::Current);
+        let has_image =
+            own_container.zip(image.as_ref()).is_some_and(|(own, image)| own.image_id == image.id);
+        if !has_image && self.is_other_version(desired).await? {
+            let message = "Its data belongs to another version of the app";
+            volumes.values_mut().for_each(|volume| *volume = Err(message.to_owned()));
+        }
         let crashes = own_container.map(|container| crash_history(desired, container)).unwrap_or_default();
         Ok(ContainerObservation {
             last_run: self.last_run(desired, own_container).await?,
@@ -145,6 +152,20 @@ impl ContainerController {
             recorded_completion: self.recorded_completion(desired, own_container).await?,
             container,
         })
+    }
+
+    /// A restored store has Containers from before an update, until the App controller corrects them.
+    async fn is_other_version(&self, desired: &Desired<Container>) -> Result<bool, Unavailable> {
+        let (metadata, spec) = (&desired.object.metadata, &desired.object.spec);
+        let has_app = metadata.owner_references.iter().flatten().any(|owner| owner.kind == "App");
+        let service = metadata.labels.as_ref().and_then(|labels| labels.get(labels::SERVICE));
+        let Some(service) = service.filter(|_| has_app && !desired.deleting && !spec.mounts.is_empty())
+        else {
+            return Ok(false);
+        };
+        let files = self.backends.volumes.load_files(desired.owner_uid()).await.map_err(unavailable)?;
+        let journal = Journal::parse(&files.unwrap_or_default()).map_err(Unavailable)?;
+        Ok(journal.required_digest(service).is_some_and(|digest| *digest != spec.image.digest))
     }
 
     /// A damaged file in the instance folder is an error. If it were ignored, a completed job would run

@@ -45,7 +45,7 @@ macro_rules! scenarios {
     };
 }
 
-scenarios!(data, docker, drift, families, files, health, images, install, names, people, server);
+scenarios!(data, docker, drift, families, files, health, holds, images, install, names, people, server);
 
 #[tokio::test]
 async fn long_install_same_result_after_restart_and_crashes() {

@@ -128,7 +128,7 @@ impl Transaction {
 impl Journal {
     /// # Errors
     /// The file is damaged, so it is unknown which version may run on the data.
-    pub(super) fn parse(files: &Files) -> Result<Self, String> {
+    pub(crate) fn parse(files: &Files) -> Result<Self, String> {
         let Some(bytes) = files.get(JOURNAL_FILE) else { return Ok(Self::default()) };
         serde_json::from_slice(bytes).map_err(|error| {
             format!(
@@ -171,6 +171,16 @@ impl Journal {
 
     pub(in crate::app) fn holds_source(&self, declared: &Version) -> bool {
         self.hold.as_ref().is_some_and(|hold| hold.source.as_ref() == Some(&declared.source))
+    }
+
+    /// The only image with which a service may use the app's data now.
+    pub(crate) fn required_digest(&self, service: &str) -> Option<&String> {
+        match &self.transaction {
+            // One job reads the database with the old image, and another writes it with the new one.
+            Some(Transaction { stage: Stage::Migrating, .. }) => None,
+            Some(Transaction { stage: Stage::Starting, to, .. }) => to.digest(service),
+            _ => self.current.as_ref()?.digest(service),
+        }
     }
 
     /// Whether people are kept out, because the data may still be put back.

@@ -89,7 +89,7 @@ impl Version {
         self
     }
 
-    fn digest(&self, service: &str) -> Option<&String> {
+    pub(super) fn digest(&self, service: &str) -> Option<&String> {
         self.images.get(service)?.digest.as_ref()
     }
 
