@@ -4,7 +4,7 @@
 //! - **Owns** only images that Hearth pulled. An image that was present before is never removed.
 //! - **Triggered by** changes of Images and Containers, and by Docker's image events.
 //! - **Never** pulls an image that is present, unless a person requests it, or removes one that another Image
-//!   object needs.
+//!   object needs. An earlier version of a tag stays while an app keeps it for a rollback (`retention`).
 //! - **When a pull fails** the status shows `ImagePullFailed` and the pull is retried with increasing delays.
 //!   A pull without progress is cancelled and retried; a pull whose Image object is deleted is cancelled.
 
@@ -34,12 +34,14 @@ pub use credentials::{find_credentials, pull_secrets};
 pub use observe::ImageObservation;
 pub(crate) use pin::{find_image, pinned};
 pub(crate) use refresh::pull_result;
+pub(crate) use retention::History;
 
 mod canonical;
 mod credentials;
 mod observe;
 mod pin;
 mod refresh;
+mod retention;
 
 pub struct ImageController {
     store: Store,
@@ -91,7 +93,7 @@ impl Controller for ImageController {
                 || has_new_status("imageId")
                 || has_new_status("observedGeneration")
         });
-        Watches { owned: Vec::new(), related: vec![containers] }
+        Watches { owned: Vec::new(), related: [containers].into_iter().chain(retention::watches()).collect() }
     }
 
     fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
@@ -123,7 +125,11 @@ impl Controller for ImageController {
         let image = self.images.inspect(&desired.object.spec.reference).await.map_err(unavailable)?;
         let images = self.typed.list::<Image>(&self.store, &Query::of("Image"))?;
         let containers = self.typed.list::<Container>(&self.store, &Query::of("Container"))?;
-        let superseded = refresh::find_superseded(&*self.images, desired, &containers).await?;
+        let mut superseded = refresh::find_superseded(&*self.images, desired, &containers).await?;
+        if !superseded.is_empty() {
+            let kept = retention::kept_digests(&self.store, &self.typed)?;
+            superseded.iter_mut().for_each(|image| image.is_used |= kept.contains(&image.digest));
+        }
         Ok(ImageObservation { superseded, ..ImageObservation::new(image, desired, &images, &containers) })
     }
 

@@ -22,6 +22,7 @@ use super::step::{AppStep, delete};
 use super::stop::stop;
 use super::update::images::needed_images;
 use super::{local_name, teardown, update};
+use crate::image::History;
 use crate::typed::ResourceExt;
 
 /// Placeholder for the digest of an image that is not pulled yet, in a preview.
@@ -238,10 +239,13 @@ fn prepare(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<AppStep>
     // While containers are being replaced, the images that are present stay: a user who reverts the update
     // needs them again. A pull of an unused image is cancelled at once.
     let is_replacing = children.any_container_in_progress();
+    let Children { revisions, snapshots, .. } = children;
+    let kept = History { app: rendering.app(), revisions, snapshots, images: &children.images }.kept_images();
     let unused = children.images.iter().filter(|image| {
         let is_present = image.status.as_ref().is_some_and(|status| status.present);
         let name = image.name();
-        let is_needed = is_declared(name) || is_used(name) || is_replacing && is_present;
+        let is_kept = kept.iter().any(|kept| kept.reference == image.spec.reference);
+        let is_needed = is_declared(name) || is_used(name) || is_present && (is_replacing || is_kept);
         !image.is_terminating() && !is_needed
     });
     let mut steps: Vec<AppStep> = unused.map(|image| delete("Image", &image.metadata)).collect();

@@ -215,7 +215,7 @@ impl<'a> Rendering<'a> {
         dns_label(&format!("{}-{}", self.desired.name(), &spec_hash(&(specs, pins))[..8]), MAX_NAME_LENGTH)
     }
 
-    fn child<K: Resource<DynamicType = ()> + serde::Serialize>(
+    pub(super) fn child<K: Resource<DynamicType = ()> + serde::Serialize>(
         &self,
         mut child: K,
         service: Option<&str>,

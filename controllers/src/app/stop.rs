@@ -6,6 +6,7 @@ use hearth_kinds::{App, Container, ContainerSpec, Power, Route, RouteSpec};
 
 use super::children::Children;
 use super::step::{AppStep, apply_one};
+use crate::database::migration::is_migration;
 use crate::typed::ResourceExt;
 
 /// Stops an app that should not run: its address first, then its containers.
@@ -14,7 +15,9 @@ pub(super) fn stop(desired: &Desired<App>, children: &Children) -> Vec<AppStep> 
         return Vec::new();
     }
     let mut steps = show_page(children, Splash::Stopped);
-    steps.extend(children.containers.iter().filter_map(|container| stop_container(container)));
+    // A stopped app can be updated too.
+    let containers = children.containers.iter().filter(|container| !is_migration(&container.spec));
+    steps.extend(containers.filter_map(|container| stop_container(container)));
     steps
 }
 

@@ -18,6 +18,7 @@ use machine::{Event, Stage};
 use stages::Work;
 
 mod data;
+mod databases;
 mod health;
 pub(super) mod images;
 pub(super) mod journal;

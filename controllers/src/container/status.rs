@@ -11,6 +11,7 @@ use super::observe::ContainerObservation;
 use super::runs::{RunResult, may_complete, run_result};
 use super::{diff, limits};
 use crate::database::find_database;
+use crate::database::migration::is_migration;
 use crate::naming::Ownership;
 
 /// A job that runs longer may be a service that was declared with `restart: "no"`.
@@ -195,7 +196,7 @@ fn refine_summary(
 
 fn running_job_message(desired: &Desired<Container>, container: Option<&ObservedContainer>) -> String {
     let started_at = container.and_then(|container| container.state.started_at).unwrap_or(desired.now);
-    if desired.now.duration_since(started_at) < LONG_JOB {
+    if desired.now.duration_since(started_at) < LONG_JOB || is_migration(&desired.object.spec) {
         return "The job is running".into();
     }
     "The job is still running; if it never ends, it is a service: set `restart: unless-stopped`".into()

@@ -9,6 +9,7 @@ use hearth_meta::APP_CAPABILITIES;
 use super::{DatabaseUpdate, Server};
 
 const SCRIPT: &str = include_str!("postgres.sh");
+const SCRIPT_NAME: &str = "hearth-migration";
 /// Where the restore job mounts the volume with the old data and the dump.
 const OLD_VOLUME: &str = "/hearth-old";
 /// The variables of the service that influence a new database.
@@ -21,6 +22,12 @@ pub(crate) fn jobs(update: &DatabaseUpdate) -> Option<[(&'static str, ContainerS
     restore.mounts.push(Mount { path: OLD_VOLUME.into(), ..old_mount.clone() });
     restore.env.push(variable("OLD_PGDATA", &Path::new(OLD_VOLUME).join(old_path).to_string_lossy()));
     Some([("dump", job(&update.old, "dump")?), ("restore", restore)])
+}
+
+pub(crate) fn is_migration(spec: &ContainerSpec) -> bool {
+    // The service of a compose file always has a network, so it cannot pose as one.
+    let is_isolated = spec.networks.is_empty() && !spec.host_network;
+    is_isolated && spec.entrypoint.iter().flatten().any(|word| word == SCRIPT_NAME)
 }
 
 /// What an exit code of the script means. Its output may quote data, so it is in no status.
@@ -47,7 +54,7 @@ fn job(server: &Server, action: &str) -> Option<ContainerSpec> {
     let kept = KEPT_VARIABLES.iter().filter_map(|name| Some(variable(name, server.variable(name)?)));
     Some(ContainerSpec {
         image: service.image.clone(),
-        entrypoint: Some(["sh", "-c", SCRIPT, "migration"].map(str::to_owned).into()),
+        entrypoint: Some(["sh", "-c", SCRIPT, SCRIPT_NAME].map(str::to_owned).into()),
         command: Some(vec![action.to_owned()]),
         // The two images may have different IDs for the same user.
         user: Some("0:0".into()),

@@ -33,6 +33,8 @@ mod manifests;
 mod imported;
 mod sandbox;
 mod database_app;
+mod database_updates;
+mod kept_images;
 mod mounted_files;
 mod store_recovery;
 mod why;

@@ -79,7 +79,10 @@ fn existing_volumes(children: &Children) -> impl Iterator<Item = &Arc<Volume>> {
     children.volumes.iter().filter(|volume| !volume.is_terminating() && made_at(volume).is_some())
 }
 
-fn only_state<'a>(transaction: &Transaction, paths: impl Iterator<Item = &'a String>) -> Vec<String> {
+pub(super) fn only_state<'a>(
+    transaction: &Transaction,
+    paths: impl Iterator<Item = &'a String>,
+) -> Vec<String> {
     let versions = [&transaction.declared, &transaction.from, &transaction.to];
     let has_class =
         |path: &String, class| versions.iter().any(|version| version.data.get(path) == Some(&class));

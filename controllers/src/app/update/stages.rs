@@ -1,13 +1,14 @@
 //! The work of each stage of a transaction. A stage never chooses the next one.
 
 use hearth_engine::controller::{Desired, Plan, Wait};
-use hearth_kinds::app::{UpdateHazard, UpdateTrigger};
+use hearth_kinds::app::UpdateTrigger;
 use hearth_kinds::route::Splash;
 use hearth_kinds::snapshot::SnapshotReason;
 use hearth_kinds::{App, Container, Power, Snapshot, SnapshotSpec};
 use hearth_meta::{Reason, Summary, Timestamp};
 
 use super::data::{FAILED, restored_paths, state_paths};
+use super::databases::{hazards, migrate};
 use super::health::{Verdict, final_deadline, is_suspended, judge};
 use super::images::{needed_images, resolve};
 use super::journal::Transaction;
@@ -48,7 +49,9 @@ pub(super) fn work(transaction: &mut Transaction, desired: &Desired<App>, observ
         (_, None) => Work::Failed(observed.updates.problem.clone().unwrap_or_default()),
         (Stage::Pulling, Some(target)) => pull(transaction, target, observed),
         (Stage::Checking, Some(target)) => check(transaction, &observed.render(target), observed),
-        (Stage::Migrating, Some(target)) => migrate(&observed.render(target), &observed.children),
+        (Stage::Migrating, Some(target)) => {
+            migrate(transaction, &observed.render(target), &observed.children)
+        }
         (Stage::Starting, Some(target)) => start(transaction, &observed.render(target), observed),
     }
 }
@@ -128,7 +131,7 @@ fn check(transaction: &mut Transaction, target: &Rendering<'_>, observed: &AppOb
         ));
     }
     if !restores {
-        transaction.hazards = hazards(target, children);
+        transaction.hazards = hazards(transaction, target, children);
     }
     let may_migrate = transaction.may_migrate() && copies;
     if let Some(hazard) = transaction.hazards.iter().find(|hazard| !(hazard.can_migrate && may_migrate)) {
@@ -141,16 +144,6 @@ fn check(transaction: &mut Transaction, target: &Rendering<'_>, observed: &AppOb
     }
     transaction.snapshot = (copies || restores).then(|| snapshot_name(target.desired, observed, "before"));
     transaction.failing_before = failing_services(transaction, target, children);
-    Work::Done
-}
-
-/// The known dangers of replacing the stored Containers with those of the target.
-fn hazards(_target: &Rendering<'_>, _children: &Children) -> Vec<UpdateHazard> {
-    Vec::new()
-}
-
-/// Converts the databases. The stored Containers are those of the old version, and are stopped.
-fn migrate(_target: &Rendering<'_>, _children: &Children) -> Work {
     Work::Done
 }
 
