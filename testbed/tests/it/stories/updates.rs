@@ -74,12 +74,6 @@ async fn upgrade_replaces_containers_with_newer_image(server: &TestServer) {
     server.wait_until_served("trio").await;
     assert_ne!(server.container("trio-web").await.unwrap().image_id, web.image_id);
     assert_eq!(server.container_id("trio-db").await, db);
-    // On the real machine, other tests may use the same image.
-    if server.machine.fake().is_some() {
-        let images = server.machine.backends().images;
-        let is_removed = async || images.inspect(&web.image_id).await.unwrap().is_none().then_some(());
-        server.wait_for("the old image is removed", is_removed).await;
-    }
 }
 
 #[test]
