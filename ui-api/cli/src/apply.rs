@@ -17,6 +17,7 @@ use super::manifest::{Manifest, Manifests};
 use super::output::{Output, Style, paint};
 use super::resource::{Target, collection};
 use super::rollback::undo_hint;
+use super::upgrade::follow;
 use super::wait::{self, Goal};
 
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(300);
@@ -58,8 +59,6 @@ pub(super) enum Precondition {
     Any,
     /// It does not exist.
     Absent,
-    /// It exists and has this generation.
-    Generation(i64),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -90,7 +89,7 @@ pub(super) async fn apply_manifests(
         lines.for_each(|line| out.line(&line));
         return Ok(exit);
     }
-    let (mut applied, mut is_changed) = (Vec::new(), false);
+    let (mut applied, mut apps, mut is_changed) = (Vec::new(), Vec::new(), false);
     for manifest in &manifests.items {
         match apply_manifest(manifest, precondition, client).await {
             Ok((result, before, object)) => {
@@ -104,6 +103,7 @@ pub(super) async fn apply_manifests(
                     out.note(&format!("  {undo_hint}"));
                 }
                 applied.push(manifest.target.clone());
+apps.extend((manifest.target.kind.kind == "App").then_some((&manifest.target, object)));
             }
             Err(failure) => {
                 if !applied.is_empty() {
@@ -117,7 +117,7 @@ pub(super) async fn apply_manifests(
     applied.retain(Target::is_reconciled);
     let exit = options.wait_if_requested(&applied, client, out).await?;
     if options.wait {
-        print_late_warnings(&applied, client).await?;
+        report_on_apps(&apps, client).await?;
     }
     match exit {
         Exit::Done => Ok(options.exit_for(is_changed)),
@@ -284,13 +284,16 @@ fn result_line(manifest: &Manifest, result: ApplyResult, dry_run: bool) -> Strin
 }
 
 /// Prints warnings that the server could not give before, since they depend on the images of an app.
-async fn print_late_warnings(applied: &[Target], client: &Client) -> Result<(), ClientError> {
-    for target in applied.iter().filter(|target| target.kind.kind == "App") {
-        let status = client.find(target).await?.map(|mut object| object["status"].take()).unwrap_or_default();
-        let warnings = status["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str);
+/// An app is Ready again after a failed update, so that is reported here too.
+async fn report_on_apps(written: &[(&Target, Value)], client: &Client) -> Result<(), Failure> {
+    let mut result = Ok(());
+    for (target, before) in written {
+        let app = client.find(target).await?.unwrap_or_default();
+        let warnings = app["status"]["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str);
         warnings.for_each(|warning| client.print_warning(&format!("{target}: {warning}")));
+        result = result.and(follow::check_not_failed(target, before, &app, client));
     }
-    Ok(())
+    result
 }
 
 #[cfg(test)]

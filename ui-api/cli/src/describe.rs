@@ -17,6 +17,7 @@ use super::progress::progress_text;
 use super::resource::{Target, kind_by_name, parse_one};
 use super::table::{Table, age};
 use super::tree::load_tree;
+use super::upgrade::status_text;
 use super::wait::current_summary;
 
 const MAX_EVENTS: usize = 10;
@@ -44,6 +45,7 @@ pub(super) async fn run(args: Describe, client: &Client, out: &Output) -> Outcom
     section("", details(&tree.object, now), out);
     let permissions = serde_json::from_value::<Permissions>(tree.object["spec"]["permissions"].clone());
     section("Permissions", permissions.unwrap_or_default().sentences(), out);
+    section("Updates", status_text::details(&target, &tree.object, now), out);
     section("Rejected packages", rejected_packages(&tree.object), out);
     section("Conditions", conditions(&tree.object, now, out), out);
     section("Differences", differences(&tree.object, now, out), out);
@@ -83,7 +85,7 @@ pub(super) fn summary_line(target: &Target, object: &Value, out: &Output) -> Str
     }
 }
 
-fn section(title: &str, lines: Vec<String>, out: &Output) {
+pub(super) fn section(title: &str, lines: Vec<String>, out: &Output) {
     if lines.is_empty() {
         return;
     }

@@ -46,6 +46,7 @@ mod edit;
 mod set;
 mod share;
 mod install;
+mod upgrade;
 mod export;
 mod status;
 mod top;
@@ -156,14 +157,14 @@ enum Command {
 impl Command {
     /// Whether `--timeout` limits a wait instead of a request.
     fn waits(&self) -> bool {
-        use Remote::{Apply, Delete, Install, Set, Start, Stop, Uninstall, Upgrade, Wait};
+        use Remote::{Apply, Delete, Install, Rollback, Set, Start, Stop, Uninstall, Upgrade, Wait};
         match self {
             Self::Remote(verb) => matches!(
                 verb,
                 Apply(_)
                     | Delete(_)
                     | Install(_)
-                    | Set(_)
+                    | Rollback(_) | Set(_)
                     | Start(_)
                     | Stop(_)
                     | Uninstall(_)
@@ -197,7 +198,8 @@ enum Remote {
     Set(set::Set),
     Export(export::Export),
     Install(install::Install),
-    Upgrade(install::Upgrade),
+    #[command(alias = "update")]
+    Upgrade(upgrade::Upgrade),
     Uninstall(install::Uninstall),
     /// Start an app.
     Start(power::Power),
@@ -416,7 +418,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Set(args) => set::run(args, client, out).await,
         Remote::Export(args) => export::run(args, client, out).await,
         Remote::Install(args) => install::install(args, client, out).await,
-        Remote::Upgrade(args) => install::upgrade(args, client, out).await,
+        Remote::Upgrade(args) => Box::pin(upgrade::run(args, client, out)).await,
         Remote::Uninstall(args) => install::uninstall(args, client, out).await,
         Remote::Start(args) => power::run(args, "Running", client, out).await,
         Remote::Stop(args) => power::run(args, "Stopped", client, out).await,

@@ -137,7 +137,8 @@ fn goal_text(goal: &Goal) -> String {
         Goal::Deleted => "deleted".into(),
         Goal::Summary(summary) => summary.to_string(),
         Goal::Condition(name, status) => format!("{name}={status}"),
-        Goal::ImagesPulled(_) => "pulled".into(),
+        Goal::Checked(_) => "checked".into(),
+Goal::Updated(_) => "updated".into(),
     }
 }
 

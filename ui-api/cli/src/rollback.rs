@@ -1,4 +1,4 @@
-//! `hearth rollback`: writes an earlier spec of an object as a new generation.
+//! `hearth rollback`: writes an earlier spec of an object as a new generation. `app` undoes an update.
 
 use clap::Args;
 use hearth_meta::labels::DECLARED_IN;
@@ -10,41 +10,68 @@ use super::complete;
 use super::diff::{change_lines, preview_change};
 use super::exit::{Exit, Failure, Outcome};
 use super::history;
+use super::install::parse_app;
 use super::output::Output;
 use super::resource::{Target, parse_one};
+
+mod app;
 
 /// Attempts to write: each change of the status between reading and writing causes a conflict.
 const MAX_ATTEMPTS: usize = 10;
 
-/// Roll back an object to an earlier configuration.
+/// Undo the update of an app, or a change of an object's configuration.
 ///
-/// Shows the changes and how to undo them. The data of apps is not rolled back.
+/// An app that was updated returns to the version and the data that it had before. Newer data is kept aside for 7
+/// days, and a second rollback brings it back. After a failed update, a rollback skips that version.
+///
+/// Other objects, and apps with --to GENERATION, get an earlier configuration.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth rollback app/photos --dry-run\n  hearth rollback app/photos\n  hearth rollback app/photos --to 7\n  hearth history app/photos    (list the generations)"
+    after_help = "Examples:\n  hearth rollback photos --dry-run\n  hearth rollback photos\n  hearth rollback photos --to photos-2-before    (see `hearth get snapshots`)\n  hearth rollback app/photos --to 7              (see `hearth history app/photos`)"
 )]
 pub(super) struct Rollback {
-    /// Object, as KIND/NAME.
+    /// Name of an app, or any object as KIND/NAME.
     #[arg(required = true, value_name = "KIND/NAME", add = complete::objects())]
     object: Vec<String>,
-    /// Generation to restore, or the name of a revision of an app [default: the previous one].
-    #[arg(long, value_name = "GENERATION")]
+    /// A generation, or the name of a snapshot or revision of an app [default: the previous one].
+    #[arg(long, value_name = "GENERATION|NAME")]
     to: Option<String>,
+    /// Run the earlier version of an app on its present data, which it may not understand.
+    #[arg(long)]
+    keep_data: bool,
     /// Only show what would change; change nothing.
     #[arg(long)]
     dry_run: bool,
+    /// Do not ask for confirmation.
+    #[arg(short, long)]
+    yes: bool,
+    /// Do not wait until the app runs the earlier version.
+    #[arg(long)]
+    no_wait: bool,
 }
 
 pub(super) async fn run(args: Rollback, client: &Client, out: &Output) -> Outcome {
-    let target = parse_one(&args.object, client.namespace())?;
+    let target = match args.object.as_slice() {
+        [name] if !name.contains('/') => parse_app(name, client)?,
+        words => parse_one(words, client.namespace())?,
+    };
     let object = client.find(&target).await?;
     let rows = history::rows(&target, client).await?;
     let Some(object) = object else { return Err(deleted_error(&target)) };
     if let Some(why) = spec_change_error(&target, &object) {
         return Err(why);
     }
-    let row = select_revision(&args, &target, &object, &rows, client).await?;
+    let is_app = target.kind.kind == "App";
+    let was_updated = object["status"]["update"].is_object();
+    if is_app && args.to.as_ref().map_or(was_updated, |to| to.parse::<i64>().is_err()) {
+        return app::roll_back(args, &target, client, out).await;
+    }
+    let row = select_generation(&args, &target, &object, &rows)?;
     let (generation, spec) = (&row["generation"], &restored_spec(&row["spec"], &object["spec"], out));
+    if was_updated && let Some(revision) = app::find_earlier_revision(&target, spec, client).await? {
+        out.note(&format!("generation {generation} is from before an update, so the update is undone"));
+        return app::roll_back(Rollback { to: Some(revision), ..args }, &target, client, out).await;
+    }
     let mut desired =
         json!({ "apiVersion": target.kind.api_version(), "kind": target.kind.kind, "spec": spec });
     desired["metadata"] = json!({ "name": target.name, "namespace": target.namespace });
@@ -54,8 +81,8 @@ pub(super) async fn run(args: Rollback, client: &Client, out: &Output) -> Outcom
         return Ok(Exit::Done);
     }
     change_lines(&change, out).iter().for_each(|line| out.line(line));
-    if target.kind.kind == "App" {
-        out.note("the data of the app is not rolled back; an older version may not be able to read it");
+    if is_app {
+        out.note("the data of the app is not rolled back");
     }
     if let Some(file) = object["metadata"]["annotations"][DECLARED_IN].as_str() {
         out.note(&format!("{file} in the manifests folder declares {target}; change the file as well, or this rollback will be overwritten"));
@@ -126,12 +153,11 @@ pub(super) fn spec_change_error(target: &Target, object: &Value) -> Option<Failu
 }
 
 /// The entry of the history that `--to` selects, by default the last one with another spec.
-async fn select_revision(
+fn select_generation(
     args: &Rollback,
     target: &Target,
     object: &Value,
     rows: &[Value],
-    client: &Client,
 ) -> Result<Value, Failure> {
     let current_generation = object["metadata"]["generation"].as_i64().unwrap_or(0);
     let first = rows.iter().rposition(|row| row["verb"] == "create").unwrap_or(0);
@@ -142,10 +168,7 @@ async fn select_revision(
         |generation: i64| own_rows.iter().rev().filter(with_spec).find(|row| row["generation"] == generation);
     let found = match args.to.as_deref() {
         None => own_rows.iter().rev().filter(with_spec).find(|row| row["spec"] != object["spec"]),
-        Some(to) => match to.parse::<i64>() {
-            Ok(generation) => find_generation(generation),
-            Err(_) => find_revision(target, to, own_rows, client).await?,
-        },
+        Some(to) => to.parse().ok().and_then(find_generation),
     };
     found.cloned().ok_or_else(|| {
         let known: Vec<String> =
@@ -156,33 +179,6 @@ async fn select_revision(
         };
         Failure::new(Exit::NotFound, message).hint(format!("available generations: {}", known.join(", ")))
     })
-}
-
-/// The entry from which a revision was created: the last one before its creation time.
-async fn find_revision<'a>(
-    target: &Target,
-    name: &str,
-    rows: &'a [Value],
-    client: &Client,
-) -> Result<Option<&'a Value>, Failure> {
-    let name = name.rsplit('/').next().unwrap_or(name);
-    let not_found = || Failure::usage(format!("{name:?} is neither a generation nor a revision of {target}"));
-    if target.kind.kind != "App" {
-        return Err(not_found());
-    }
-    let kind = super::resource::find_kind("revision")?;
-    let revision = Target::new(kind, target.namespace.as_deref().unwrap_or_default(), name);
-    let revision = client.get_existing(&revision).await?;
-    if revision["spec"]["app"] != *target.name {
-        return Err(not_found());
-    }
-    let created_at = time_of(&revision["metadata"]["creationTimestamp"]);
-    // `creationTimestamp` has whole seconds, so the comparison does as well.
-    Ok(rows.iter().rev().find(|row| row["spec"].is_object() && time_of(&row["at"]) <= created_at))
-}
-
-fn time_of(value: &Value) -> Option<i64> {
-    Some(value.as_str()?.parse::<hearth_meta::Timestamp>().ok()?.as_second())
 }
 
 /// Writes the spec and retries while only the status changes.

@@ -83,10 +83,13 @@ async fn print_causes(client: &Client, out: &Output) -> Result<(), ClientError> 
         Err(error) if error.is_not_found() || error.is_forbidden() => return Ok(()),
         answer => answer?,
     };
-    let Ok(Overview { issues, .. }) = serde_json::from_value(answer) else {
+    let Ok(Overview { issues, sentence, .. }) = serde_json::from_value(answer) else {
         out.note("the root causes cannot be read; compare the versions with `hearth version`");
         return Ok(());
     };
+    if sentence.code == "UpdatesAvailable" {
+        out.line(&format!("\nUpdates available: {}; see `hearth upgrade`", sentence.count));
+    }
     let lines: Vec<String> =
         issues.iter().filter_map(|issue| cause_line(issue, client.namespace())).collect();
     if !lines.is_empty() {

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use clap::Args;
 use hearth_meta::Summary;
+use hearth_server::update_plan::Requests;
 use serde_json::Value;
 use tokio::time::Instant;
 
@@ -14,6 +15,7 @@ use super::output::Output;
 use super::progress::ProgressDisplay;
 use super::resource::{Target, parse_one};
 use super::tree::load_tree;
+use super::upgrade::follow;
 
 pub(super) const DEFAULT_TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -48,8 +50,10 @@ pub(super) enum Goal {
     Deleted,
     /// The type and status of a condition.
     Condition(String, String),
-    /// The result of this request to pull the images of an app again. Not a value of `--for`.
-    ImagesPulled(String),
+    /// The result of this request to look for a new version of an app. Not a value of `--for`.
+    Checked(String),
+    /// The end of the update or rollback that these requests start. Not a value of `--for`.
+    Updated(Requests),
 }
 
 /// Why the wait for an object ended.
@@ -84,21 +88,21 @@ impl Goal {
         let Some(object) = object else {
             return Some(if *self == Self::Deleted { WaitResult::Reached } else { WaitResult::Deleted });
         };
-        if let Self::ImagesPulled(request) = self {
-            // An app that fails may need exactly this update.
-            let is_done = object["status"]["imageUpdate"]["requestedAt"] == **request;
-            return is_done.then_some(WaitResult::Reached);
-        }
-        let summary = current_summary(object)?;
         let reached = match self {
             // Only the deletion itself ends this wait; the status may be from before it was requested.
-            Self::Deleted | Self::ImagesPulled(_) => return None,
-            Self::Summary(goal) => summary == *goal,
+            Self::Deleted => return None,
+            // An app that fails may need exactly this update, so its summary does not end these two.
+            Self::Checked(request) => {
+                return (object["status"]["updateCheck"]["requestedAt"] == **request).then_some(WaitResult::Reached);
+            }
+            Self::Updated(requests) => return follow::evaluate(requests, object),
+            Self::Summary(goal) => current_summary(object) == Some(*goal),
             Self::Condition(name, status) => {
                 let mut conditions = object["status"]["conditions"].as_array().into_iter().flatten();
                 conditions.any(|condition| condition["type"] == **name && condition["status"] == **status)
             }
         };
+        let summary = current_summary(object)?;
         match summary {
             _ if reached => Some(WaitResult::Reached),
             Summary::Failed | Summary::NeedsYou => Some(WaitResult::Unhealthy(summary)),

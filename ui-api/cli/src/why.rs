@@ -15,13 +15,14 @@ use serde_json::Value;
 
 use super::client::{Client, ClientError};
 use super::complete;
-use super::describe::{differences, summary_line, time_until};
+use super::describe::{differences, section, summary_line, time_until};
 use super::events;
 use super::exit::{Exit, Failure, Outcome};
 use super::last_output::read_excerpts;
 use super::output::{Output, Style, display_width, paint};
 use super::resource::{Target, parse_one};
 use super::tree::{ObjectTree, load_tree};
+use super::upgrade::status_text;
 
 const MAX_EVENTS: usize = 3;
 
@@ -57,7 +58,12 @@ pub(crate) async fn print_reason(object: &[String], client: &Client, out: &Outpu
         out.line("");
         cause_tree(&relevant, root, out).iter().for_each(|line| out.line(&format!("  {line}")));
     }
-    print_details(root, client, out).await.map_err(Failure::from)
+    print_details(root, client, out).await?;
+    // An update may be why the app fails, or why it does not run the version in its spec.
+    if object["status"]["update"].is_object() {
+        section("Updates", status_text::details(&target, &object, client.now()), out);
+    }
+    Ok(())
 }
 
 /// The first line of the output for an object (`KIND/NAME`), for assertions of `hearth test`.

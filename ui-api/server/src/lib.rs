@@ -10,6 +10,7 @@
 //! - **Own objects.** [`serve::bundle`] declares the proxy, [`serve::manifests`] applies the files of a folder.
 //!
 //! [`catalog`] lists the packages, and [`install`] makes an App of one. [`overview`] finds what needs a person, and why.
+//! [`update_plan`] tells what an update or a rollback would do.
 //!
 //! These modules also work on a data directory without a server; the CLI uses them:
 //!
@@ -30,6 +31,7 @@ mod download;
 pub mod duration;
 pub mod log_query;
 pub mod install;
+pub mod update_plan;
 pub mod overview;
 pub mod shared_apps;
 pub mod private_file;

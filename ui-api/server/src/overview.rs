@@ -24,6 +24,7 @@ use crate::shared_apps::SharedApp;
 pub mod causes;
 mod diagnosis;
 mod fixes;
+mod updates;
 
 pub const PATH: &str = "/hearth/v1/overview";
 /// Annotation: the name that a household gave an object.
@@ -60,7 +61,7 @@ impl Overview {
 #[derive(Debug, PartialEq, Serialize, Deserialize)]
 pub struct Sentence {
     pub code: String,
-    /// The number of issues, or else of running operations.
+    /// The number of issues, or else of running operations, or else of available updates.
     pub count: usize,
     pub text: String,
 }
@@ -163,6 +164,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
             work.push(Subject::new(&chain));
         }
     }
+    issues.extend(objects.iter().filter_map(|object| updates::find_issue(object, objects, caller)));
     merge_proxy_into_docker(&mut issues);
     merge_into_agent(&mut issues);
     issues.sort_by_key(|issue| (issue.severity, !issue.is_machine_wide));
@@ -261,10 +263,15 @@ fn sentence(objects: &Objects, issues: &[Issue], work: &[Subject]) -> Sentence {
         issues.iter().flat_map(|issue| &issue.affected).map(|subject| &subject.object).collect();
     let is_rest_fine = apps().any(|app| !affected.contains(&app.key().reference()))
         && issues.iter().all(|issue| !issue.is_machine_wide || issue.severity == Severity::Degraded);
-    let count = if issues.is_empty() { work.len() } else { issues.len() };
+    let updates = apps().filter(|app| app.status()["available"].is_object()).count();
+    let count = [issues.len(), work.len()].into_iter().find(|count| *count > 0).unwrap_or(updates);
     let (things, need) = if count == 1 { ("thing", "needs") } else { ("things", "need") };
     let (code, text) = match (issues, work) {
         ([], []) if apps().next().is_none() => ("Empty", "Your home is ready.".to_owned()),
+        ([], []) if updates > 0 => {
+            let are = if updates == 1 { "update is" } else { "updates are" };
+            ("UpdatesAvailable", format!("Everything works. {updates} {are} available."))
+        }
         ([], []) => ("Fine", "Everything works.".to_owned()),
         ([], _) => ("Working", format!("Hearth is working on {count} {things}.")),
         _ if is_rest_fine => ("PartlyFine", format!("{count} {things} {need} you. The rest is fine.")),

@@ -30,6 +30,7 @@ mod listen;
 mod certificates;
 mod web_authority;
 pub(crate) mod approvals;
+mod app_updates;
 mod authentication;
 mod tokens;
 mod admin_credential;

@@ -1,5 +1,7 @@
 //! What `hearth install` prints about a plan, and what it asks on a terminal.
 
+use std::collections::BTreeMap;
+
 use hearth_charts::package::{Need, PACKAGE_FILE, Question, QuestionType};
 use hearth_kinds::access::{Access, Audience};
 use hearth_meta::quantity::parse_bytes;
@@ -31,7 +33,7 @@ pub(super) fn print_plan(plan: &InstallPlan, request: &PlanRequest, out: &Output
     };
     section(
         "Questions:",
-        plan.questions.iter().flat_map(|question| question_lines(question, request)).collect(),
+        plan.questions.iter().flat_map(|question| question_lines(question, &request.answers)).collect(),
     );
     section("Who may open it:", plan.app.spec.access.iter().map(access_line).collect());
     section("Granted:", grants(true).flat_map(grant_lines).collect());
@@ -64,15 +66,15 @@ fn capacity_lines(plan: &InstallPlan) -> Vec<String> {
 }
 
 /// A compose file can name any file of its folder, which may be a home or download folder.
-pub(super) fn files_note(request: &PlanRequest) -> Option<String> {
+pub(crate) fn files_note(request: &PlanRequest) -> Option<String> {
     let read = request.files.iter().filter(|(name, text)| *name != PACKAGE_FILE && !text.is_empty());
     let names: Vec<&str> = read.map(|(name, _)| name.as_str()).collect();
     (!names.is_empty())
         .then(|| format!("It can use the content of these files next to it: {}", names.join(", ")))
 }
 
-fn question_lines(question: &Question, request: &PlanRequest) -> Vec<String> {
-    let answer = request.answers.get(&question.name).unwrap_or(&question.default);
+pub(crate) fn question_lines(question: &Question, answers: &BTreeMap<String, String>) -> Vec<String> {
+    let answer = answers.get(&question.name).unwrap_or(&question.default);
     let shown = if question.r#type == QuestionType::Password { "..." } else { answer };
     let flag = paint(Style::Dim, &format!("--set {}={shown}", question.name));
     let help = question.help.iter().map(|help| format!("  {help}"));
@@ -88,7 +90,7 @@ fn title_of(question: &Question) -> String {
     }
 }
 
-fn grant_lines(grant: &Grant) -> [String; 2] {
+pub(crate) fn grant_lines(grant: &Grant) -> [String; 2] {
     let flag = format!("--{} {}", if grant.is_granted { "deny" } else { "grant" }, grant.id);
     let obstacle = grant.obstacle.as_ref().map(|obstacle| format!(" ({obstacle})")).unwrap_or_default();
     [grant.sentence.clone(), format!("  {}{obstacle}  {}", grant.reason, paint(Style::Dim, &flag))]
@@ -148,7 +150,7 @@ pub(super) async fn ask_grants(
 }
 
 /// Hearth's own words come last, so that the package's reason cannot push them off the screen.
-fn grant_question(reason: &str, sentence: &str) -> String {
+pub(crate) fn grant_question(reason: &str, sentence: &str) -> String {
     format!("{}.\n  {} Allow it?", one_line(reason.trim()), one_line(sentence))
 }
 
@@ -185,7 +187,7 @@ pub(super) async fn ask_rejected_questions(
     Ok(has_asked)
 }
 
-async fn ask_question(question: &Question, out: &Output) -> Result<String, Failure> {
+pub(crate) async fn ask_question(question: &Question, out: &Output) -> Result<String, Failure> {
     let help = question.help.as_ref().map(|help| format!("\n  {help}")).unwrap_or_default();
     let text = format!("{}{help}", title_of(question));
     let line = match question.r#type {
@@ -201,7 +203,7 @@ async fn ask_question(question: &Question, out: &Output) -> Result<String, Failu
     Ok(Some(answer_in(&line)?).filter(|answer| !answer.is_empty()).unwrap_or(&question.default).to_owned())
 }
 
-pub(super) async fn ask_yes_or_no(question: &str, default: bool, out: &Output) -> Result<bool, Failure> {
+pub(crate) async fn ask_yes_or_no(question: &str, default: bool, out: &Output) -> Result<bool, Failure> {
     loop {
         out.message(&format!("{question} {}", if default { "[Y/n]" } else { "[y/N]" }));
         match answer_in(&prompt::read_line().await?)?.trim().to_lowercase().as_str() {

@@ -6,13 +6,13 @@ use std::time::Duration;
 use hearth_charts::import::read_from_disk;
 use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
 use hearth_kinds::access::{Access, Audience};
-use hearth_meta::Summary;
+use hearth_meta::{Problem, Summary};
 use hearth_server::catalog::source::read_package_files;
 use hearth_server::install::{ConflictKind, InstallPlan, Package, PlanRequest};
 use http::Method;
 use serde_json::json;
 
-use super::{Install, PULL_TIMEOUT, dialog, parse_app, parse_value, progress_output, read_compose};
+use super::{Install, PULL_TIMEOUT, dialog, parse_app, progress_output, read_compose};
 use crate::client::{Client, JSON};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, one_line};
@@ -36,7 +36,7 @@ pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> O
         plan = ask(plan, &mut request, client, out).await?;
     }
     dialog::print_plan(&plan, &request, out);
-    reject_problems(&plan, "nothing was installed")?;
+    reject_problems(&plan.problems, "nothing was installed")?;
     if args.show {
         data.data(&yaml::to_string(&json!(plan.app)));
     }
@@ -96,13 +96,11 @@ async fn first_plan(args: &Install, client: &Client) -> Result<(PlanRequest, Ins
 }
 
 fn decisions(args: &Install, client: &Client) -> Result<PlanRequest, Failure> {
-    let answer = |word: &String| parse_value(word).map(|(name, value)| (name.to_owned(), value.to_owned()));
-    let granted = args.grant.iter().map(|id| (id.clone(), true));
     Ok(PlanRequest {
         name: args.name.clone(),
         namespace: Some(client.namespace().to_owned()),
-        answers: args.source.set.iter().map(answer).collect::<Result<_, _>>()?,
-        grants: granted.chain(args.deny.iter().map(|id| (id.clone(), false))).collect(),
+        answers: args.source.answers()?,
+        grants: args.grants.decisions(),
         access: args.access.as_deref().map(parse_access),
         ..PlanRequest::default()
     })
@@ -118,7 +116,7 @@ fn parse_access(text: &str) -> Access {
 }
 
 /// The server may be another machine, so the request contains the files.
-pub(super) fn add_files(request: &mut PlanRequest, path: &Path) -> Result<(), Failure> {
+pub(crate) fn add_files(request: &mut PlanRequest, path: &Path) -> Result<(), Failure> {
     let is_in_package = path.ends_with(PACKAGE_FILE) || path.ends_with(COMPOSE_FILE);
     let folder = path.parent().filter(|_| is_in_package).unwrap_or(path);
     let (file, files) = match read_package_files(folder).ok().filter(Package::is_in) {
@@ -161,25 +159,35 @@ fn has_open_decisions(plan: &InstallPlan, request: &PlanRequest) -> bool {
         || plan.grants.iter().any(|grant| grant.is_granted && !request.grants.contains_key(&grant.id))
 }
 
-pub(super) fn reject_problems(plan: &InstallPlan, message: &str) -> Result<(), Failure> {
-    if plan.problems.is_empty() {
+/// Each problem is printed with the flag that solves it.
+pub(crate) fn reject_problems(problems: &[Problem], message: &str) -> Result<(), Failure> {
+    if problems.is_empty() {
         return Ok(());
     }
-    let lines = plan.problems.iter().map(|problem| match problem.field.strip_prefix("answers.") {
-        Some(name) => format!("  --set {name}=...: {}", problem.message),
-        None => format!("  {problem}"),
+    let lines = problems.iter().map(|problem| {
+        let Problem { field, message, .. } = problem;
+        match field.split_once('.').unwrap_or((field, "")) {
+            ("answers", name) => format!("  --set {name}=...: {message}"),
+            ("grants", id) => format!("  --grant or --deny {id}: {message}"),
+            ("migrate", _) => format!("  {message}; add --migrate to agree"),
+            ("keepData", _) => format!("  {message}; add --keep-data to try that"),
+            ("hazards" | "to", _) => format!("  {message}"),
+            _ => format!("  {problem}"),
+        }
     });
     Err(Failure::new(Exit::Rejected, message).with_details(lines.collect()))
 }
 
-pub(super) async fn send(
+pub(crate) async fn send(
     endpoint: &str,
     request: &PlanRequest,
     client: &Client,
 ) -> Result<InstallPlan, Failure> {
     let answer = client.send(Method::POST, &format!("/hearth/v1/{endpoint}"), JSON, &json!(request)).await?;
-    serde_json::from_value(answer).map_err(|error| {
-        Failure::new(Exit::Bug, format!("cannot read the server's plan: {error}"))
-            .hint("compare the versions with `hearth version`")
-    })
+    serde_json::from_value(answer).map_err(|error| unreadable_plan(&error))
+}
+
+pub(crate) fn unreadable_plan(error: &serde_json::Error) -> Failure {
+    Failure::new(Exit::Bug, format!("cannot read the server's plan: {error}"))
+        .hint("compare the versions with `hearth version`")
 }

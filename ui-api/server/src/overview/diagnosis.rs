@@ -23,7 +23,12 @@ pub enum Diagnosis {
     SambaUnavailable,
     ServerPaused,
     NamespacePaused,
+    /// A new version of Hearth itself failed.
     UpgradeFailed,
+    /// A new version of an app failed, and the earlier one runs again.
+    UpdateRolledBack,
+    /// A new version of an app was not started.
+    UpdateBlocked,
     #[serde(untagged)]
     Status(Reason),
 }
@@ -51,7 +56,7 @@ impl Diagnosis {
     /// Whether all objects with this diagnosis share one cause.
     pub(super) fn is_machine_wide(self) -> bool {
         match self {
-            Self::OutOfMemory | Self::ImageUnknown => false,
+            Self::OutOfMemory | Self::ImageUnknown | Self::UpdateRolledBack | Self::UpdateBlocked => false,
             Self::DockerUnavailable
             | Self::ProxyDown
             | Self::NamesUnavailable
@@ -83,6 +88,9 @@ impl Diagnosis {
             Self::ServerPaused => "Resume with `hearth resume --all`",
             Self::NamespacePaused => "Resume with `hearth resume KIND/NAME`",
             Self::UpgradeFailed => "Install another version, or run `sudo /usr/lib/hearth/launcher retry`",
+            Self::UpdateRolledBack | Self::UpdateBlocked => {
+                "Try again with `hearth upgrade KIND/NAME`, or skip this version with `hearth rollback KIND/NAME`"
+            }
             Self::Status(reason) => reason.fix(),
         };
         match cause.and_then(Target::from_reference) {

@@ -16,6 +16,7 @@ use super::diagnosis::memory_limit;
 use super::{Diagnosis, Params, params};
 use crate::resource::{Target, encode};
 use crate::server::approvals;
+use crate::update_plan::{self, rollback};
 
 const MIB: i64 = 1 << 20;
 
@@ -71,6 +72,7 @@ impl Situation<'_> {
             Diagnosis::OutOfMemory => vec![self.more_memory(), self.logs()],
             Diagnosis::ImageUnknown => vec![self.configure(), self.retry()],
             Diagnosis::ProxyDown => vec![self.retry()],
+            Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked => vec![self.continue_update(), self.skip_version()],
             Diagnosis::DockerUnavailable
             | Diagnosis::NamesUnavailable
             | Diagnosis::SambaUnavailable
@@ -109,6 +111,26 @@ impl Situation<'_> {
         Some(Fix::new("Retry", "Try again", merge_patch(&target, json!({}), Some(input))))
     }
 
+    fn continue_update(&self) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.subject.key().reference(), "")?;
+        let update = |body| post(update_plan::path(&target, "update"), body, None);
+        match self.subject.status()["update"]["hazards"].as_array() {
+            None => Some(Fix::new("RetryUpdate", "Try the update again", update(json!({})))),
+            Some(hazards) if hazards.iter().all(|hazard| hazard["canMigrate"] == true) => {
+                Some(Fix::new("MigrateDatabase", "Convert the database", update(json!({ "migrate": true }))))
+            }
+            Some(_) => self.configure(),
+        }
+    }
+
+    /// A rollback to the Revision that runs. The digest keeps a late click from undoing another update.
+    fn skip_version(&self) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.subject.key().reference(), "")?;
+        let revision = self.subject.status()["revision"].as_str()?;
+        let body = json!({ "to": revision, "digest": rollback::digest(revision, revision, None) });
+        Some(Fix::new("SkipVersion", "Skip this version", post(update_plan::path(&target, "rollback"), body, None)))
+    }
+
     /// A dependent inherits the pause of its owner. An annotation stays after its time, so the later one counts.
     fn end_pause(&self) -> Option<Fix> {
         let until = |object: &&Object| object.annotation(PAUSED_UNTIL)?.parse::<Timestamp>().ok();
@@ -141,14 +163,9 @@ impl Situation<'_> {
     fn decide(&self, decision: &str, title: &str) -> Option<Fix> {
         let target = allowed(self.caller, "update", &self.cause.key().reference(), "drift")?;
         let names: Vec<_> = target.namespace.iter().chain([&target.name]).map(|name| encode(name)).collect();
-        let action = Action::Request {
-            method: "POST".into(),
-            path: format!("/hearth/v1/drift/{}/{}", target.kind.plural, names.join("/")),
-            content_type: "application/json".into(),
-            body: json!({ "decision": decision, "driftId": self.cause.status()["drift"]["id"].as_str()? }),
-            input: None,
-        };
-        Some(Fix::new(decision, title, action))
+        let path = format!("/hearth/v1/drift/{}/{}", target.kind.plural, names.join("/"));
+        let body = json!({ "decision": decision, "driftId": self.cause.status()["drift"]["id"].as_str()? });
+        Some(Fix::new(decision, title, post(path, body, None)))
     }
 
     /// One password approves all services of an app.
@@ -159,13 +176,8 @@ impl Situation<'_> {
         if grants.is_empty() || !self.caller.is_allowed(&AccessRequest::path("post", approvals::PATH)) {
             return None;
         }
-        let action = Action::Request {
-            method: "POST".into(),
-            path: approvals::PATH.into(),
-            content_type: "application/json".into(),
-            body: json!({ "grants": grants }),
-            input: Some(Input::Secret(vec!["password".into()])),
-        };
+        let password = Input::Secret(vec!["password".into()]);
+        let action = post(approvals::PATH.into(), json!({ "grants": grants }), Some(password));
         let sentences = Vec::from_iter(grants.iter().map(Grant::sentence)).join("\n");
         Some(Fix { params: params([("grants", sentences)]), ..Fix::new("Approve", "Approve", action) })
     }
@@ -238,6 +250,10 @@ fn allowed(caller: &Caller, verb: &str, object: &ObjectRef, subresource: &str) -
     let namespace = object.namespace.as_deref().unwrap_or_default();
     let request = AccessRequest::for_kind(verb, &target.kind, namespace, &object.name);
     caller.is_allowed(&request.subresource(subresource)).then_some(target)
+}
+
+fn post(path: String, body: Value, input: Option<Input>) -> Action {
+    Action::Request { method: "POST".into(), path, content_type: "application/json".into(), body, input }
 }
 
 fn merge_patch(target: &Target, body: Value, input: Option<Input>) -> Action {

@@ -8,6 +8,7 @@ use hearth_engine::controller::join_problems;
 use hearth_engine::{Object, WriteError};
 use hearth_meta::{Problem, labels};
 use hearth_wire::{AccessRequest, ApiError, Caller};
+use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use super::effects;
@@ -69,17 +70,14 @@ fn authorize(
     caller: &Caller,
     body: &[u8],
 ) -> Result<(PlanRequest, ServerAccess), ApiError> {
-    let mut request: PlanRequest = serde_json::from_slice(body)
-        .map_err(|error| ApiError::bad_request(format!("the body is invalid: {error}")))?;
+    let mut request: PlanRequest = parse_body(body)?;
     if request.namespace.is_none() && !caller.is_allowed(&right_to_apps("create", request.namespace())) {
         // Members install into their own namespace.
         request.namespace = caller.grants.iter().find_map(|grant| grant.namespace.clone());
     }
     let namespace = request.namespace();
     let access = authorizer.authorize(caller, &right_to_apps("create", namespace))?;
-    for verb in ["get", "create", "update"] {
-        caller.check(&AccessRequest::resource(verb, ("", "secrets", ""), namespace, ""))?;
-    }
+    check_right_to_secrets(caller, namespace)?;
     if request.upgrade {
         caller.check(&right_to_apps("get", namespace))?;
     }
@@ -89,6 +87,26 @@ fn authorize(
         return Err(ApiError::new(StatusCode::FORBIDDEN, "Forbidden", message));
     }
     Ok((request, access))
+}
+
+pub(super) fn parse_body<T: DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
+    serde_json::from_slice(body).map_err(|error| ApiError::bad_request(format!("the body is invalid: {error}")))
+}
+
+pub(super) fn check_right_to_secrets(caller: &Caller, namespace: &str) -> Result<(), ApiError> {
+    for verb in ["get", "create", "update"] {
+        caller.check(&AccessRequest::resource(verb, ("", "secrets", ""), namespace, ""))?;
+    }
+    Ok(())
+}
+
+pub(super) fn observer<'a>(access: &'a ServerAccess, namespace: &'a str) -> Observer<'a> {
+    Observer {
+        store: access.store(),
+        backends: access.state().machine.as_ref().map(|machine| &machine.backends),
+        namespace,
+        can_grant: access.caller().is_allowed(&right_to_apps("grant", namespace)),
+    }
 }
 
 fn right_to_apps(verb: &str, namespace: &str) -> AccessRequest {
@@ -101,15 +119,8 @@ async fn prepare(request: &PlanRequest, access: &ServerAccess) -> Result<(Instal
         SourceError::NotInCatalog(message) => ApiError::new(StatusCode::NOT_FOUND, "NotFound", message),
         SourceError::Invalid(problems) => rejection(&problems),
     })?;
-    let observer = Observer {
-        store,
-        backends: state.machine.as_ref().map(|machine| &machine.backends),
-        namespace: request.namespace(),
-        can_grant: access.caller().is_allowed(&right_to_apps("grant", request.namespace())),
-    };
-    let observed = observer.observe(&source, request).await.map_err(|error| {
-        ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable", format!("{error:#}"))
-    })?;
+    let observed = observer(access, request.namespace()).observe(&source, request).await;
+    let observed = observed.map_err(|error| unavailable(&error))?;
     let mut plan = plan::plan(&source, request, &observed);
     if request.digest.as_ref().is_some_and(|approved| *approved != plan.digest) {
         let message = "the package has changed since its plan was shown; start the installation again";
@@ -149,12 +160,16 @@ async fn dry_run(plan: &mut InstallPlan, observed: &Observed, access: &ServerAcc
     Ok(())
 }
 
-fn write_error(error: WriteError, kind: &str, name: &str, access: &ServerAccess) -> ApiError {
+pub(super) fn write_error(error: WriteError, kind: &str, name: &str, access: &ServerAccess) -> ApiError {
     let kind = access.store().kind(kind);
     kind.map_or_else(ApiError::path_not_found, |kind| ApiError::from_write_error(error, kind, name))
 }
 
-fn rejection(problems: &[Problem]) -> ApiError {
+pub(super) fn unavailable(error: &anyhow::Error) -> ApiError {
+    ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable", format!("{error:#}"))
+}
+
+pub(super) fn rejection(problems: &[Problem]) -> ApiError {
     ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "Invalid", join_problems(problems))
         .with_details(json!({ "causes": problems }))
 }

@@ -19,7 +19,7 @@ use super::sign_in::{SignInState, account, invites, links, passkeys, passwords, 
 use super::state::{ProbeState, ServerAuthorizer};
 use super::web_authority::{self, WebAuthority};
 use super::{
-    approvals, backup, connection_close, dashboard, diff, doctor, drift, history, install, logs, manifests,
+    app_updates, approvals, backup, connection_close, dashboard, diff, doctor, drift, history, install, logs, manifests,
     monitoring, new_token, orphans, overview, packages, pause_warnings, recover, resync, shares, support,
     usage,
 };
@@ -105,6 +105,9 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         // What an installation would create; and the same carried out, with the data of a removed app.
         .route("/hearth/v1/plan", post(install::preview))
         .route("/hearth/v1/install", post(install::create))
+        // What an update or a rollback would do; and the same started, by a write to the App.
+        .route("/hearth/v1/namespaces/{namespace}/apps/{name}/update", post(app_updates::update))
+        .route("/hearth/v1/namespaces/{namespace}/apps/{name}/rollback", post(app_updates::roll_back))
         // The agent keeps approvals, and checks the password.
         .route(approvals::PATH, post(approvals::create))
         // A read-only kind that is not stored.

@@ -95,6 +95,32 @@ fn inherited_pause_is_ended_on_the_app() {
     assert_eq!(answer["issues"][0]["fixes"][0]["request"]["path"], format!("{APPS}/films"));
 }
 
+fn with_held_update(phase: &str, trigger: &str) -> Value {
+    let mut app = object("App", "jellyfin", "Ready", "AllServicesHealthy");
+    app["status"]["revision"] = "jellyfin-1".into();
+    app["status"]["update"] = json!({
+        "phase": phase, "trigger": trigger, "fromRevision": "jellyfin-1", "toVersion": "2.0",
+        "startedAt": "2030-01-01T03:00:00Z", "held": true,
+    });
+    app
+}
+
+#[test]
+fn undone_and_available_updates_need_nobody() {
+    let mut app = with_held_update("Succeeded", "Rollback");
+    app["status"]["available"] = json!({ "version": "3.0" });
+    assert_eq!(overview(&[app]).sentence.text, "Everything works. 1 update is available.");
+}
+
+#[test]
+fn offers_migration_only_where_it_is_possible() {
+    for (can_migrate, fix) in [(true, "MigrateDatabase"), (false, "Configure")] {
+        let mut app = with_held_update("Aborted", "Auto");
+        app["status"]["update"]["hazards"] = json!([{ "service": "db", "message": "", "canMigrate": can_migrate }]);
+        assert_eq!(overview(&[app]).issues[0].fixes[0].id, fix);
+    }
+}
+
 /// One overview for each reason that is not normal.
 fn examples() -> Vec<Overview> {
     let reasons = Reason::ALL.iter().filter(|reason| reason.class() != ReasonClass::Normal);
@@ -126,7 +152,8 @@ fn examples() -> Vec<Overview> {
         .into_iter()
         .chain([ServerConditions { failed_upgrade, ..ServerConditions::default() }])
         .map(|server| summarize(&std::iter::empty().collect(), &server, &Caller::cluster_admin("admin")));
-    causes.into_iter().map(|cause| overview(&[app("jellyfin", &[&cause]), cause])).chain(servers).collect()
+    let updates = ["RolledBack", "Aborted"].map(|phase| overview(&[with_held_update(phase, "Auto")]));
+    causes.into_iter().map(|cause| overview(&[app("jellyfin", &[&cause]), cause])).chain(servers).chain(updates).collect()
 }
 
 /// The dashboard's tests show each of these answers. `HEARTH_WRITE_SCHEMAS=1` writes the file.

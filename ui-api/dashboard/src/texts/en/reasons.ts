@@ -190,6 +190,15 @@ export const reasons: Record<string, ReasonWords> = {
     title: () => 'All repairs are paused',
     advice: 'Apps keep running, but nothing is set up or repaired until the pause ends.',
   },
+  UpdateRolledBack: {
+    state: 'could not be updated',
+    title: (name) => `The update of ${name} did not work`,
+    advice: 'Hearth put the earlier version and its data back. You can keep using the app.',
+  },
+  UpdateBlocked: {
+    state: 'was not updated',
+    advice: 'Hearth stopped the update before it changed any data. You can keep using the app.',
+  },
   UpgradeFailed: {
     state: 'could not be updated',
     title: () => 'An update of Hearth did not work',

@@ -1,0 +1,32 @@
+//! Updates that failed or were refused. The app runs its earlier version and is Ready, so no chain of causes leads here.
+
+use hearth_engine::Object;
+use hearth_kinds::app::{UpdatePhase, UpdateStatus, UpdateTrigger};
+use hearth_wire::Caller;
+use serde::Deserialize;
+
+use super::causes::Objects;
+use super::fixes::Situation;
+use super::{Diagnosis, Issue, Link, Severity, Subject};
+
+/// An issue lasts until the version is installed, replaced or skipped.
+pub(super) fn find_issue(app: &Object, objects: &Objects, caller: &Caller) -> Option<Issue> {
+    let update = UpdateStatus::deserialize(app.status().get("update")?).ok()?;
+    let reason = match update.phase {
+        _ if !update.held || update.trigger == UpdateTrigger::Rollback || app.is_terminating() => return None,
+        UpdatePhase::RolledBack => Diagnosis::UpdateRolledBack,
+        UpdatePhase::Aborted => Diagnosis::UpdateBlocked,
+        _ => return None,
+    };
+    let reference = app.key().reference();
+    Some(Issue {
+        id: format!("{reference}/update"),
+        severity: Severity::Degraded,
+        params: update.to_version.map(|version| ("version".to_owned(), version)).into_iter().collect(),
+        advice: reason.advice(Some(&reference)),
+        cause: Some(Link { reason: Some(reason), since: update.finished_at.map(|time| time.0.to_string()), ..Link::new(app) }),
+        affected: vec![Subject::new(&[app])],
+        fixes: Situation { subject: app, cause: app, objects, caller }.fixes(reason),
+        ..Issue::new(reason, update.message.unwrap_or_default())
+    })
+}

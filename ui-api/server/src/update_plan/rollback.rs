@@ -1,0 +1,90 @@
+//! The plan of a rollback: which version runs afterwards, and on which data.
+
+use hearth_controllers::app::snapshot_for_rollback;
+use hearth_engine::controller::spec_hash;
+use hearth_kinds::app::{DataClass, RollbackRequest, UpdatePhase, UpdateTrigger};
+use hearth_kinds::{Revision, Snapshot};
+use hearth_meta::labels::ROLLBACK;
+use hearth_meta::{Problem, Timestamp};
+use kube::ResourceExt;
+
+use super::{InstalledApp, RollbackOptions, RollbackPlan, VersionChange, image_changes, references};
+
+/// What a person approves: the names of both Revisions, and that of the restored Snapshot.
+pub(crate) fn digest(current: &str, target: &str, snapshot: Option<&str>) -> String {
+    spec_hash(&(current, target, snapshot))
+}
+
+pub(crate) fn plan(installed: &InstalledApp, options: &RollbackOptions, now: Timestamp) -> RollbackPlan {
+    try_plan(installed, options, now).unwrap_or_else(|message| RollbackPlan {
+        change: VersionChange { problems: vec![Problem::new("to", message)], ..VersionChange::default() },
+        ..RollbackPlan::default()
+    })
+}
+
+fn try_plan(
+    installed: &InstalledApp,
+    options: &RollbackOptions,
+    now: Timestamp,
+) -> Result<RollbackPlan, String> {
+    let current = installed.current_revision().ok_or("the app has not run yet")?;
+    let name = options.to.clone().map_or_else(|| default_target(installed, current), Ok)?;
+    let named = find_snapshot(installed, &name);
+    let target = installed.revision(named.map_or(&name, |snapshot| &snapshot.spec.revision));
+    let target = target.ok_or_else(|| format!("{name} is not kept; {}", choices(installed)))?;
+    let mut change = VersionChange {
+        from_version: installed.version_of(current),
+        to_version: installed.version_of(target),
+        images: image_changes(current, &references(target), &target.spec.images),
+        data: installed.status.data.clone(),
+        ..VersionChange::default()
+    };
+    let needs_data = !change.images.is_empty() && !change.paths_of(DataClass::State).is_empty();
+    let newest = snapshot_for_rollback(target, &installed.revisions, &installed.snapshots);
+    let snapshot = named.or(newest.filter(|_| needs_data)).filter(|_| !options.keep_data);
+    if needs_data && options.keep_data {
+        change.notes.push("That version may not understand the present data, which is copied first.".into());
+    } else if needs_data && snapshot.is_none() {
+        let message = "the data of that version is no longer kept; it can only run on the present data, which it \
+                       may not understand";
+        change.problems.push(Problem::new("keepData", message));
+    }
+    if installed.unfinished_update().is_some() {
+        change.notes.push("The update in progress is cancelled, and its changes are undone.".into());
+    } else if target == current && snapshot.is_none() {
+        change.notes.push("This version runs already. A version that is held back is skipped.".into());
+    }
+    let (revision, snapshot_name) = (target.name_any(), snapshot.map(ResourceExt::name_any));
+    change.digest = digest(&current.name_any(), &revision, snapshot_name.as_deref());
+    let request = RollbackRequest {
+        target: snapshot_name.clone().unwrap_or_else(|| revision.clone()),
+        keep_data: options.keep_data,
+    };
+    change.requests.insert(ROLLBACK.to_owned(), request.annotation(&now.to_string()));
+    let data_from = snapshot.and_then(|snapshot| snapshot.status.as_ref()?.taken_at.clone());
+    Ok(RollbackPlan { change, revision, snapshot: snapshot_name, data_from })
+}
+
+/// The Snapshot or Revision that undoes the last update or rollback. Older data is restored only by its name.
+fn default_target(installed: &InstalledApp, current: &Revision) -> Result<String, String> {
+    let update = installed.status.update.as_ref().ok_or("the app has never been updated")?;
+    let is_rollback = update.trigger == UpdateTrigger::Rollback;
+    let snapshot = update.snapshot.as_ref().filter(|name| find_snapshot(installed, name).is_some());
+    let has_switched = update.to_revision.as_ref() != Some(&update.from_revision) || snapshot.is_some();
+    match update.phase {
+        UpdatePhase::Succeeded if has_switched => Ok(snapshot.unwrap_or(&update.from_revision).clone()),
+        phase if is_rollback && !phase.is_finished() => Err("a rollback is already in progress".into()),
+        phase if !is_rollback && (update.held || !phase.is_finished()) => Ok(current.name_any()),
+        _ => Err(format!("the last attempt has left nothing to undo; {}", choices(installed))),
+    }
+}
+
+fn find_snapshot<'a>(installed: &'a InstalledApp, name: &str) -> Option<&'a Snapshot> {
+    installed.snapshots.iter().find(|snapshot| snapshot.is_usable() && snapshot.name_any() == name)
+}
+
+fn choices(installed: &InstalledApp) -> String {
+    let snapshots = installed.snapshots.iter().filter(|it| it.is_usable()).map(ResourceExt::name_any);
+    let names: Vec<String> = snapshots.chain(installed.revisions.iter().map(ResourceExt::name_any)).collect();
+    format!("choose a snapshot or a revision: {}", names.join(", "))
+}

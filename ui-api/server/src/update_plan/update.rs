@@ -1,0 +1,190 @@
+//! The plan of an update: how the App that would be written differs from what runs.
+
+use hearth_controllers::app::{compose_warnings, outline};
+use hearth_controllers::database::find_hazard;
+use hearth_kinds::app::{AppData, UpdatePhase, UpdateStatus, UpdateTrigger};
+use hearth_kinds::revision::RevisionImage;
+use hearth_kinds::{App, Power, Revision};
+use hearth_meta::labels::{
+    DECLARED_IN, MIGRATION_REQUESTED_AT, PACKAGE_VERSION, PULL_REQUESTED_AT, RECONCILE_REQUESTED_AT,
+    RETRY_REQUESTED_AT,
+};
+use hearth_meta::{Problem, Timestamp};
+use kube::ResourceExt;
+use serde_json::json;
+
+use super::{
+    ImageChange, InstalledApp, References, Requests, UpdateOptions, UpdatePlan, image_changes, references,
+};
+
+pub(crate) struct Update<'a> {
+    pub(crate) installed: &'a InstalledApp,
+    /// The App as it would be stored.
+    pub(crate) target: &'a App,
+    pub(crate) options: &'a UpdateOptions,
+}
+
+impl Update<'_> {
+    pub(crate) fn plan(&self, now: Timestamp) -> UpdatePlan {
+        let (images, data) = outline(self.target).map(|outline| (outline.images, outline.data)).unzip();
+        let mut plan = UpdatePlan {
+            generation: self.installed.app.metadata.generation.unwrap_or_default(),
+            spec: json!(self.target.spec),
+            is_retry: self.retried().is_some(),
+            ..UpdatePlan::default()
+        };
+        if let Some(current) = self.installed.current_revision().filter(|_| !self.stays_undone()) {
+            // The images of a package folder are known only to the controller.
+            let images = images.or_else(|| self.retried_revision().map(references));
+            self.add_versions(&mut plan, current, &images.unwrap_or_else(|| references(current)));
+        }
+        plan.has_changes =
+            self.is_edited() || self.reads_folder() || plan.is_retry || !plan.change.images.is_empty();
+        plan.change.data = self.existing_data(&data.unwrap_or_default());
+        plan.change.requests = self.requests(&plan, now);
+        plan.change.notes = self.notes(&plan);
+        plan.change.problems.extend(self.check_manifest(&plan));
+        self.add_hazards(&mut plan);
+        plan
+    }
+
+    fn is_edited(&self) -> bool {
+        let installed = &self.installed.app;
+        self.target.spec != installed.spec || package_version(self.target) != package_version(installed)
+    }
+
+    /// The folder may contain a new version although its path is the same.
+    fn reads_folder(&self) -> bool {
+        self.target.spec.package.is_some()
+    }
+
+    fn pulls_tags(&self) -> bool {
+        self.options.spec.is_none() || self.reads_folder()
+    }
+
+    fn held(&self) -> Option<&UpdateStatus> {
+        self.installed.status.update.as_ref().filter(|update| update.held)
+    }
+
+    /// A version that is held back is tried again only if there is nothing else to install.
+    fn retried(&self) -> Option<&UpdateStatus> {
+        let has_newer = self.pulls_tags() && self.installed.status.available.is_some();
+        self.held().filter(|_| !self.is_edited() && !has_newer)
+    }
+
+    fn retried_revision(&self) -> Option<&Revision> {
+        let update = self.retried()?;
+        self.installed.revision(match (update.trigger, update.phase) {
+            (UpdateTrigger::Rollback, UpdatePhase::Succeeded) => &update.from_revision,
+            _ => update.to_revision.as_ref()?,
+        })
+    }
+
+    /// A new setting does not install a version that a person has undone.
+    fn stays_undone(&self) -> bool {
+        let images = |app| outline(app).map(|outline| outline.images);
+        self.held().is_some_and(|update| update.trigger == UpdateTrigger::Rollback)
+            && self.is_edited()
+            && !self.pulls_tags()
+            && images(self.target) == images(&self.installed.app)
+    }
+
+    fn known_builds(&self) -> &[RevisionImage] {
+        let available = self.installed.status.available.as_ref().filter(|_| self.pulls_tags());
+        let held = self.retried_revision().map(|revision| &revision.spec.images);
+        held.or(available.map(|available| &available.images)).map_or(&[], Vec::as_slice)
+    }
+
+    fn add_versions(&self, plan: &mut UpdatePlan, current: &Revision, images: &References) {
+        plan.change.images = image_changes(current, images, self.known_builds());
+        if let Some(version) = package_version(self.target) {
+            plan.change.to_version = Some(version.clone());
+            plan.change.from_version = match self.held().or(self.installed.unfinished_update()) {
+                Some(_) => self.installed.version_of(current),
+                None => package_version(&self.installed.app).cloned(),
+            };
+        }
+        if self.is_edited() && replaced_images(plan).any(|(_, from, to)| from != to) {
+            let earlier = self.installed.revisions.iter().filter(|revision| {
+                revision.spec.number < current.spec.number && references(revision) == *images
+            });
+            plan.earlier_revision = earlier.max_by_key(|it| it.spec.number).map(ResourceExt::name_any);
+        }
+    }
+
+    /// The directories that the app has now, with the classes of the new version.
+    fn existing_data(&self, declared: &[AppData]) -> Vec<AppData> {
+        let existing = self.installed.status.data.iter();
+        existing.map(|old| declared.iter().find(|new| new.path == old.path).unwrap_or(old).clone()).collect()
+    }
+
+    fn requests(&self, plan: &UpdatePlan, now: Timestamp) -> Requests {
+        // A changed image starts an update by itself. With a request, the caller can tell which update is theirs.
+        let is_chosen = plan.is_retry || self.is_edited() && replaced_images(plan).next().is_some();
+        let requests = [
+            (PULL_REQUESTED_AT, self.pulls_tags()),
+            (RECONCILE_REQUESTED_AT, self.reads_folder()),
+            (RETRY_REQUESTED_AT, is_chosen),
+            (MIGRATION_REQUESTED_AT, self.options.migrate),
+        ];
+        let needed = requests.into_iter().filter(|(_, is_needed)| *is_needed);
+        needed.map(|(name, _)| (name.to_owned(), now.to_string())).collect()
+    }
+
+    fn add_hazards(&self, plan: &mut UpdatePlan) {
+        if !plan.change.data.is_empty() {
+            plan.hazards =
+                replaced_images(plan).filter_map(|(service, from, to)| find_hazard(service, from, to)).collect();
+        }
+        for hazard in plan.hazards.iter().filter(|hazard| !hazard.can_migrate) {
+            plan.change.problems.push(Problem::new("hazards", &hazard.message));
+        }
+        // The last attempt has read the images themselves. A person may have removed the danger since.
+        if let Some(last) = self.retried().filter(|last| !last.hazards.is_empty()) {
+            plan.hazards.clone_from(&last.hazards);
+        }
+        if !self.options.migrate && plan.hazards.iter().any(|hazard| hazard.can_migrate) {
+            let message = "a database has to be converted, which needs your consent";
+            plan.change.problems.push(Problem::new("migrate", message));
+        }
+    }
+
+    /// The file would put the old images back, on the data of the new ones.
+    fn check_manifest(&self, plan: &UpdatePlan) -> Option<Problem> {
+        let file = self.installed.app.annotations().get(DECLARED_IN)?;
+        let message = format!("is declared by {file} in the manifests folder; change the version there");
+        (self.is_edited() && !plan.change.images.is_empty()).then(|| Problem::new("spec", message))
+    }
+
+    fn notes(&self, plan: &UpdatePlan) -> Vec<String> {
+        let known = compose_warnings(&self.installed.app);
+        let mut notes = compose_warnings(self.target);
+        notes.retain(|warning| !known.contains(warning));
+        if let Some(package) = &self.target.spec.package {
+            notes.push(format!("The server reads {} again; changes in it are not shown here.", package.path));
+        }
+        if plan.earlier_revision.is_some() {
+            notes.push(
+                "This earlier version may not understand the present data. A rollback also restores its data."
+                    .into(),
+            );
+        }
+        if self.stays_undone() {
+            notes.push("The version that was undone stays held back.".into());
+        }
+        if self.target.spec.state == Power::Stopped && !plan.change.requests.is_empty() {
+            notes.push("The app is stopped. The new version is tested when you start it.".into());
+        }
+        notes
+    }
+}
+
+fn package_version(app: &App) -> Option<&String> {
+    app.annotations().get(PACKAGE_VERSION)
+}
+
+/// The service, and its old and new reference.
+fn replaced_images(plan: &UpdatePlan) -> impl Iterator<Item = (&String, &String, &String)> {
+    let images = plan.change.images.iter();
+    images.filter_map(|ImageChange { service, from, to }| Some((service, from.as_ref()?, to.as_ref()?)))
+}
