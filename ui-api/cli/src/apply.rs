@@ -188,7 +188,6 @@ async fn apply_manifest(
     let mut generation = match precondition {
         Precondition::Any => None,
         Precondition::Absent => Some(None),
-        Precondition::Generation(generation) => Some(Some(Value::from(generation))),
     };
     for _ in 0..MAX_ATTEMPTS {
         let before = client.find(&manifest.target).await?;

@@ -76,7 +76,7 @@ async fn check_all(client: &Client, out: &Output) -> Result<Vec<CheckedApp>, Fai
     Ok(checked)
 }
 
-/// The apps with an available update, and the exit code of the search.
+/// The apps with an update that needs no decision, and the exit code of the search.
 pub(super) async fn find_outdated(client: &Client, out: &Output) -> Result<(Vec<Target>, Exit), Failure> {
     let mut apps = check_all(client, out).await?;
     let exit = if apps.iter().any(|app| app.error.is_some()) { Exit::Unhealthy } else { Exit::Done };
@@ -84,7 +84,14 @@ pub(super) async fn find_outdated(client: &Client, out: &Output) -> Result<(Vec<
     if apps.is_empty() {
         out.line("No updates were found.");
     }
-    Ok((apps.into_iter().map(|checked| checked.target).collect(), exit))
+    let mut targets = Vec::new();
+    for CheckedApp { target, app, .. } in apps {
+        match status_of(&app).available.and_then(|available| available.message) {
+            Some(why) => out.message(&format!("{target} is left out. {why} See `hearth upgrade {}`", status_text::argument(&target))),
+            None => targets.push(target),
+        }
+    }
+    Ok((targets, exit))
 }
 
 pub(super) async fn list(client: &Client, out: &Output) -> Outcome {

@@ -8,7 +8,7 @@ use serde_json::json;
 use super::full_server::FullServer;
 use super::test_server::TestServer;
 
-const COMPOSE: &str = "services:\n  web:\n    image: ghcr.io/example/photos:2.1\n    expose: [\"8080\"]\n    environment: { TZ: \"${TZ}\" }\n    volumes: [\"./pictures:/photos\"]\n";
+const COMPOSE: &str = "services:\n  web:\n    image: ghcr.io/example/photos:2.1\n    expose: [\"8080\"]\n    environment: { TZ: \"${TZ}\" }\n    volumes: [\"./pictures:/photos\"]\n    healthcheck: { test: [CMD, /ok], interval: 100ms }\n";
 
 #[tokio::test(flavor = "multi_thread")]
 async fn installs_upgrades_and_uninstalls_app() {
@@ -37,8 +37,8 @@ async fn installs_upgrades_and_uninstalls_app() {
     }
     let output = server.run(&[&upgrade[..], &["--yes", "--wait", "--timeout", "60s"][..]].concat()).await;
     assert_eq!(output.exit, Exit::Done, "{output:?}");
-    assert!(output.stderr.contains("undo: hearth rollback app/photos --to 1"), "{output:?}");
-    assert!(output.stderr.contains("EXTRA has no effect"), "{output:?}");
+    assert!(output.stderr.contains("undo it with `hearth rollback app/photos`"), "{output:?}");
+    assert!(output.stdout.contains("EXTRA has no effect"), "{output:?}");
     let values = server.run(&["get", "app/photos", "-o", "jsonpath={.spec.values[*].name}"]).await.stdout;
     assert_eq!(values, "TZ EXTRA\n", "other values are kept");
     let output = server.run(&[&upgrade[..], &["--yes"][..]].concat()).await;
@@ -48,36 +48,6 @@ async fn installs_upgrades_and_uninstalls_app() {
     assert_eq!((output.exit, output.stdout.as_str()), (Exit::Done, "app/photos deleted\n"), "{output:?}");
     let kept = output.stderr.lines().find(|line| line.contains("its data is kept")).unwrap_or_default();
     assert!(kept.contains("volume/photos-pictures at /srv/fake/instances/"), "{output:?}");
-    server.running.stop().await;
-}
-
-#[tokio::test(flavor = "multi_thread")]
-async fn upgrade_without_source_pulls_moving_tags_again() {
-    let server = FullServer::start().await;
-    let file = server.folder.path().join("compose.yml");
-    std::fs::write(&file, COMPOSE.replace("photos:2.1", "photos:latest")).unwrap();
-    let file = file.display().to_string();
-    let install = ["install", "photos", "--compose", &file, "--set", "TZ=UTC", "--wait", "--timeout", "60s"];
-    assert_eq!(server.run(&install).await.exit, Exit::Done);
-    let image = "ghcr.io/example/photos:latest";
-    let container = async || {
-        server.machine.inspect("hearth_household_photos-web").await.unwrap().expect("the container exists")
-    };
-    let before = container().await;
-    let upgrade = ["upgrade", "photos", "--yes", "--wait", "--timeout", "60s"];
-
-    let output = server.run(&upgrade).await;
-    assert!(output.exit == Exit::Done && output.stdout.contains("is already up to date"), "{output:?}");
-    server.machine.publish(image).unwrap();
-    server.machine.set_registry_down(true);
-    let output = server.run(&upgrade).await;
-    assert!(output.exit == Exit::Unhealthy && output.stderr.contains("keeps its images"), "{output:?}");
-    assert_eq!(container().await.id, before.id);
-
-    server.machine.set_registry_down(false);
-    let output = server.run(&upgrade).await;
-    assert!(output.exit == Exit::Done && output.stdout.contains("has new images for web"), "{output:?}");
-    assert_ne!(container().await.image_id, before.image_id);
     server.running.stop().await;
 }
 
@@ -151,7 +121,7 @@ async fn upgrade_reads_package_again() {
     assert_eq!(server.store.get(&key).unwrap().spec()["package"], json!({ "path": "/srv/packages/vault" }));
     let output = server.run(&["upgrade", "vault", "--yes"]).await;
     assert!(
-        output.exit == Exit::Done && output.stderr.contains("the server reads /srv/packages/vault again"),
+        output.exit == Exit::Done && output.stdout.contains("The server reads /srv/packages/vault again"),
         "{output:?}"
     );
     assert!(server.store.get(&key).unwrap().annotation("hearth.dev/reconcile-requested-at").is_some());
@@ -229,7 +199,7 @@ async fn upgrade_takes_version_of_catalogue() {
     std::fs::write(&file, current.replace("vaultwarden/server:", "vaultwarden/server:0.")).unwrap();
     succeed(&server, &["apply", "-f", &file]).await;
     assert_ne!(spec().await, current);
-    succeed(&server, &["upgrade", "vaultwarden", "--catalog", "-y"]).await;
+    succeed(&server, &["upgrade", "vaultwarden", "--catalog", "-y", "--no-wait"]).await;
     assert_eq!(spec().await, current);
     server.running.stop().await;
 }

@@ -16,6 +16,7 @@ mod edit;
 mod set;
 mod share;
 mod install;
+mod upgrade;
 mod catalog;
 mod gate;
 mod export;

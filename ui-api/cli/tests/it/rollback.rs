@@ -71,7 +71,7 @@ async fn rollback_explains_errors() {
         "{output:?}"
     );
     let output = server.run(&["rollback", "app/photos", "--to", "nonsense"]).await;
-    assert!(output.exit == Exit::NotFound && output.stderr.contains("revision/nonsense"), "{output:?}");
+    assert!(output.exit == Exit::Rejected && output.stderr.contains("has not run yet"), "{output:?}");
     let secret = server
         .file("s.yaml", "apiVersion: v1\nkind: Secret\nmetadata: { name: s }\nstringData: { pw: hunter2 }\n");
     assert_eq!(server.run(&["apply", "-f", &secret]).await.exit, Exit::Done);

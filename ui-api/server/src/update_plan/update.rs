@@ -2,7 +2,7 @@
 
 use hearth_controllers::app::{compose_warnings, outline};
 use hearth_controllers::database::find_hazard;
-use hearth_kinds::app::{AppData, UpdatePhase, UpdateStatus, UpdateTrigger};
+use hearth_kinds::app::{AppData, DataClass, UpdatePhase, UpdateStatus, UpdateTrigger};
 use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, Power, Revision};
 use hearth_meta::labels::{
@@ -43,7 +43,7 @@ impl Update<'_> {
         plan.change.data = self.existing_data(&data.unwrap_or_default());
         plan.change.requests = self.requests(&plan, now);
         plan.change.notes = self.notes(&plan);
-        plan.change.problems.extend(self.check_manifest(&plan));
+        plan.change.problems.extend(self.check_manifest(&plan).or_else(|| check_downgrade(&plan)));
         self.add_hazards(&mut plan);
         plan
     }
@@ -163,11 +163,8 @@ impl Update<'_> {
         if let Some(package) = &self.target.spec.package {
             notes.push(format!("The server reads {} again; changes in it are not shown here.", package.path));
         }
-        if plan.earlier_revision.is_some() {
-            notes.push(
-                "This earlier version may not understand the present data. A rollback also restores its data."
-                    .into(),
-            );
+        if self.held().is_some() && self.pulls_tags() && !self.is_edited() {
+            notes.extend(self.installed.status.available.iter().filter_map(|it| it.message.clone()));
         }
         if self.stays_undone() {
             notes.push("The version that was undone stays held back.".into());
@@ -177,6 +174,12 @@ impl Update<'_> {
         }
         notes
     }
+}
+
+fn check_downgrade(plan: &UpdatePlan) -> Option<Problem> {
+    let revision = plan.earlier_revision.as_ref()?;
+    let message = format!("names an earlier version, which may not understand the present data; roll back to {revision} instead");
+    (!plan.change.paths_of(DataClass::State).is_empty()).then(|| Problem::new("spec", message))
 }
 
 fn package_version(app: &App) -> Option<&String> {

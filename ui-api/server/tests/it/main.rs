@@ -18,6 +18,7 @@ mod create_and_update;
 mod delete;
 mod patch;
 mod app_sessions;
+mod app_updates;
 mod apply;
 mod request_bodies;
 mod hearth_endpoints;

@@ -1,0 +1,105 @@
+//! `hearth upgrade` and `hearth rollback` of an app with data: their plans, and how they report each ending.
+
+use hearth_backends::DataDir;
+use hearth_cli::exit::Exit;
+
+use super::full_server::FullServer;
+
+const IMAGE: &str = "example/notes:1";
+
+fn compose(image: &str, command: &str) -> String {
+    format!(
+        "services: {{ web: {{ image: '{image}', command: [{command}], expose: [80], environment: [POSTGRES_PASSWORD=x], \
+         volumes: ['./db:/var/lib/postgresql/data', './photos:/photos'], healthcheck: {{ test: [CMD, /ok], interval: 100ms }} }} }}"
+    )
+}
+
+fn manifest(compose: &str) -> String {
+    let spec = serde_json::json!({ "compose": compose, "data": [{ "path": "./photos", "class": "Files" }] });
+    format!("apiVersion: hearth.dev/v1\nkind: App\nmetadata: {{ name: notes }}\nspec: {spec}\n")
+}
+
+async fn with_app(image: &str) -> FullServer {
+    let server = FullServer::start().await;
+    let output = server.apply(&manifest(&compose(image, "serve")), &["--wait"]).await;
+    assert_eq!(output.exit, Exit::Done, "{output:?}");
+    server
+}
+
+async fn expect(server: &FullServer, command: &str, exit: Exit, parts: &[&str]) -> String {
+    let words: Vec<&str> = command.split(' ').chain(["--timeout", "90s"]).collect();
+    let output = server.run(&words).await;
+    let text = output.stdout + &output.stderr;
+    assert!(output.exit == exit && parts.iter().all(|part| text.contains(part)), "{command}: {:?}\n{text}", output.exit);
+    text
+}
+
+fn upgrade_to(server: &FullServer, image: &str) -> String {
+    let file = server.folder.path().join("compose.yml");
+    std::fs::write(&file, compose(image, "serve")).unwrap();
+    format!("upgrade notes --yes --compose {}", file.display())
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn finds_new_build_and_never_hides_failed_check() {
+    let server = with_app(IMAGE).await;
+    expect(&server, "upgrade notes", Exit::Done, &["already up to date"]).await;
+    server.machine.publish(IMAGE).unwrap();
+    server.machine.set_registry_down(true);
+    expect(&server, "upgrade", Exit::Done, &["could not be checked", "unknown"]).await;
+    expect(&server, "upgrade notes --yes", Exit::Unhealthy, &["was not carried out"]).await;
+    server.machine.set_registry_down(false);
+    expect(&server, "upgrade", Exit::Done, &["new build of web"]).await;
+    expect(&server, "upgrade notes", Exit::Usage, &["stopped: db (", "Not copied: photos", "add --yes"]).await;
+    expect(&server, "upgrade --all --yes", Exit::Done, &["update succeeded", "hearth rollback app/notes"]).await;
+    server.running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn second_rollback_brings_newer_data_back() {
+    let server = with_app(IMAGE).await;
+    let uid = expect(&server, "get app/notes -o jsonpath={.metadata.uid}", Exit::Done, &[]).await;
+    let state = DataDir { instance: uid.trim().into(), path: "db".into() };
+    let has_note = || server.machine.read_data(&state).contains_key("note");
+    expect(&server, &upgrade_to(&server, "example/notes:2"), Exit::Done, &["to version 2 succeeded"]).await;
+    server.machine.write_data(&state, "note", "newer");
+    expect(&server, "stop app/notes --wait", Exit::Done, &[]).await;
+
+    // Neither the old file nor the old generation may put the old version on the new data.
+    expect(&server, &upgrade_to(&server, IMAGE), Exit::Rejected, &["roll back"]).await;
+    expect(&server, "rollback notes --to 1", Exit::Usage, &["from version 2 to 1", "replaces newer data"]).await;
+    expect(&server, "rollback notes --yes", Exit::Done, &["rollback to version 1 succeeded"]).await;
+    assert!(!has_note());
+    expect(&server, "rollback notes --yes", Exit::Done, &["rollback to version 2 succeeded"]).await;
+    assert!(has_note());
+
+    for snapshot in expect(&server, "get snapshots -o name", Exit::Done, &[]).await.lines() {
+        expect(&server, &format!("delete {snapshot} --yes"), Exit::Done, &[]).await;
+    }
+    expect(&server, "rollback notes --yes", Exit::Rejected, &["no longer kept", "--keep-data"]).await;
+    server.running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn failed_update_is_reported_until_it_is_skipped() {
+    let server = with_app(IMAGE).await;
+    let failing = manifest(&compose("example/notes:2", "sh, -c, 'exit 1'"));
+    let output = server.apply(&failing, &["--wait"]).await;
+    assert!(output.exit == Exit::Unhealthy && output.stderr.contains("failed and was undone"), "{output:?}");
+    expect(&server, "why app/notes", Exit::Done, &["Cause", "skip this version"]).await;
+    expect(&server, "status", Exit::Done, &["UpdateRolledBack"]).await;
+    expect(&server, "upgrade notes --dry-run", Exit::Done, &["held-back version", "notes:2"]).await;
+    expect(&server, "rollback notes --yes", Exit::Done, &["No data is replaced", "skipped the new"]).await;
+    assert!(!expect(&server, "status", Exit::Done, &[]).await.contains("UpdateRolledBack"));
+    expect(&server, "upgrade --all --yes", Exit::Done, &["No updates"]).await;
+    server.running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn plan_refuses_database_change_and_full_disk() {
+    let server = with_app("postgres:16").await;
+    expect(&server, &upgrade_to(&server, "postgres:17"), Exit::Rejected, &["add --migrate"]).await;
+    server.machine.set_disk_full(true);
+    expect(&server, &upgrade_to(&server, "postgres:16.9"), Exit::Rejected, &["disk space"]).await;
+    server.running.stop().await;
+}
