@@ -18,6 +18,8 @@ spec:
     ports: [{ name: discovery, containerPort: 7359, hostPort: 7359, protocol: UDP }]
     folders: [{ folder: photos, path: /mnt/photos, access: Read }]
   resources: { memoryLimit: 2Gi, cpuLimit: "2" }
+  data: [{ path: ./originals, class: Files }]
+  updates: { policy: Auto, window: { start: "02:00", end: "04:00" } }
   compose: |
     services:
       web:

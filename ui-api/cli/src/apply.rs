@@ -103,7 +103,7 @@ pub(super) async fn apply_manifests(
                     out.note(&format!("  {undo_hint}"));
                 }
                 applied.push(manifest.target.clone());
-apps.extend((manifest.target.kind.kind == "App").then_some((&manifest.target, object)));
+                apps.extend((manifest.target.kind.kind == "App").then_some((&manifest.target, object)));
             }
             Err(failure) => {
                 if !applied.is_empty() {

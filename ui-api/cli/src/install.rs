@@ -141,7 +141,8 @@ impl AppSource {
     }
 
     pub(super) fn answers(&self) -> Result<BTreeMap<String, String>, Failure> {
-        let answer = |word: &String| parse_value(word).map(|(name, value)| (name.to_owned(), value.to_owned()));
+        let answer =
+            |word: &String| parse_value(word).map(|(name, value)| (name.to_owned(), value.to_owned()));
         self.set.iter().map(answer).collect()
     }
 

@@ -138,7 +138,7 @@ fn goal_text(goal: &Goal) -> String {
         Goal::Summary(summary) => summary.to_string(),
         Goal::Condition(name, status) => format!("{name}={status}"),
         Goal::Checked(_) => "checked".into(),
-Goal::Updated(_) => "updated".into(),
+        Goal::Updated(_) => "updated".into(),
     }
 }
 

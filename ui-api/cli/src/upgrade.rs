@@ -97,8 +97,9 @@ async fn upgrade_app(target: &Target, args: &Upgrade, client: &Client, data: &Ou
     let before = client.get_existing(target).await?;
     let mut version = Box::pin(NewVersion::read(args, target, &before, client, out)).await?;
     // If the check fails, the tags are pulled anyway: Docker may know a mirror or credentials that Hearth does not.
-    let is_checked =
-        version.options.spec.is_some() || args.all || available::check_one(target, &before, client, out).await?;
+    let is_checked = version.options.spec.is_some()
+        || args.all
+        || available::check_one(target, &before, client, out).await?;
     let mut plan = send(target, &version.options, client).await?;
     if is_checked && !plan.has_changes && version.passwords.is_empty() {
         match version.options.spec {
@@ -118,7 +119,10 @@ async fn upgrade_app(target: &Target, args: &Upgrade, client: &Client, data: &Ou
     plan_text::update_lines(target, &plan, &version.options, out).iter().for_each(|line| out.line(line));
     reject_problems(&plan.change.problems, &format!("{target} was not changed"))?;
     if version.options.spec.is_some() && before["metadata"]["generation"] != plan.generation {
-        return Err(Failure::new(Exit::Conflict, format!("{target} was changed at the same time; try again")));
+        return Err(Failure::new(
+            Exit::Conflict,
+            format!("{target} was changed at the same time; try again"),
+        ));
     }
     if args.show {
         data.data(&manifest(&before, &plan));
@@ -133,7 +137,13 @@ async fn upgrade_app(target: &Target, args: &Upgrade, client: &Client, data: &Ou
     start(target, version, args, client, out).await
 }
 
-async fn start(target: &Target, version: NewVersion, args: &Upgrade, client: &Client, out: &Output) -> Outcome {
+async fn start(
+    target: &Target,
+    version: NewVersion,
+    args: &Upgrade,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
     let before = client.get_existing(target).await?;
     version.save_secrets(client).await?;
     let plan = send(target, &UpdateOptions { dry_run: false, ..version.options }, client).await?;
@@ -175,7 +185,11 @@ fn manifest(app: &Value, plan: &UpdatePlan) -> String {
     yaml::to_string(&declared)
 }
 
-pub(crate) async fn send(app: &Target, options: &UpdateOptions, client: &Client) -> Result<UpdatePlan, Failure> {
+pub(crate) async fn send(
+    app: &Target,
+    options: &UpdateOptions,
+    client: &Client,
+) -> Result<UpdatePlan, Failure> {
     let answer = client.send(Method::POST, &update_plan::path(app, "update"), JSON, &json!(options)).await?;
     serde_json::from_value(answer).map_err(|error| unreadable_plan(&error))
 }

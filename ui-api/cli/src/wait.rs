@@ -93,7 +93,8 @@ impl Goal {
             Self::Deleted => return None,
             // An app that fails may need exactly this update, so its summary does not end these two.
             Self::Checked(request) => {
-                return (object["status"]["updateCheck"]["requestedAt"] == **request).then_some(WaitResult::Reached);
+                return (object["status"]["updateCheck"]["requestedAt"] == **request)
+                    .then_some(WaitResult::Reached);
             }
             Self::Updated(requests) => return follow::evaluate(requests, object),
             Self::Summary(goal) => current_summary(object) == Some(*goal),

@@ -168,7 +168,8 @@ impl InstalledApp {
     /// Only the last update records what people call a Revision.
     fn version_of(&self, revision: &Revision) -> Option<String> {
         let update = self.status.update.as_ref()?;
-        let is_alike = |name: &str| self.revision(name).is_some_and(|it| it.spec.images == revision.spec.images);
+        let is_alike =
+            |name: &str| self.revision(name).is_some_and(|it| it.spec.images == revision.spec.images);
         if is_alike(&update.from_revision) {
             return update.from_version.clone();
         }

@@ -31,15 +31,20 @@ pub(super) async fn roll_back(args: Rollback, target: &Target, client: &Client, 
         keep_data: args.keep_data,
     };
     let plan = send(target, &options, client).await?;
-    let hint = format!("to undo a change of its settings, pass a generation of `hearth history {}` to --to", status_text::argument(target));
-    reject_problems(&plan.change.problems, &format!("{target} was not rolled back")).map_err(|it| it.hint(hint))?;
+    let hint = format!(
+        "to undo a change of its settings, pass a generation of `hearth history {}` to --to",
+        status_text::argument(target)
+    );
+    reject_problems(&plan.change.problems, &format!("{target} was not rolled back"))
+        .map_err(|it| it.hint(hint))?;
     plan_text::rollback_lines(target, &plan, client.now(), out).iter().for_each(|line| out.line(line));
     if args.dry_run {
         out.note("nothing was changed");
         return Ok(Exit::Differs);
     }
     if !args.yes {
-        let effect = if plan.snapshot.is_some() { "this replaces newer data" } else { "this changes the app" };
+        let effect =
+            if plan.snapshot.is_some() { "this replaces newer data" } else { "this changes the app" };
         prompt::confirm(effect, "add --yes to confirm", out).await?;
     }
     let before = client.get_existing(target).await?;
@@ -54,6 +59,7 @@ pub(super) async fn roll_back(args: Rollback, target: &Target, client: &Client, 
 }
 
 async fn send(app: &Target, options: &RollbackOptions, client: &Client) -> Result<RollbackPlan, Failure> {
-    let answer = client.send(Method::POST, &update_plan::path(app, "rollback"), JSON, &json!(options)).await?;
+    let answer =
+        client.send(Method::POST, &update_plan::path(app, "rollback"), JSON, &json!(options)).await?;
     serde_json::from_value(answer).map_err(|error| unreadable_plan(&error))
 }

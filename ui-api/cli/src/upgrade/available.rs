@@ -58,7 +58,12 @@ async fn check(target: Target, mut app: Value, client: &Client) -> Result<Checke
 }
 
 /// Returns whether the check succeeded.
-pub(super) async fn check_one(target: &Target, app: &Value, client: &Client, out: &Output) -> Result<bool, Failure> {
+pub(super) async fn check_one(
+    target: &Target,
+    app: &Value,
+    client: &Client,
+    out: &Output,
+) -> Result<bool, Failure> {
     let checked = check(target.clone(), app.clone(), client).await?;
     checked.print_error(out);
     Ok(checked.error.is_none())
@@ -87,7 +92,10 @@ pub(super) async fn find_outdated(client: &Client, out: &Output) -> Result<(Vec<
     let mut targets = Vec::new();
     for CheckedApp { target, app, .. } in apps {
         match status_of(&app).available.and_then(|available| available.message) {
-            Some(why) => out.message(&format!("{target} is left out. {why} See `hearth upgrade {}`", status_text::argument(&target))),
+            Some(why) => out.message(&format!(
+                "{target} is left out. {why} See `hearth upgrade {}`",
+                status_text::argument(&target)
+            )),
             None => targets.push(target),
         }
     }

@@ -41,7 +41,10 @@ pub(crate) fn evaluate(requests: &Requests, app: &Value) -> Option<WaitResult> {
 }
 
 pub(crate) fn print_started(target: &Target, out: &Output) {
-    out.line(&format!("{target}: requested; `hearth describe {}` shows the progress", status_text::argument(target)));
+    out.line(&format!(
+        "{target}: requested; `hearth describe {}` shows the progress",
+        status_text::argument(target)
+    ));
 }
 
 /// `before` is the App before the requests were written.
@@ -65,7 +68,9 @@ pub(crate) async fn wait_for_result(
     };
     if update.phase.is_finished() {
         out.line(&format!("{target}: {}", status_text::outcome(&update)));
-        status_text::next_step(target, &update, client.now()).iter().for_each(|it| out.note(&format!("  {it}")));
+        status_text::next_step(target, &update, client.now())
+            .iter()
+            .for_each(|it| out.note(&format!("  {it}")));
     } else {
         out.line(&format!("{target} is stopped; the update finishes when you start it"));
     }
@@ -73,7 +78,12 @@ pub(crate) async fn wait_for_result(
 }
 
 /// Returns the App once it has reached the goal.
-async fn show_progress(target: &Target, goal: &Goal, client: &Client, out: &Output) -> Result<Value, Failure> {
+async fn show_progress(
+    target: &Target,
+    goal: &Goal,
+    client: &Client,
+    out: &Output,
+) -> Result<Value, Failure> {
     let (mut app, mut shown, mut drawn) = (Value::Null, None, 0);
     let deadline = Instant::now() + client.wait_timeout(TIMEOUT);
     let show = |object: Option<&Value>| {
@@ -101,24 +111,34 @@ async fn show_progress(target: &Target, goal: &Goal, client: &Client, out: &Outp
         WaitResult::TimedOut => (Exit::TimedOut, "has not finished yet"),
     };
     let message = format!("{target} {state}: {}", app["status"]["message"].as_str().unwrap_or_default());
-    let hint = format!("the server continues when it can; see `hearth why {}`", status_text::argument(target));
+    let hint =
+        format!("the server continues when it can; see `hearth why {}`", status_text::argument(target));
     Err(Failure::new(exit, message).hint(hint))
 }
 
 /// The update in the status, unless it had ended before. A request that finds nothing new leaves the last one there.
 fn new_update(before: &Value, after: &Value) -> Option<UpdateStatus> {
     // These fields still change after the end.
-    let identity = |update: UpdateStatus| UpdateStatus { undo_until: None, held: false, failures: 0, ..update };
+    let identity =
+        |update: UpdateStatus| UpdateStatus { undo_until: None, held: false, failures: 0, ..update };
     let known = status_of(before).update.filter(|update| update.phase.is_finished());
     let is_new = |update: &UpdateStatus| {
-        known.is_none_or(|known| known.failures < update.failures || identity(known) != identity(update.clone()))
+        known.is_none_or(|known| {
+            known.failures < update.failures || identity(known) != identity(update.clone())
+        })
     };
     status_of(after).update.filter(is_new)
 }
 
 /// Fails if an update was refused or rolled back between two states of an App.
-pub(crate) fn check_not_failed(target: &Target, before: &Value, after: &Value, client: &Client) -> Result<(), Failure> {
-    let has_failed = |update: &UpdateStatus| matches!(update.phase, UpdatePhase::RolledBack | UpdatePhase::Aborted);
+pub(crate) fn check_not_failed(
+    target: &Target,
+    before: &Value,
+    after: &Value,
+    client: &Client,
+) -> Result<(), Failure> {
+    let has_failed =
+        |update: &UpdateStatus| matches!(update.phase, UpdatePhase::RolledBack | UpdatePhase::Aborted);
     let Some(update) = new_update(before, after).filter(has_failed) else { return Ok(()) };
     let (outcome, cause) = (status_text::outcome(&update), update.message.as_deref().unwrap_or_default());
     let hint = status_text::next_step(target, &update, client.now()).unwrap_or_default();

@@ -12,10 +12,16 @@ use crate::output::Output;
 use crate::progress::bytes;
 use crate::resource::Target;
 
-pub(super) fn update_lines(target: &Target, plan: &UpdatePlan, options: &UpdateOptions, out: &Output) -> Vec<String> {
+pub(super) fn update_lines(
+    target: &Target,
+    plan: &UpdatePlan,
+    options: &UpdateOptions,
+    out: &Output,
+) -> Vec<String> {
     let change = &plan.change;
     let differences = plan.differences.iter().map(|difference| json!(difference)).collect();
-    let edit = change_lines(&Change { target: target.clone(), exists: true, differences, effects: Vec::new() }, out);
+    let edit =
+        change_lines(&Change { target: target.clone(), exists: true, differences, effects: Vec::new() }, out);
     if change.requests.is_empty() {
         return [edit, section("Notes:", &change.notes)].concat();
     }
@@ -40,7 +46,12 @@ pub(super) fn update_lines(target: &Target, plan: &UpdatePlan, options: &UpdateO
     .concat()
 }
 
-pub(crate) fn rollback_lines(target: &Target, plan: &RollbackPlan, now: Timestamp, out: &Output) -> Vec<String> {
+pub(crate) fn rollback_lines(
+    target: &Target,
+    plan: &RollbackPlan,
+    now: Timestamp,
+    out: &Output,
+) -> Vec<String> {
     let change = &plan.change;
     let mut data = vec!["No data is replaced.".to_owned()];
     if let Some((time, snapshot)) = plan.data_from.as_ref().zip(plan.snapshot.as_ref()) {
@@ -90,7 +101,8 @@ fn copy_lines(plan: &UpdatePlan) -> Vec<String> {
     let state = plan.change.paths_of(DataClass::State).join(", ");
     let size = |count| bytes(i64::try_from(count).unwrap_or(i64::MAX));
     let sizes = plan.snapshot_bytes.zip(plan.free_bytes);
-    let sizes = sizes.map(|(data, free)| format!(" ({}; {} free)", size(data), size(free))).unwrap_or_default();
+    let sizes =
+        sizes.map(|(data, free)| format!(" ({}; {} free)", size(data), size(free))).unwrap_or_default();
     let (copied, with_data) = match state.is_empty() {
         true => ("Nothing needs to be copied.".to_owned(), ""),
         false => (format!("Copied first, while the app is stopped: {state}{sizes}"), " with the copied data"),

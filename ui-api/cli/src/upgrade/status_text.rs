@@ -84,16 +84,20 @@ pub(super) fn outcome(update: &UpdateStatus) -> String {
 
 pub(super) fn dated_outcome(update: &UpdateStatus, now: Timestamp) -> String {
     match &update.finished_at {
-        Some(time) => format!("{} ago: {}", duration::format(now.duration_since(time.0).as_secs()), outcome(update)),
+        Some(time) => {
+            format!("{} ago: {}", duration::format(now.duration_since(time.0).as_secs()), outcome(update))
+        }
         None => outcome(update),
     }
 }
 
 /// What a person can do after an update or a rollback.
 pub(super) fn next_step(target: &Target, update: &UpdateStatus, now: Timestamp) -> Option<String> {
-    let [upgrade, rollback] = ["upgrade", "rollback"].map(|verb| format!("hearth {verb} {}", argument(target)));
+    let [upgrade, rollback] =
+        ["upgrade", "rollback"].map(|verb| format!("hearth {verb} {}", argument(target)));
     let skip = format!("or skip this version with `{rollback}`");
-    let left = update.undo_until.as_ref().map(|until| duration::format(until.0.duration_since(now).as_secs()));
+    let left =
+        update.undo_until.as_ref().map(|until| duration::format(until.0.duration_since(now).as_secs()));
     let is_rollback = update.trigger == UpdateTrigger::Rollback;
     Some(match (update.phase, left) {
         (UpdatePhase::Succeeded, Some(left)) if is_rollback => {

@@ -30,7 +30,11 @@ async fn expect(server: &FullServer, command: &str, exit: Exit, parts: &[&str]) 
     let words: Vec<&str> = command.split(' ').chain(["--timeout", "90s"]).collect();
     let output = server.run(&words).await;
     let text = output.stdout + &output.stderr;
-    assert!(output.exit == exit && parts.iter().all(|part| text.contains(part)), "{command}: {:?}\n{text}", output.exit);
+    assert!(
+        output.exit == exit && parts.iter().all(|part| text.contains(part)),
+        "{command}: {:?}\n{text}",
+        output.exit
+    );
     text
 }
 
@@ -50,8 +54,10 @@ async fn finds_new_build_and_never_hides_failed_check() {
     expect(&server, "upgrade notes --yes", Exit::Unhealthy, &["was not carried out"]).await;
     server.machine.set_registry_down(false);
     expect(&server, "upgrade", Exit::Done, &["new build of web"]).await;
-    expect(&server, "upgrade notes", Exit::Usage, &["stopped: db (", "Not copied: photos", "add --yes"]).await;
-    expect(&server, "upgrade --all --yes", Exit::Done, &["update succeeded", "hearth rollback app/notes"]).await;
+    expect(&server, "upgrade notes", Exit::Usage, &["stopped: db (", "Not copied: photos", "add --yes"])
+        .await;
+    expect(&server, "upgrade --all --yes", Exit::Done, &["update succeeded", "hearth rollback app/notes"])
+        .await;
     server.running.stop().await;
 }
 
@@ -67,7 +73,8 @@ async fn second_rollback_brings_newer_data_back() {
 
     // Neither the old file nor the old generation may put the old version on the new data.
     expect(&server, &upgrade_to(&server, IMAGE), Exit::Rejected, &["roll back"]).await;
-    expect(&server, "rollback notes --to 1", Exit::Usage, &["from version 2 to 1", "replaces newer data"]).await;
+    expect(&server, "rollback notes --to 1", Exit::Usage, &["from version 2 to 1", "replaces newer data"])
+        .await;
     expect(&server, "rollback notes --yes", Exit::Done, &["rollback to version 1 succeeded"]).await;
     assert!(!has_note());
     expect(&server, "rollback notes --yes", Exit::Done, &["rollback to version 2 succeeded"]).await;

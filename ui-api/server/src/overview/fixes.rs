@@ -72,7 +72,9 @@ impl Situation<'_> {
             Diagnosis::OutOfMemory => vec![self.more_memory(), self.logs()],
             Diagnosis::ImageUnknown => vec![self.configure(), self.retry()],
             Diagnosis::ProxyDown => vec![self.retry()],
-            Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked => vec![self.continue_update(), self.skip_version()],
+            Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked => {
+                vec![self.continue_update(), self.skip_version()]
+            }
             Diagnosis::DockerUnavailable
             | Diagnosis::NamesUnavailable
             | Diagnosis::SambaUnavailable
@@ -128,7 +130,11 @@ impl Situation<'_> {
         let target = allowed(self.caller, "patch", &self.subject.key().reference(), "")?;
         let revision = self.subject.status()["revision"].as_str()?;
         let body = json!({ "to": revision, "digest": rollback::digest(revision, revision, None) });
-        Some(Fix::new("SkipVersion", "Skip this version", post(update_plan::path(&target, "rollback"), body, None)))
+        Some(Fix::new(
+            "SkipVersion",
+            "Skip this version",
+            post(update_plan::path(&target, "rollback"), body, None),
+        ))
     }
 
     /// A dependent inherits the pause of its owner. An annotation stays after its time, so the later one counts.

@@ -13,7 +13,9 @@ use super::{Diagnosis, Issue, Link, Severity, Subject};
 pub(super) fn find_issue(app: &Object, objects: &Objects, caller: &Caller) -> Option<Issue> {
     let update = UpdateStatus::deserialize(app.status().get("update")?).ok()?;
     let reason = match update.phase {
-        _ if !update.held || update.trigger == UpdateTrigger::Rollback || app.is_terminating() => return None,
+        _ if !update.held || update.trigger == UpdateTrigger::Rollback || app.is_terminating() => {
+            return None;
+        }
         UpdatePhase::RolledBack => Diagnosis::UpdateRolledBack,
         UpdatePhase::Aborted => Diagnosis::UpdateBlocked,
         _ => return None,
@@ -24,7 +26,11 @@ pub(super) fn find_issue(app: &Object, objects: &Objects, caller: &Caller) -> Op
         severity: Severity::Degraded,
         params: update.to_version.map(|version| ("version".to_owned(), version)).into_iter().collect(),
         advice: reason.advice(Some(&reference)),
-        cause: Some(Link { reason: Some(reason), since: update.finished_at.map(|time| time.0.to_string()), ..Link::new(app) }),
+        cause: Some(Link {
+            reason: Some(reason),
+            since: update.finished_at.map(|time| time.0.to_string()),
+            ..Link::new(app)
+        }),
         affected: vec![Subject::new(&[app])],
         fixes: Situation { subject: app, cause: app, objects, caller }.fixes(reason),
         ..Issue::new(reason, update.message.unwrap_or_default())

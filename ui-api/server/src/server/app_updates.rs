@@ -53,7 +53,8 @@ pub(super) async fn update(
     }
     check_approved(&plan.change, options.digest.as_ref())?;
     if let Some(package) = &package {
-        let saved = upgrade::save_secrets(app.access.store(), package, &app.access.write_options(false)).await;
+        let saved =
+            upgrade::save_secrets(app.access.store(), package, &app.access.write_options(false)).await;
         saved.map_err(|error| write_error(error, "Secret", &name, &app.access))?;
     }
     app.start(&plan.change, edit).await?;
@@ -124,12 +125,14 @@ impl<'a> WritableApp<'a> {
         if options.spec.is_some() {
             return Ok(None);
         }
-        let (app, catalog) = (&self.installed.app, self.access.state().catalog.list(self.access.store()).await);
+        let (app, catalog) =
+            (&self.installed.app, self.access.state().catalog.list(self.access.store()).await);
         if !options.catalog {
             return Ok(upgrade::find_newer(&catalog, app));
         }
         let entry = app.labels().get(labels::PACKAGE).and_then(|name| catalog.get_key_value(name));
-        let missing = || rejection(&[Problem::new("catalog", "has no package of this app; use a compose file")]);
+        let missing =
+            || rejection(&[Problem::new("catalog", "has no package of this app; use a compose file")]);
         entry.map(|(name, entry)| Some(Source::of_entry(name, entry))).ok_or_else(missing)
     }
 
@@ -167,7 +170,8 @@ impl<'a> WritableApp<'a> {
             Err(error) => return Err(ApiError::from_write_error(error, self.kind, self.stored.name())),
         }
         let package_digest = package.map(|package| &package.digest);
-        plan.change.digest = spec_hash(&(self.stored.uid(), self.stored.spec(), package_digest, plan.is_retry));
+        plan.change.digest =
+            spec_hash(&(self.stored.uid(), self.stored.spec(), package_digest, plan.is_retry));
         if let Some(package) = package.cloned() {
             (plan.grants, plan.questions) = (package.grants, package.questions);
             plan.change.notes.extend(package.notes);
@@ -178,7 +182,8 @@ impl<'a> WritableApp<'a> {
 
     async fn measure(&self, plan: &mut UpdatePlan) {
         let paths = plan.change.paths_of(DataClass::State);
-        let is_copied = !paths.is_empty() && !plan.change.images.is_empty() && !plan.change.requests.is_empty();
+        let is_copied =
+            !paths.is_empty() && !plan.change.images.is_empty() && !plan.change.requests.is_empty();
         let Some(machine) = self.access.state().machine.as_ref().filter(|_| is_copied) else { return };
         let estimate = machine.backends.snapshots.measure(self.stored.uid(), &paths);
         if let Ok(Ok(estimate)) = tokio::time::timeout(MEASURE_TIMEOUT, estimate).await {

@@ -90,7 +90,8 @@ fn authorize(
 }
 
 pub(super) fn parse_body<T: DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
-    serde_json::from_slice(body).map_err(|error| ApiError::bad_request(format!("the body is invalid: {error}")))
+    serde_json::from_slice(body)
+        .map_err(|error| ApiError::bad_request(format!("the body is invalid: {error}")))
 }
 
 pub(super) fn check_right_to_secrets(caller: &Caller, namespace: &str) -> Result<(), ApiError> {

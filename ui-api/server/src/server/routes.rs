@@ -19,9 +19,9 @@ use super::sign_in::{SignInState, account, invites, links, passkeys, passwords, 
 use super::state::{ProbeState, ServerAuthorizer};
 use super::web_authority::{self, WebAuthority};
 use super::{
-    app_updates, approvals, backup, connection_close, dashboard, diff, doctor, drift, history, install, logs, manifests,
-    monitoring, new_token, orphans, overview, packages, pause_warnings, recover, resync, shares, support,
-    usage,
+    app_updates, approvals, backup, connection_close, dashboard, diff, doctor, drift, history, install, logs,
+    manifests, monitoring, new_token, orphans, overview, packages, pause_warnings, recover, resync, shares,
+    support, usage,
 };
 
 /// Paths that need no token: probes and the version.

@@ -133,8 +133,9 @@ impl Update<'_> {
 
     fn add_hazards(&self, plan: &mut UpdatePlan) {
         if !plan.change.data.is_empty() {
-            plan.hazards =
-                replaced_images(plan).filter_map(|(service, from, to)| find_hazard(service, from, to)).collect();
+            plan.hazards = replaced_images(plan)
+                .filter_map(|(service, from, to)| find_hazard(service, from, to))
+                .collect();
         }
         for hazard in plan.hazards.iter().filter(|hazard| !hazard.can_migrate) {
             plan.change.problems.push(Problem::new("hazards", &hazard.message));
@@ -178,7 +179,9 @@ impl Update<'_> {
 
 fn check_downgrade(plan: &UpdatePlan) -> Option<Problem> {
     let revision = plan.earlier_revision.as_ref()?;
-    let message = format!("names an earlier version, which may not understand the present data; roll back to {revision} instead");
+    let message = format!(
+        "names an earlier version, which may not understand the present data; roll back to {revision} instead"
+    );
     (!plan.change.paths_of(DataClass::State).is_empty()).then(|| Problem::new("spec", message))
 }
 

@@ -116,7 +116,8 @@ fn undone_and_available_updates_need_nobody() {
 fn offers_migration_only_where_it_is_possible() {
     for (can_migrate, fix) in [(true, "MigrateDatabase"), (false, "Configure")] {
         let mut app = with_held_update("Aborted", "Auto");
-        app["status"]["update"]["hazards"] = json!([{ "service": "db", "message": "", "canMigrate": can_migrate }]);
+        app["status"]["update"]["hazards"] =
+            json!([{ "service": "db", "message": "", "canMigrate": can_migrate }]);
         assert_eq!(overview(&[app]).issues[0].fixes[0].id, fix);
     }
 }
@@ -153,7 +154,12 @@ fn examples() -> Vec<Overview> {
         .chain([ServerConditions { failed_upgrade, ..ServerConditions::default() }])
         .map(|server| summarize(&std::iter::empty().collect(), &server, &Caller::cluster_admin("admin")));
     let updates = ["RolledBack", "Aborted"].map(|phase| overview(&[with_held_update(phase, "Auto")]));
-    causes.into_iter().map(|cause| overview(&[app("jellyfin", &[&cause]), cause])).chain(servers).chain(updates).collect()
+    causes
+        .into_iter()
+        .map(|cause| overview(&[app("jellyfin", &[&cause]), cause]))
+        .chain(servers)
+        .chain(updates)
+        .collect()
 }
 
 /// The dashboard's tests show each of these answers. `HEARTH_WRITE_SCHEMAS=1` writes the file.
