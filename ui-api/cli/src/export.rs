@@ -97,8 +97,9 @@ pub(super) async fn run(args: Export, client: &Client, out: &Output) -> Outcome 
 
 /// The kinds that users declare, in the order in which they have to be applied.
 fn exportable_kinds(args: &Export) -> Vec<&'static KindInfo> {
-    let is_exportable =
-        |kind: &&KindInfo| !["Event", "Revision"].contains(&kind.kind) && kind.write_only_fields.is_empty();
+    let is_exportable = |kind: &&KindInfo| {
+        !["Event", "Revision", "Snapshot"].contains(&kind.kind) && kind.write_only_fields.is_empty()
+    };
     let all = kinds().iter().map(AsRef::as_ref).filter(is_exportable);
     let mut all: Vec<&KindInfo> = all.filter(|kind| args.with_secrets || !kind.is_secret).collect();
     all.sort_by_key(|kind| match kind.kind {
@@ -118,7 +119,7 @@ fn export_error(kind: &KindInfo, with_secrets: bool) -> Option<Failure> {
     let why = match kind.kind {
         "Package" => "packages are read from their sources; export the catalogsources instead",
         "Event" => "events are recorded by the server",
-        "Revision" => "revisions are created by their apps; export the apps instead",
+        "Revision" | "Snapshot" => "they are created by their apps; export the apps instead",
         _ if !kind.write_only_fields.is_empty() => {
             "the server does not return their credentials; create new ones with `hearth token create`"
         }

@@ -147,7 +147,7 @@ async fn start(
     let before = client.get_existing(target).await?;
     version.save_secrets(client).await?;
     let plan = send(target, &UpdateOptions { dry_run: false, ..version.options }, client).await?;
-    if plan.change.requests.is_empty() || !status_text::has_run(&before) {
+    if !plan.is_update() || !status_text::has_run(&before) {
         out.line(&format!("{target} changed"));
         let hint = undo_hint(target, client, &before, &client.get_existing(target).await?);
         hint.iter().for_each(|hint| out.note(&format!("  {hint}")));

@@ -79,6 +79,14 @@ pub struct UpdatePlan {
     pub differences: Vec<FieldDiff>,
 }
 
+impl UpdatePlan {
+    /// Whether it is more than an ordinary edit.
+    pub fn is_update(&self) -> bool {
+        !self.change.requests.is_empty()
+            || self.change.images.iter().any(|image| image.from.is_some() && image.to.is_some())
+    }
+}
+
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase", default, deny_unknown_fields)]
 pub struct RollbackOptions {
@@ -120,7 +128,7 @@ pub struct VersionChange {
     pub notes: Vec<String>,
     /// Why it cannot be carried out like this.
     pub problems: Vec<Problem>,
-    /// Empty for an ordinary edit.
+    /// A changed image needs none.
     pub requests: Requests,
 }
 

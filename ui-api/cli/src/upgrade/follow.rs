@@ -31,6 +31,8 @@ pub(crate) fn evaluate(requests: &Requests, app: &Value) -> Option<WaitResult> {
     };
     let has_ended = status.update.as_ref().is_none_or(|it| it.phase.is_finished() || waits_for_start(it));
     match status.common.reason {
+        // An update that only the spec asks for may be about to begin.
+        _ if requests.is_empty() && summary == Summary::Progressing => None,
         _ if has_begun && has_ended => Some(WaitResult::Reached),
         Some(Reason::Paused | Reason::ObserveOnly) => Some(WaitResult::Unhealthy(summary)),
         Some(Reason::InvalidSpec | Reason::DataMissing | Reason::ApprovalRequired) if has_begun => {

@@ -22,7 +22,7 @@ pub(super) fn update_lines(
     let differences = plan.differences.iter().map(|difference| json!(difference)).collect();
     let edit =
         change_lines(&Change { target: target.clone(), exists: true, differences, effects: Vec::new() }, out);
-    if change.requests.is_empty() {
+    if !plan.is_update() {
         return [edit, section("Notes:", &change.notes)].concat();
     }
     let title = if plan.is_retry { "Install the held-back version of" } else { "Update" };

@@ -35,7 +35,7 @@ pub(crate) enum SourceError {
 }
 
 impl Source {
-    pub(super) fn of_entry(name: &str, entry: &CatalogEntry) -> Self {
+    pub(crate) fn of_entry(name: &str, entry: &CatalogEntry) -> Self {
         Self {
             catalog_name: Some(name.to_owned()),
             catalog_source: entry.source.clone(),

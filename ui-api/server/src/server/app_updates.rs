@@ -182,8 +182,7 @@ impl<'a> WritableApp<'a> {
 
     async fn measure(&self, plan: &mut UpdatePlan) {
         let paths = plan.change.paths_of(DataClass::State);
-        let is_copied =
-            !paths.is_empty() && !plan.change.images.is_empty() && !plan.change.requests.is_empty();
+        let is_copied = !paths.is_empty() && !plan.change.images.is_empty() && plan.is_update();
         let Some(machine) = self.access.state().machine.as_ref().filter(|_| is_copied) else { return };
         let estimate = machine.backends.snapshots.measure(self.stored.uid(), &paths);
         if let Ok(Ok(estimate)) = tokio::time::timeout(MEASURE_TIMEOUT, estimate).await {

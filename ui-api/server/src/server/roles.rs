@@ -15,9 +15,19 @@ const READ: [&str; 3] = ["get", "list", "watch"];
 const WRITE: [&str; 5] = ["create", "update", "patch", "delete", "deletecollection"];
 
 /// Kinds that everybody with access to their namespace may read.
-const READABLE: [&str; 9] =
-    ["apps", "containers", "folders", "mdnsnames", "networks", "revisions", "routes", "shares", "volumes"];
-const READABLE_STATUS: [&str; 9] = [
+const READABLE: [&str; 10] = [
+    "apps",
+    "containers",
+    "folders",
+    "mdnsnames",
+    "networks",
+    "revisions",
+    "routes",
+    "shares",
+    "snapshots",
+    "volumes",
+];
+const READABLE_STATUS: [&str; 10] = [
     "apps/status",
     "containers/status",
     "folders/status",
@@ -26,10 +36,11 @@ const READABLE_STATUS: [&str; 9] = [
     "revisions/status",
     "routes/status",
     "shares/status",
+    "snapshots/status",
     "volumes/status",
 ];
 /// Logs and audit logs.
-const RECORDS: [&str; 10] = [
+const RECORDS: [&str; 11] = [
     "apps/history",
     "containers/history",
     "containers/log",
@@ -39,6 +50,7 @@ const RECORDS: [&str; 10] = [
     "revisions/history",
     "routes/history",
     "shares/history",
+    "snapshots/history",
     "volumes/history",
 ];
 /// Decisions about drift.
@@ -192,6 +204,8 @@ mod tests {
             ("update", own, "apps/status", "anna", [false, false, false]),
             ("watch", own, "containers", "anna", [true, true, true]),
             ("create", own, "containers", "anna", [false, false, false]),
+            ("list", own, "snapshots", "anna", [true, true, true]),
+            ("create", own, "snapshots", "anna", [false, false, false]),
             ("create", own, "folders", "anna", [false, false, false]),
             ("patch", own, "volumes", "anna", [false, false, false]),
             ("get", own, "containers/log", "anna", [true, true, true]),

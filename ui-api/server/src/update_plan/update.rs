@@ -105,9 +105,11 @@ impl Update<'_> {
             };
         }
         if self.is_edited() && replaced_images(plan).any(|(_, from, to)| from != to) {
-            let earlier = self.installed.revisions.iter().filter(|revision| {
-                revision.spec.number < current.spec.number && references(revision) == *images
-            });
+            let revisions = || self.installed.revisions.iter();
+            // Settings make Revisions too, also after a newer version has failed.
+            let of_current = revisions().filter(|revision| references(revision) == references(current));
+            let first = of_current.map(|revision| revision.spec.number).min();
+            let earlier = revisions().filter(|it| Some(it.spec.number) < first && references(it) == *images);
             plan.earlier_revision = earlier.max_by_key(|it| it.spec.number).map(ResourceExt::name_any);
         }
     }
@@ -119,12 +121,10 @@ impl Update<'_> {
     }
 
     fn requests(&self, plan: &UpdatePlan, now: Timestamp) -> Requests {
-        // A changed image starts an update by itself. With a request, the caller can tell which update is theirs.
-        let is_chosen = plan.is_retry || self.is_edited() && replaced_images(plan).next().is_some();
         let requests = [
             (PULL_REQUESTED_AT, self.pulls_tags()),
             (RECONCILE_REQUESTED_AT, self.reads_folder()),
-            (RETRY_REQUESTED_AT, is_chosen),
+            (RETRY_REQUESTED_AT, plan.is_retry),
             (MIGRATION_REQUESTED_AT, self.options.migrate),
         ];
         let needed = requests.into_iter().filter(|(_, is_needed)| *is_needed);
@@ -164,13 +164,15 @@ impl Update<'_> {
         if let Some(package) = &self.target.spec.package {
             notes.push(format!("The server reads {} again; changes in it are not shown here.", package.path));
         }
-        if self.held().is_some() && self.pulls_tags() && !self.is_edited() {
+        if let Some(cause) = self.retried().and_then(|last| last.message.as_ref()) {
+            notes.push(format!("The last attempt ended with: {cause}"));
+        } else if self.held().is_some() && self.pulls_tags() && !self.is_edited() {
             notes.extend(self.installed.status.available.iter().filter_map(|it| it.message.clone()));
         }
         if self.stays_undone() {
             notes.push("The version that was undone stays held back.".into());
         }
-        if self.target.spec.state == Power::Stopped && !plan.change.requests.is_empty() {
+        if self.target.spec.state == Power::Stopped && plan.is_update() {
             notes.push("The app is stopped. The new version is tested when you start it.".into());
         }
         notes
