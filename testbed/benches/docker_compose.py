@@ -15,6 +15,7 @@ import time
 from pathlib import Path
 
 from docker_relay import Relay
+from update_downtime import measure_updates
 
 SERVICES = """services:
   web:
@@ -114,7 +115,7 @@ class Compose:
     def declare(self, number, name, services):
         network = f'networks: {{ default: {{ ipam: {{ config: [{{ subnet: "10.211.{number}.0/24" }}] }} }} }}\n'
         folder = self.folder / name
-        folder.mkdir(parents=True)
+        folder.mkdir(parents=True, exist_ok=True)
         (folder / "compose.yaml").write_text(services + network)
 
     def run(self, name, *words):
@@ -207,6 +208,8 @@ def measure(args, hearth, compose):
     hearth.serve()
     hearth_times, compose_times = measure_cold_starts(args, hearth, compose)
     figures["cold_start_s"] = {"hearth": hearth_times, "compose": compose_times}
+    figures["update_s"] = measure_updates(args, hearth, compose, has_data=True)
+    figures["stateless_update_s"] = measure_updates(args, hearth, compose, has_data=False)
     names = [f"app-{number}" for number in range(args.apps)]
     services = {name: running_app(args.images, name) for name in names}
     started_at = time.monotonic()
@@ -238,6 +241,8 @@ def report(figures):
 
     print(f"{'median':<44} {'Hearth':>11} {'Compose':>11}")
     pair("cold start of three services", "cold_start_s", "at most 0.7")
+    pair("page away during an update", "update_s", "none")
+    pair("  of an app without data", "stateless_update_s", "none")
     pair(f"resync of {figures['apps']} apps without differences", "resync_s", "at most 0.02")
     for title, key in (("die event to start request", "repair_ms"),
                        ("  since Docker responded about the container", "repair_since_answer_ms")):

@@ -9,6 +9,7 @@
 
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::panic::{AssertUnwindSafe, resume_unwind};
+use std::path::Path;
 use std::sync::atomic::{AtomicU16, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
@@ -118,9 +119,14 @@ pub(crate) fn on_local_network(story: impl AsyncFnOnce(&TestServer, &Device, &De
 
 /// Runs a story on the machine's Docker with a Caddy of its own. Skipped without a Docker.
 pub(crate) fn on_real(story: impl AsyncFnOnce(&TestServer)) {
+    on_real_in(&std::env::temp_dir(), story);
+}
+
+/// The same, with all data below this directory.
+pub(crate) fn on_real_in(directory: &Path, story: impl AsyncFnOnce(&TestServer)) {
     let Some(environment) = TestEnvironment::from_env() else { return };
     block_on(async {
-        let folder = tempfile::tempdir().unwrap();
+        let folder = tempfile::tempdir_in(directory).unwrap();
         let scope = real_machine::NameScope::take();
         let config = Config {
             docker: environment.docker.clone(),

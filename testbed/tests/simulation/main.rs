@@ -3,6 +3,7 @@
 //!
 //! - `settling`, `crash`, `faults`: objects become ready and stay so, whatever crashes and fails.
 //! - `app_changes`, `edits`: every field of an app is changed, also to invalid values, in any order.
+//! - `updates`: updates and rollbacks lose no data, whatever interrupts them.
 //! - `initial_states`, `restored_store`: the server starts with any combination of store and machine.
 //! - `mounted_files`, `replaced_resources`, `jobs`, `people`: single guarantees. `budgets`, `overload`: the cost of
 //!   changes.
@@ -44,3 +45,4 @@ mod settling;
 mod shares;
 mod shrink;
 mod simulation;
+mod updates;

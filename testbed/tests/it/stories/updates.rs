@@ -6,6 +6,10 @@ use serde_json::json;
 
 use crate::test_server::{TestServer, app, on_fake, on_real, sample_services, web_app};
 
+mod notebook;
+mod random_kills;
+mod transactions;
+
 #[test]
 fn long_fake_changed_environment_recreates_one_container() {
     on_fake(changed_environment_recreates_one_container);

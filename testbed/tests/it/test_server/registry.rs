@@ -12,6 +12,9 @@ use futures::TryStreamExt;
 
 use crate::machine::TestEnvironment;
 
+const MANIFEST_TYPES: &str =
+    "application/vnd.docker.distribution.manifest.v2+json, application/vnd.oci.image.manifest.v1+json";
+
 pub(super) struct Registry {
     docker: bollard::Docker,
     address: String,
@@ -52,10 +55,17 @@ impl Registry {
         reference
     }
 
-    /// Pushes a copy of another sample image to an existing reference. Docker names it as well until it pulls again.
+    /// Makes a tag name another version of the same sample. Docker does not notice, as when its author pushes it.
     pub(super) async fn move_tag(&self, reference: &str, sample: &str) {
-        self.push_copy(&format!("{}/{sample}", self.samples), reference).await;
-        self.remove_local(reference).await;
+        let url = |reference: &str| {
+            let (repository, tag) = reference.split_once('/').unwrap().1.rsplit_once(':').unwrap();
+            format!("http://{}/v2/{repository}/manifests/{tag}", self.address)
+        };
+        let client = reqwest::Client::new();
+        let read =
+            client.get(url(&self.image(sample).await)).header("Accept", MANIFEST_TYPES).send().await.unwrap();
+        let write = client.put(url(reference)).header("Content-Type", &read.headers()["Content-Type"]);
+        write.body(read.bytes().await.unwrap()).send().await.unwrap().error_for_status().unwrap();
     }
 
     async fn push_copy(&self, sample: &str, reference: &str) {

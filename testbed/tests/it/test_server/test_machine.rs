@@ -21,7 +21,7 @@ pub(crate) trait TestMachine: Send + Sync {
     /// The same, but the image is already on the machine.
     async fn pulled_image(&self, name: &str) -> String;
 
-    /// Makes a reference name another sample image in the registry.
+    /// Makes a reference name another version of its sample image in the registry.
     async fn move_tag(&self, reference: &str, sample: &str);
 
     /// Reference of an image whose registry never responds.

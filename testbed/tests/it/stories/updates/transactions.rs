@@ -1,0 +1,140 @@
+//! Updates and rollbacks of an app with data, on real Docker with a real registry.
+#![expect(clippy::print_stdout, reason = "reports how long the page was away")]
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::time::{Duration, Instant};
+
+use hearth_cli::exit::Exit;
+use serde_json::json;
+use tempfile::TempDir;
+use tokio::net::{TcpListener, TcpStream};
+
+use super::notebook::{Notebook, manifest};
+use crate::machine::TestEnvironment;
+use crate::test_server::{TestServer, on_real, on_real_in};
+
+const UPGRADE: &[&str] = &["upgrade", "notebook", "--yes", "--wait"];
+const ROLLBACK: &[&str] = &["rollback", "notebook", "--yes", "--wait"];
+
+#[test]
+fn real_moved_tag_is_updated_and_undone_without_registry() {
+    on_real(async |server| {
+        let (image, is_reachable) = behind_switch(&server.machine.image("web:1").await).await;
+        let notebook = Notebook::install(server, &image).await;
+        let (old, container) = (notebook.state(), server.container("notebook-web").await.unwrap());
+        server.machine.move_tag(&image, "web:2").await;
+
+        is_reachable.store(false, Ordering::SeqCst);
+        let output = server.try_cli(UPGRADE).await;
+        assert_ne!(output.exit, Exit::Done, "{output:?}");
+        assert_eq!(
+            server.container("notebook-web").await.unwrap().state.started_at,
+            container.state.started_at
+        );
+        notebook.expect(server, 1, &old).await;
+
+        is_reachable.store(true, Ordering::SeqCst);
+        server.cli(UPGRADE).await;
+        notebook.expect(server, 2, &notebook.migrated(&old)).await;
+        notebook.write("notes/pages/later", "written after the update");
+        notebook.write("photos/later", "taken after the update");
+        let new = notebook.state();
+
+        is_reachable.store(false, Ordering::SeqCst);
+        server.cli(ROLLBACK).await;
+        notebook.expect(server, 1, &old).await;
+        assert_eq!(server.container("notebook-web").await.unwrap().image_id, container.image_id);
+        assert!(notebook.path("photos/later").exists());
+
+        // Undoing the rollback returns the data that it replaced.
+        server.cli(ROLLBACK).await;
+        notebook.expect(server, 2, &new).await;
+    });
+}
+
+/// The same image in a registry that can be switched off.
+async fn behind_switch(image: &str) -> (String, Arc<AtomicBool>) {
+    let (registry, name) = image.split_once('/').unwrap();
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let reference = format!("{}/{name}", listener.local_addr().unwrap());
+    let switch = Arc::new(AtomicBool::new(true));
+    let (registry, is_reachable) = (registry.to_owned(), switch.clone());
+    tokio::spawn(async move {
+        while let Ok((mut client, _)) = listener.accept().await {
+            if is_reachable.load(Ordering::SeqCst) {
+                let mut upstream = TcpStream::connect(&registry).await.unwrap();
+                tokio::spawn(async move { tokio::io::copy_bidirectional(&mut client, &mut upstream).await });
+            }
+        }
+    });
+    (reference, switch)
+}
+
+#[test]
+fn real_unhealthy_version_is_rolled_back_with_its_data() {
+    on_real(async |server| {
+        let notebook = Notebook::install(server, &server.machine.image("web:1").await).await;
+        let (old, update) = (notebook.state(), manifest("notebook", &server.machine.image("web:2").await));
+        notebook.write("photos/hang", "");
+        let began = Instant::now();
+        server.apply(&update).await;
+        let is_waiting = async || {
+            let has_deadline = server.get("Container", "notebook-web")["status"]["waitingSince"].is_string();
+            (has_deadline && notebook.path("photos/destroyed").exists()).then_some(())
+        };
+        server.wait_for("the new version has destroyed the data", is_waiting).await;
+        assert!(!notebook.path("notes/pages").exists());
+        assert_eq!(server.get_page("notebook").await.status, 503);
+
+        server.wait_until_idle().await;
+        let deadline = server.get("App", "notebook")["spec"]["healthDeadlineSeconds"].as_u64().unwrap();
+        server.advance_clock(Duration::from_secs(deadline));
+        notebook.expect(server, 1, &old).await;
+        println!("the page was away for the health deadline and at most {:.1?}", began.elapsed());
+        assert!(server.get_page("notebook").await.body.starts_with("Hello from my notes"));
+        assert_eq!(notebook.wait_for_phase(server, "RolledBack").await["held"], true);
+    });
+}
+
+#[test]
+fn real_update_is_refused_until_disk_has_space() {
+    let Some(_) = TestEnvironment::from_env() else { return };
+    let disk = Disk(tempfile::tempdir().unwrap());
+    disk.run("mount", &["-t", "tmpfs", "-o", "size=100m", "tmpfs"]);
+    on_real_in(disk.0.path(), async |server| {
+        let notebook = Notebook::install(server, &server.machine.image("web:1").await).await;
+        notebook.write("notes/large", vec![1; 55 << 20]);
+        let (old, container) = (notebook.state(), server.container("notebook-web").await.unwrap());
+        server.apply(&manifest("notebook", &server.machine.image("web:2").await)).await;
+        let update = notebook.wait_for_phase(server, "Aborted").await;
+        assert!(update["message"].as_str().unwrap().contains("disk space"), "{update}");
+        notebook.expect(server, 1, &old).await;
+        assert_eq!(
+            server.container("notebook-web").await.unwrap().state.started_at,
+            container.state.started_at
+        );
+
+        disk.run("mount", &["-o", "remount,size=4g"]);
+        server.cli(UPGRADE).await;
+        notebook.expect(server, 2, &notebook.migrated(&old)).await;
+    });
+}
+
+/// A mount point.
+struct Disk(TempDir);
+
+impl Disk {
+    #[expect(clippy::disallowed_methods, reason = "mounts a disk as a person would")]
+    fn run(&self, program: &str, options: &[&str]) {
+        assert!(
+            std::process::Command::new(program).args(options).arg(self.0.path()).status().unwrap().success()
+        );
+    }
+}
+
+impl Drop for Disk {
+    fn drop(&mut self) {
+        self.run("umount", &["--lazy"]);
+    }
+}

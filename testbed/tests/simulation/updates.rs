@@ -1,0 +1,150 @@
+//! An update, a failing update and a rollback are interrupted after every durable change. Each must end in one version
+//! with exactly the data of that version; `ledger` also checks the data after every operation on the way.
+
+use std::time::Duration;
+
+use hearth_fake::faults::Backend;
+use hearth_simulation::crash::{self, Change, CrashPoint};
+use hearth_simulation::{ErrorKind, SimulationError};
+
+use crate::seeds::for_each_seed;
+use crate::settling::settled;
+use crate::simulation::Simulation;
+
+mod interruptions;
+mod ledger;
+
+use interruptions::Interruption;
+use ledger::{BROKEN, Ledger, NEW, OLD};
+
+/// Longer than the app may take to become healthy.
+const QUIET: Duration = Duration::from_secs(100);
+/// With fewer, a transaction has not taken place.
+const MIN_CRASHES: usize = 20;
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+enum Transaction {
+    Update,
+    FailingUpdate,
+    Rollback,
+}
+
+fn installed(seed: u64) -> (Simulation, Ledger) {
+    let mut simulation = settled(seed);
+    let ledger = Ledger::install(&mut simulation);
+    (simulation, ledger)
+}
+
+/// Waits until the transaction has ended and this version serves.
+fn expect_version(
+    simulation: &mut hearth_simulation::Simulation,
+    ledger: &Ledger,
+    version: char,
+) -> Result<(), SimulationError> {
+    simulation.settle_for(QUIET)?;
+    if ledger.visit(&simulation.machine) != Ok(Some(version)) {
+        simulation.settle()?;
+    }
+    let (served, update) = (ledger.visit(&simulation.machine), ledger::last_update(simulation));
+    if served == Ok(Some(version)) && (update.is_null() || update["finishedAt"].is_string()) {
+        return Ok(());
+    }
+    let message =
+        format!("expected version {version}, found {served:?}: {update}\n{}", simulation.describe_objects());
+    Err(simulation.error(ErrorKind::InvariantViolated, message))
+}
+
+/// Interrupts the transaction after one in `stride` durable changes. The seed decides which.
+fn interrupt(seed: u64, transaction: Transaction, interruption: Interruption, stride: u64) -> Vec<String> {
+    let (mut base, ledger) = installed(seed);
+    let (request, planned) = match transaction {
+        Transaction::Update => (ledger::manifest(NEW), NEW),
+        Transaction::FailingUpdate => (ledger::manifest(BROKEN), OLD),
+        Transaction::Rollback => {
+            base.apply(&ledger::manifest(NEW));
+            expect_version(&mut base, &ledger, NEW).unwrap();
+            (ledger::undo(&base), OLD)
+        }
+    };
+    let change = Change::apply(request);
+    let recover = |CrashPoint { simulation, was_answered, .. }: &mut CrashPoint| {
+        ledger.watch(simulation);
+        interruption.before_restart(simulation);
+        simulation.start()?;
+        if !*was_answered {
+            change.complete(simulation)?;
+        }
+        interruption.after_restart(simulation, &ledger)?;
+        expect_version(simulation, &ledger, interruption.outcome(planned))?;
+        if (transaction, interruption) == (Transaction::Rollback, Interruption::Kill) {
+            // The data that the rollback replaced must be complete too.
+            simulation.apply(&ledger::undo(simulation))?;
+            expect_version(simulation, &ledger, NEW)?;
+        }
+        Ok::<_, SimulationError>(())
+    };
+    let (mut count, mut failures) = (0, Vec::new());
+    let crashes = crash::for_each_crash(&mut base, &change, |mut crash| {
+        count += 1;
+        if (seed + count).is_multiple_of(stride)
+            && let Err(error) = recover(&mut crash)
+        {
+            let (after, message) = (crash.after.trim(), error.message);
+            failures.push(format!("{transaction:?}, {interruption:?} after {count} ({after}): {message}"));
+        }
+        Ok(())
+    });
+    let crashes = crashes.unwrap();
+    println!("{transaction:?} has {crashes} durable changes");
+    assert!(crashes >= MIN_CRASHES);
+    failures
+}
+
+fn interrupt_all(interruptions: &[Interruption], stride: u64) {
+    for_each_seed(&[31], |seed| {
+        let mut failures = Vec::new();
+        for interruption in interruptions {
+            for transaction in [Transaction::Update, Transaction::FailingUpdate, Transaction::Rollback] {
+                failures.extend(interrupt(seed, transaction, *interruption, stride));
+            }
+        }
+        assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+    });
+}
+
+#[test]
+fn data_survives_sample_of_kills() {
+    interrupt_all(&[Interruption::Kill], 9);
+}
+
+#[test]
+fn long_data_survives_kill_after_every_change() {
+    interrupt_all(&[Interruption::Kill], 1);
+}
+
+#[test]
+fn long_data_survives_power_cuts() {
+    interrupt_all(&[Interruption::PowerCut, Interruption::OffForEightDays], 4);
+}
+
+#[test]
+fn long_outage_does_not_change_outcome() {
+    interrupt_all(&[Backend::Engine, Backend::Proxy, Backend::Disk].map(Interruption::Outage), 5);
+}
+
+#[test]
+fn long_data_survives_requests_of_people() {
+    interrupt_all(&[Interruption::StopAndStart, Interruption::NextVersion, Interruption::Rollback], 4);
+}
+
+#[test]
+fn long_data_survives_deleted_parts() {
+    interrupt_all(
+        &[
+            Interruption::DockerRemovesContainers,
+            Interruption::Delete("Container"),
+            Interruption::Delete("Revision"),
+        ],
+        5,
+    );
+}

@@ -1,0 +1,173 @@
+//! An app whose data shows which versions ran on it, and a visitor who writes to it whenever its page is open.
+//!
+//! Each start of a container appends its version to the file `starts` of its data directories. The visitor counts
+//! entries in one file per version. The photos are never rolled back, so they hold the counts that were acknowledged.
+
+use std::collections::BTreeMap;
+
+use hearth_backends::volumes::DataDir;
+use hearth_fake::manual_changes::Behaviour;
+use hearth_fake::{Machine, Op};
+use hearth_meta::labels;
+use hearth_simulation::invariants::all_containers;
+use hearth_simulation::settle::key;
+use hearth_simulation::{Observation, Operation, Simulation};
+use serde_json::{Value, json};
+
+use crate::manifests::{app, with};
+
+pub(super) const OLD: char = '1';
+pub(super) const NEW: char = '2';
+/// Changes the data and never becomes healthy.
+pub(super) const BROKEN: char = '3';
+pub(super) const FIXED: char = '4';
+
+pub(super) const SERVICES: [&str; 3] = ["web", "db", "migrate"];
+const STATE: [&str; 3] = ["config", "rows", "migrations"];
+const PHOTOS: &str = "photos";
+const STARTS: &str = "starts";
+
+pub(super) fn image(service: &str, version: char) -> String {
+    format!("registry.home/{service}:{version}")
+}
+
+pub(super) fn services(version: char) -> Value {
+    let check = json!({ "test": ["CMD", "check"], "interval": "2s", "timeout": "5s", "retries": 3 });
+    json!({
+        "web": {
+            "image": image("web", version), "expose": ["8080"], "healthcheck": check,
+            "volumes": ["./config:/config", "./photos:/photos"],
+            "depends_on": { "migrate": { "condition": "service_completed_successfully" } },
+        },
+        "db": { "image": image("db", version), "volumes": ["./rows:/data"], "healthcheck": check },
+        "migrate": {
+            "image": image("migrate", version), "restart": "no", "volumes": ["./migrations:/data"],
+            "depends_on": { "db": { "condition": "service_healthy" } },
+        },
+    })
+}
+
+pub(super) fn manifest_of(services: &Value) -> Value {
+    let data = json!([{ "path": "./photos", "class": "Files" }]);
+    with(app("ledger", services), &json!({ "data": data, "healthDeadlineSeconds": 60 }))
+}
+
+pub(super) fn manifest(version: char) -> Value {
+    manifest_of(&services(version))
+}
+
+pub(super) fn stored(simulation: &Simulation) -> Value {
+    simulation.store().get(&key("App", "ledger")).unwrap().to_value()
+}
+
+pub(super) fn last_update(simulation: &Simulation) -> Value {
+    stored(simulation)["status"]["update"].take()
+}
+
+/// The stored app with one more request.
+pub(super) fn request(simulation: &Simulation, annotation: &str, value: &str) -> Value {
+    let (stored, mut app) = (stored(simulation), manifest(OLD));
+    app["spec"] = stored["spec"].clone();
+    app["metadata"]["annotations"] = stored["metadata"]["annotations"].clone();
+    app["metadata"]["annotations"][annotation] = value.into();
+    app
+}
+
+/// A request to undo the last update or rollback.
+pub(super) fn undo(simulation: &Simulation) -> Value {
+    request(simulation, labels::ROLLBACK, last_update(simulation)["fromRevision"].as_str().unwrap())
+}
+
+/// The data of the installed app.
+#[derive(Clone)]
+pub(super) struct Ledger {
+    instance: String,
+    pub(super) first_revision: String,
+}
+
+impl Ledger {
+    pub(super) fn install(simulation: &mut Simulation) -> Self {
+        for version in [OLD, NEW, BROKEN, FIXED] {
+            for service in SERVICES {
+                simulation.machine.write_on_start(&image(service, version), STARTS, &version.to_string());
+            }
+        }
+        simulation.machine.set_behaviour(&image("web", BROKEN), Behaviour::Unhealthy);
+        simulation.apply(&manifest(OLD)).unwrap();
+        simulation.settle().unwrap();
+        let app = stored(simulation);
+        let [instance, first_revision] = [&app["metadata"]["uid"], &app["status"]["revision"]]
+            .map(|text| text.as_str().unwrap().to_owned());
+        let ledger = Self { instance, first_revision };
+        ledger.watch(simulation);
+        ledger
+    }
+
+    /// Visits the app and checks its data after every operation.
+    pub(super) fn watch(&self, simulation: &mut Simulation) {
+        let ledger = self.clone();
+        simulation.checker = Some(Box::new(move |observation| {
+            check_stopped_while_copied(observation)?;
+            ledger.visit(observation.machine).map(drop)
+        }));
+    }
+
+    pub(super) fn directory(&self, path: &str) -> DataDir {
+        DataDir { instance: self.instance.clone(), path: path.to_owned() }
+    }
+
+    pub(super) fn read(&self, machine: &Machine, path: &str) -> BTreeMap<String, String> {
+        machine.read_data(&self.directory(path))
+    }
+
+    fn starts(&self, machine: &Machine, path: &str) -> String {
+        self.read(machine, path).remove(STARTS).unwrap_or_default()
+    }
+
+    /// Writes an entry if the page is open, and returns the version that took it.
+    pub(super) fn visit(&self, machine: &Machine) -> Result<Option<char>, String> {
+        if let Some(path) = STATE.iter().find(|path| !self.starts(machine, path).chars().is_sorted()) {
+            return Err(format!("old code ran on newer data: {path} saw {}", self.starts(machine, path)));
+        }
+        if machine.http_get("ledger.local").container.is_none() {
+            return Ok(None);
+        }
+        let version = self.starts(machine, PHOTOS).pop().unwrap();
+        self.check_data(machine, version)?;
+        let file = version.to_string();
+        let count = self.read(machine, PHOTOS).get(&file).map_or(0, |count| count.parse::<u64>().unwrap());
+        for path in STATE.into_iter().chain([PHOTOS]) {
+            machine.write_data(&self.directory(path), &file, &(count + 1).to_string());
+        }
+        Ok(Some(version))
+    }
+
+    /// All State belongs to this version, and has every entry that it acknowledged.
+    pub(super) fn check_data(&self, machine: &Machine, version: char) -> Result<(), String> {
+        let mut acknowledged = self.read(machine, PHOTOS);
+        // A version that opens for the first time must have the entries of the old one.
+        let file = if acknowledged.contains_key(&version.to_string()) { version } else { OLD }.to_string();
+        let count = acknowledged.remove(&file);
+        for path in STATE {
+            let (files, starts) = (self.read(machine, path), self.starts(machine, path));
+            if !starts.ends_with(version) || starts.contains(BROKEN) {
+                return Err(format!("version {version} has the data of another one: {path} saw {starts}"));
+            }
+            if files.get(&file) != count.as_ref() {
+                return Err(format!(
+                    "entries were lost: {path} has {files:?}, not {count:?} of version {file}"
+                ));
+            }
+        }
+        Ok(())
+    }
+}
+
+fn check_stopped_while_copied(observation: &Observation<'_>) -> Result<(), String> {
+    let Operation::Call(op @ (Op::CreateSnapshot | Op::RestoreSnapshot), _) = observation.operation else {
+        return Ok(());
+    };
+    let mut containers = all_containers(observation.machine).into_iter();
+    let running = containers.find(|container| container.name.contains("ledger") && container.state.running);
+    running.map_or(Ok(()), |container| Err(format!("{} runs during {op:?}", container.name)))
+}
