@@ -80,7 +80,7 @@ fn with_shop(seed: u64) -> Simulation {
     simulation
 }
 
-fn replace_store(simulation: &Simulation, copy: &Simulation) {
+pub(crate) fn replace_store(simulation: &Simulation, copy: &Simulation) {
     let (to, from) = (&simulation.config.data_dir, &copy.config.data_dir);
     std::fs::remove_dir_all(to).unwrap();
     std::fs::create_dir_all(to).unwrap();

@@ -11,6 +11,7 @@ use crate::seeds::for_each_seed;
 use crate::settling::settled;
 use crate::simulation::Simulation;
 
+mod edge_cases;
 mod interruptions;
 mod ledger;
 
@@ -147,4 +148,12 @@ fn long_data_survives_deleted_parts() {
         ],
         5,
     );
+}
+
+#[test]
+fn long_data_survives_deleted_snapshots() {
+    for_each_seed(&[31], |seed| {
+        let failures = interrupt(seed, Transaction::FailingUpdate, Interruption::Delete("Snapshot"), 2);
+        assert!(failures.is_empty(), "\n{}", failures.join("\n"));
+    });
 }

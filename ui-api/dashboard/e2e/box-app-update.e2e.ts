@@ -36,7 +36,7 @@ test('an app is updated and rolled back with its data', { tag: ['@real', '@box',
       expect(await read()).toMatch(/version 2.*new/s);
     });
     await timed('its rollback', async () => {
-      await server.run('hearth rollback notes --yes --wait');
+      await server.run('hearth rollback notes --yes');
       expect(await read()).toBe(before);
     });
   }),

@@ -6,6 +6,7 @@ use serde_json::json;
 
 use crate::test_server::{TestServer, app, on_fake, on_real, sample_services, web_app};
 
+mod night;
 mod notebook;
 mod random_kills;
 mod transactions;

@@ -6,7 +6,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use hearth_cli::exit::Exit;
-use serde_json::json;
 use tempfile::TempDir;
 use tokio::net::{TcpListener, TcpStream};
 
@@ -14,8 +13,8 @@ use super::notebook::{Notebook, manifest};
 use crate::machine::TestEnvironment;
 use crate::test_server::{TestServer, on_real, on_real_in};
 
-const UPGRADE: &[&str] = &["upgrade", "notebook", "--yes", "--wait"];
-const ROLLBACK: &[&str] = &["rollback", "notebook", "--yes", "--wait"];
+const UPGRADE: &[&str] = &["upgrade", "notebook", "--yes"];
+const ROLLBACK: &[&str] = &["rollback", "notebook", "--yes"];
 
 #[test]
 fn real_moved_tag_is_updated_and_undone_without_registry() {
