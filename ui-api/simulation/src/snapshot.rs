@@ -24,6 +24,7 @@ const VOLATILE_OBJECT_FIELDS: &[&str] = &[
     "restarts",
     "exitCode",
     "recentDeaths",
+    "downtimeSeconds",
     "hearth.dev/lineage",
 ];
 /// Replaces the UID of an object that no longer exists.
