@@ -101,7 +101,7 @@ impl LinuxVolumes {
         Ok(Self { disk: Arc::new(Disk { root, marker, former_paths: None }), jobs: Jobs::default() })
     }
 
-    /// For a caller that is not trusted: no data directory is created above or below the path of a removed one.
+    /// For a caller that is not trusted: no data directory is ever above or below the path of another, even a removed one.
     /// `directory` keeps the list of those paths.
     pub fn with_former_paths(self, directory: PathBuf) -> Self {
         let (root, marker) = (self.disk.root.clone(), self.disk.marker);

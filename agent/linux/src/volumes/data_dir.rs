@@ -40,7 +40,15 @@ impl Disk {
         match last(&parents).find(name)? {
             Lookup::Absent => Ok(DataDirState::Absent),
             Lookup::Other(kind) => Ok(DataDirState::Unsafe(format!("it is {kind}, not a directory"))),
-            Lookup::Directory(directory) => Ok(DataDirState::Present(self.observe(&directory)?)),
+            Lookup::Directory(directory) => {
+                let observed = self.observe(&directory)?;
+                // Directories from an older version or a backup are recorded here, before anything mounts them.
+                match observed.marker.as_ref().map_or(Ok(()), |_| self.record_former_path(data_dir)) {
+                    Ok(()) => Ok(DataDirState::Present(observed)),
+                    Err(BackendError::Rejected(why)) => Ok(DataDirState::Unsafe(why)),
+                    Err(error) => Err(BackendError::Unavailable(error.to_string())),
+                }
+            }
         }
     }
 
@@ -92,6 +100,7 @@ impl Disk {
             }
             Lookup::Directory(directory) => return self.check_marker(&directory, data_dir, marker),
         }
+        self.record_former_path(data_dir)?;
         let hidden = format!("{UNFINISHED_PREFIX}{name}");
         rustix::fs::mkdirat(parent.fd(), &hidden, private_mode())
             .map_write_error("create directory", &parent.path_of(name))?;
@@ -202,6 +211,7 @@ impl Disk {
                 if found.is_none() {
                     self.check_no_parent(&directory, data_dir)?;
                 }
+                self.record_former_path(data_dir)?;
                 self.marker.replace(&directory, to)?;
                 directory.sync()
             }
@@ -225,7 +235,7 @@ impl Disk {
                 describe(data_dir)
             )));
         }
-        self.check_former_paths(data_dir)
+        Ok(())
     }
 
     pub(super) fn list_instances(&self) -> Result<Vec<String>, BackendError> {

@@ -43,7 +43,7 @@ impl Disk {
             new.sync()?;
             RenameFlags::EXCHANGE
         } else {
-            self.check_former_paths(data_dir)?;
+            self.record_former_path(data_dir)?;
             RenameFlags::NOREPLACE
         };
         let Location::Found(parents, name) =

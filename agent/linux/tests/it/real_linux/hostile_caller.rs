@@ -43,6 +43,23 @@ async fn data_directory_never_becomes_a_parent() {
 }
 
 #[tokio::test]
+async fn changed_markers_do_not_let_data_directories_nest() {
+    let Some(Fixture { directory, volumes: unguarded }) = fixture() else { return };
+    let volumes = unguarded.clone().with_former_paths(directory.path().join("parents"));
+    let at = |path: &str| DataDir { instance: "app".into(), path: path.into() };
+    volumes.create(&at("new"), MARKER, None, None, None).await.unwrap();
+    unguarded.create(&at("old"), MARKER, None, None, None).await.unwrap();
+    volumes.inspect(&at("old")).await.unwrap();
+    for (outer, inner) in [("new", "new/b"), ("old", "old/b")] {
+        // Leaves what an app can: no marker on its directory, and one on a directory inside.
+        unguarded.remove(&at(outer), MARKER).await.unwrap();
+        assert!(is_rejected(volumes.create(&at(inner), MARKER, None, None, None).await), "{inner}");
+        unguarded.create(&at(inner), MARKER, None, None, None).await.unwrap();
+        assert!(matches!(volumes.inspect(&at(inner)).await, Ok(DataDirState::Unsafe(_))), "{inner}");
+    }
+}
+
+#[tokio::test]
 async fn folder_names_cannot_leave_their_directory() {
     let directory = tempfile::tempdir().unwrap();
     let folders = LinuxFolders::new(directory.path().join("data"), directory.path().join("mounts"));

@@ -163,7 +163,7 @@ async fn restore_creates_nothing_inside_a_former_data_dir() {
     let Some(mut fixture) = fixture() else { return };
     fixture.volumes = fixture.volumes.with_former_paths(fixture.directory.path().join("former"));
     update(&fixture).await;
-    shell(&fixture, "rm -r i/data/db; mkdir -p ../former/i; touch ../former/i/db");
+    shell(&fixture, "rm -rf i/data/db ../former; mkdir -p ../former/i; touch ../former/i/db");
     let result = finish(&fixture.volumes, &request("second", Some("first"))).await;
     assert!(matches!(result, Err(BackendError::Rejected(_))), "{result:?}");
     assert_eq!(shell(&fixture, "ls i/data; cat i/data/config/text"), "config\nnew");
