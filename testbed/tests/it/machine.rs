@@ -53,6 +53,12 @@ impl TestEnvironment {
     }
 }
 
+/// Where the registry keeps its images.
+pub(crate) fn registry_folder() -> String {
+    let default = |_| format!("{}/.run", env!("CARGO_MANIFEST_DIR"));
+    env::var("HEARTH_RUN_DIR").unwrap_or_else(default) + "/registry"
+}
+
 #[test]
 fn configured_real_machine_is_reachable() {
     use std::net::TcpStream;

@@ -16,6 +16,7 @@ mod secret;
 mod deletion;
 mod many_apps;
 mod pulls;
+mod new_versions;
 mod idle;
 mod restart;
 mod random_kills;

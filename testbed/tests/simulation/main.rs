@@ -35,6 +35,7 @@ mod initial_states;
 mod jobs;
 mod manifests;
 mod mounted_files;
+mod nightly;
 mod overload;
 mod people;
 mod replaced_resources;

@@ -1,5 +1,6 @@
 //! Other calls, tricks with paths and HTTP, and what is not the server's.
 
+use base64::prelude::{BASE64_URL_SAFE, Engine};
 use hearth_gate::Rule;
 use serde_json::json;
 
@@ -64,6 +65,20 @@ async fn refuses_unusual_http() {
         "CONNECT docker:80 HTTP/1.1\r\n\r\n".into(),
     ] {
         gate.assert_refused(&request, Rule::Unsupported).await;
+    }
+}
+
+#[tokio::test]
+async fn forwards_only_known_fields_of_credentials() {
+    let gate = Fixture::recording();
+    let known = r#"{"username":"ana","password":"???>>>","serveraddress":"index.docker.io"}"#;
+    let header = |json: &str| format!("x-registry-auth: {}", BASE64_URL_SAFE.encode(json));
+    for line in ["POST /images/create?fromImage=web&tag=1", "GET /distribution/web:1/json"] {
+        let with = |json: &str| request(line, "").replace("Host: docker", &header(json));
+        gate.send(with(&known.replace('}', r#","other":1}"#))).await;
+        let [forwarded] = &gate.take_requests()[..] else { panic!("expected one request") };
+        assert!(forwarded.line == line && forwarded.headers.contains(&BASE64_URL_SAFE.encode(known)));
+        gate.assert_refused(&with("{}"), Rule::Unsupported).await;
     }
 }
 
@@ -139,6 +154,8 @@ async fn changes_only_declared_images_and_never_the_agents() {
         ("DELETE /images/c", Rule::Undeclared),
         ("DELETE /images/private:1", Rule::Undeclared),
         ("POST /images/create?fromImage=web&tag=2", Rule::Undeclared),
+        ("GET /distribution/web:2/json", Rule::Undeclared),
+        ("GET /distribution/10.0.0.1/web:1/json", Rule::Undeclared),
     ] {
         gate.assert_refused(&request(line, ""), rule).await;
     }

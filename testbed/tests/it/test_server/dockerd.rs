@@ -137,8 +137,7 @@ impl Dockerd {
     }
 
     fn serve_registry(&self, address: &str) {
-        let default = |_| format!("{}/.run", env!("CARGO_MANIFEST_DIR"));
-        let folder = std::env::var("HEARTH_RUN_DIR").unwrap_or_else(default) + "/registry";
+        let folder = crate::machine::registry_folder();
         let settings = format!(
             "version: 0.1\nlog: {{ level: warn }}\nstorage: {{ filesystem: {{ rootdirectory: {folder} }} }}\nhttp: {{ addr: {address} }}\n"
         );

@@ -1,0 +1,171 @@
+//! New versions are found without pulling them: behind a tag in a registry, and in the catalogue.
+
+use std::fs;
+use std::path::Path;
+use std::time::Duration;
+
+use hearth_backends::BackendError;
+use hearth_engine::{Object, WriteOptions};
+use hearth_meta::labels::{CHECK_REQUESTED_AT, PULL_REQUESTED_AT};
+use serde_json::{Value, json};
+
+use crate::test_server::{PrivateRegistry, TestServer, app, on_fake, on_real};
+
+async fn edit(server: &TestServer, change: impl Fn(&mut Value) + Send + Sync + 'static) {
+    let edit = move |stored: &Object| {
+        let mut app = stored.to_value();
+        change(&mut app);
+        Ok(Object::from_value(app).unwrap())
+    };
+    server
+        .store()
+        .update(&TestServer::key("App", "notes"), &WriteOptions::controller("test"), edit)
+        .await
+        .unwrap();
+}
+
+async fn wait_for_status(server: &TestServer, field: &str, value: &str) -> Value {
+    let status = || Some(server.get("App", "notes")["status"].take());
+    let has_value = |status: &Value| status.pointer(field).is_some_and(|found| found == value);
+    server.wait_for(&format!("{field} is {value}"), async || status().filter(has_value)).await
+}
+
+/// Requests a check, and returns `status.available` and the error, if any.
+async fn check(server: &TestServer) -> (Value, String) {
+    let request = server.store().resource_version().to_string();
+    let value = json!(request);
+    edit(server, move |app| app["metadata"]["annotations"][CHECK_REQUESTED_AT] = value.clone()).await;
+    let status = wait_for_status(server, "/updateCheck/requestedAt", &request).await;
+    (status["available"].clone(), status["updateCheck"]["error"].as_str().unwrap_or_default().to_owned())
+}
+
+async fn sign_in(server: &TestServer, registry: &PrivateRegistry, password: &str) {
+    let config = json!({ "auths": { &registry.address: { "username": "ana", "password": password } } });
+    let secret = json!({
+        "apiVersion": "v1", "kind": "Secret", "metadata": { "name": "registry" },
+        "type": "kubernetes.io/dockerconfigjson", "stringData": { ".dockerconfigjson": config.to_string() },
+    });
+    server.apply(&secret).await;
+}
+
+#[test]
+fn long_real_private_multi_platform_image_is_updated() {
+    on_real(async |server| {
+        let registry = PrivateRegistry::start(server, false).await;
+        let (reference, password) = (registry.reference(), PrivateRegistry::credentials().password);
+        let (first, up_to_date) = (registry.push_index("1", "1").await, (Value::Null, String::new()));
+        sign_in(server, &registry, &password).await;
+        let web = json!({ "image": reference, "expose": ["8080"], "stop_grace_period": "1s" });
+        let mut notes = app("notes", &json!({ "web": web }));
+        notes["spec"]["imagePullSecrets"] = json!([{ "name": "registry" }]);
+        server.install(&notes).await;
+        registry.push_index("1", "2").await;
+        assert_eq!(check(server).await, up_to_date, "only another platform has changed");
+
+        let digest = registry.push_index("2", "2").await;
+        let available = json!({ "images": [{ "service": "web", "reference": reference, "digest": digest }] });
+        assert_eq!(check(server).await, (available.clone(), String::new()));
+        let local = server.backends.images.inspect(&reference).await.unwrap().unwrap();
+        assert_eq!(local.digest, Some(first), "nothing was pulled");
+
+        sign_in(server, &registry, "wrong").await;
+        let (known, error) = check(server).await;
+        assert!(known == available && error.contains("does not accept the user name"), "{known} {error}");
+
+        sign_in(server, &registry, &password).await;
+        edit(server, |app| app["metadata"]["annotations"][PULL_REQUESTED_AT] = "now".into()).await;
+        wait_for_status(server, "/update/phase", "Succeeded").await;
+        assert_eq!(server.get("Container", "notes-web")["spec"]["image"]["digest"], digest);
+        assert_eq!(check(server).await, up_to_date);
+
+        drop(registry);
+        assert!(check(server).await.1.contains("connection refused"));
+        server.cli(&["delete", "app/notes", "--yes"]).await;
+        server.wait_until_deleted("App", "notes").await;
+    });
+}
+
+#[test]
+fn real_private_registry_is_asked_directly_or_by_docker() {
+    on_real(async |server| {
+        for only_by_docker in [false, true] {
+            let registry = PrivateRegistry::start(server, only_by_docker).await;
+            let (reference, credentials) = (registry.reference(), PrivateRegistry::credentials());
+            let current = registry.push_index("1", "1").await;
+            let find = |credentials| server.backends.images.find_newer(&reference, &current, credentials);
+            let anonymous = find(None).await;
+            assert!(matches!(anonymous, Err(BackendError::Rejected(_))), "{anonymous:?}");
+            assert_eq!(find(Some(&credentials)).await, Ok(None));
+            // Docker does not say which platform has changed.
+            let other_platform = registry.push_index("1", "2").await;
+            assert_eq!(find(Some(&credentials)).await, Ok(only_by_docker.then_some(other_platform)));
+            let own_platform = registry.push_index("2", "2").await;
+            assert_eq!(find(Some(&credentials)).await, Ok(Some(own_platform)));
+        }
+    });
+}
+
+/// Puts a version into the catalogue. Each one needs a password of its own.
+async fn publish(server: &TestServer, folder: &Path, version: u8, permissions: Value) {
+    let package = json!({
+        "apiVersion": "hearth.dev/v1", "kind": "Package", "metadata": { "name": "notes" },
+        "spec": {
+            "version": format!("{version}.0"), "releaseNotes": "Faster.", "title": "Notes", "summary": "Keeps notes",
+            "description": "Keeps notes.", "icon": "notes", "categories": ["Tools"], "memory": "64Mi", "data": [],
+            "links": { "homepage": "https://example.org", "documentation": "https://example.org" },
+            "mainService": "web", "mainPort": 8080, "permissions": permissions,
+            "secrets": [{ "name": format!("KEY{version}") }],
+        },
+    });
+    let web = json!({
+        "image": format!("registry.home/notes:{version}.0"), "restart": "unless-stopped", "ports": ["8080:8080"],
+        "environment": { "KEY": format!("${{KEY{version}:?}}") },
+        "healthcheck": { "test": ["CMD", "true"], "interval": "1s" },
+    });
+    fs::create_dir_all(folder.join("notes")).unwrap();
+    fs::write(folder.join("notes/package.yaml"), package.to_string()).unwrap();
+    fs::write(folder.join("notes/compose.yaml"), json!({ "services": { "web": web } }).to_string()).unwrap();
+    let source = json!({
+        "apiVersion": "hearth.dev/v1", "kind": "CatalogSource", "metadata": { "name": "club" },
+        "spec": { "folder": folder, "refreshMinutes": 10_000 + i64::from(version) },
+    });
+    server.cli(&["apply", "--wait", "-f", &server.write_file("source.json", &source.to_string())]).await;
+}
+
+/// Moves the clock to 03:10 of the next day.
+fn begin_night(server: &TestServer) {
+    let since_midnight = server.store().clock().now().as_second().unsigned_abs() % 86_400;
+    server.advance_clock(Duration::from_secs(86_400 - since_midnight + 190 * 60));
+}
+
+#[test]
+fn fake_new_package_is_installed_unless_it_asks_for_more() {
+    on_fake(async |server| {
+        let folder = tempfile::tempdir().unwrap();
+        publish(server, folder.path(), 1, json!({})).await;
+        server.cli(&["install", "notes", "--yes"]).await;
+        let first_key = server.get("Secret", "notes-secrets")["data"]["KEY1"].take();
+        publish(server, folder.path(), 2, json!({})).await;
+        assert_eq!(check(server).await, (json!({ "version": "2.0", "notes": "Faster." }), String::new()));
+
+        // The window is open in whatever time zone this machine is.
+        begin_night(server);
+        let auto = json!({ "policy": "Auto", "window": { "start": "00:00", "end": "23:59" } });
+        edit(server, move |app| app["spec"]["updates"] = auto.clone()).await;
+        let update = &wait_for_status(server, "/update/phase", "Succeeded").await["update"];
+        assert_eq!(
+            [&update["trigger"], &update["fromVersion"], &update["toVersion"]],
+            ["Auto", "1.0", "2.0"]
+        );
+        let keys = &server.get("Secret", "notes-secrets")["data"];
+        assert!(keys["KEY1"] == first_key && keys["KEY2"].is_string());
+
+        let call = json!({ "name": "photos", "need": "Required", "reason": "To show your photos" });
+        publish(server, folder.path(), 3, json!({ "apps": [call] })).await;
+        begin_night(server);
+        // The policy runs between two checks.
+        check(server).await;
+        assert_eq!(check(server).await.0["newPermissions"], json!(["It can call the app photos."]));
+        assert!(server.get("App", "notes")["spec"]["compose"].to_string().contains("notes:2.0"));
+    });
+}
