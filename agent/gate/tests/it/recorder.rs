@@ -84,7 +84,7 @@ impl Recorder {
         if let Some(object) = self.objects.lock().unwrap().get(path) {
             return (200, object.clone());
         }
-        if path.ends_with("/json") || path.starts_with("/networks") {
+        if path.ends_with("/json") && !path.starts_with("/distribution") || path.starts_with("/networks") {
             return (404, json!({ "message": "not found" }));
         }
         self.requests.lock().unwrap().push(request);

@@ -22,6 +22,7 @@ pub(in crate::app) fn add_to_status(status: &mut AppStatus, observed: &AppObserv
             snapshot.filter(|snapshot| snapshot.is_usable() && update.phase == UpdatePhase::Succeeded);
         update.undo_until = usable.and_then(|snapshot| snapshot.status.as_ref()?.expires_at.clone());
         update.held = hold.is_some() && update.phase.is_finished();
+        update.held_images = hold.and_then(|hold| hold.version.pinned_images()).unwrap_or_default();
         update.failures = hold.map_or(0, |hold| hold.failures);
     }
     status.image_update = journal.image_update.clone().or(status.image_update.take());
@@ -70,6 +71,7 @@ fn in_progress(transaction: &Transaction) -> UpdateStatus {
         snapshot: transaction.snapshot.clone(),
         undo_until: None,
         held: false,
+        held_images: Vec::new(),
         failures: 0,
         message: transaction.message.clone(),
         hazards: transaction.hazards.clone(),

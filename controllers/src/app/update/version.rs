@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use hearth_kinds::app::DataClass;
+use hearth_kinds::revision::RevisionImage;
 use serde::{Deserialize, Serialize};
 
 use crate::app::image_pins::ImagePins;
@@ -45,6 +46,14 @@ impl Version {
     /// The image of a service, if its digest is known.
     pub(in crate::app) fn pinned_image(&self, service: &str) -> Option<&ServiceImage> {
         self.images.get(service).filter(|image| image.digest.is_some())
+    }
+
+    /// All images, if their digests are known.
+    pub(super) fn pinned_images(&self) -> Option<Vec<RevisionImage>> {
+        let pinned = |(service, ServiceImage { reference, digest, .. })| {
+            Some(RevisionImage { service, reference, digest: digest? })
+        };
+        self.images.clone().into_iter().map(pinned).collect()
     }
 
     pub(super) fn is_pinned(&self) -> bool {

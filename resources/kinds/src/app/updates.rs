@@ -145,6 +145,9 @@ pub struct UpdateStatus {
     /// Whether a version that failed or was undone is held back until it changes or a retry is requested.
     #[serde(default)]
     pub held: bool,
+    /// The images of that version; empty if they could not be pulled.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub held_images: Vec<RevisionImage>,
     /// How often the update to this version has failed.
     #[serde(default)]
     pub failures: i32,

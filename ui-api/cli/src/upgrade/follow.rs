@@ -121,8 +121,13 @@ async fn show_progress(
 /// The update in the status, unless it had ended before. A request that finds nothing new leaves the last one there.
 fn new_update(before: &Value, after: &Value) -> Option<UpdateStatus> {
     // These fields still change after the end.
-    let identity =
-        |update: UpdateStatus| UpdateStatus { undo_until: None, held: false, failures: 0, ..update };
+    let identity = |update: UpdateStatus| UpdateStatus {
+        undo_until: None,
+        held: false,
+        held_images: Vec::new(),
+        failures: 0,
+        ..update
+    };
     let known = status_of(before).update.filter(|update| update.phase.is_finished());
     let is_new = |update: &UpdateStatus| {
         known.is_none_or(|known| {

@@ -87,8 +87,19 @@ pub(crate) async fn prepare(
     Ok(plan)
 }
 
+/// Like [`keep_settings`], but all questions and requests stay listed, for a person who changes an earlier decision.
+pub(crate) fn review_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest) {
+    let all = (plan.questions.clone(), plan.grants.clone());
+    keep_settings(plan, installed, request);
+    (plan.questions, plan.grants) = all;
+    let granted = permission_keys(&plan.app.spec.permissions);
+    for grant in &mut plan.grants {
+        grant.is_granted = permission_keys(&grant.permissions).is_subset(&granted);
+    }
+}
+
 /// Reduces the plan of an installation to what a new version may change.
-pub(crate) fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest) {
+fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest) {
     let origin = Origin::of(installed);
     let new = std::mem::replace(&mut plan.app.spec, installed.spec.clone());
     keep_new_grants(plan, origin.as_ref(), new.permissions.internet);

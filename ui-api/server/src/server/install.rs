@@ -131,7 +131,7 @@ async fn prepare(request: &PlanRequest, access: &ServerAccess) -> Result<(Instal
         let missing =
             || ApiError::new(StatusCode::NOT_FOUND, "NotFound", format!("there is no app/{}", observed.name));
         let installed = store.get(&Object::from_typed(&plan.app).key()).and_then(|app| app.typed().ok());
-        upgrade::keep_settings(&mut plan, &installed.ok_or_else(missing)?, request);
+        upgrade::review_settings(&mut plan, &installed.ok_or_else(missing)?, request);
     } else if plan.problems.is_empty() {
         dry_run(&mut plan, &observed, access).await?;
     }

@@ -1,7 +1,7 @@
 //! The images that a new version is compared with: those that run, or those of a version that is held back.
 
 use hearth_engine::{Key, Store};
-use hearth_kinds::app::{UpdateStatus, UpdateTrigger};
+use hearth_kinds::app::UpdateStatus;
 use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, Revision};
 use kube::ResourceExt;
@@ -20,16 +20,11 @@ impl Baseline {
         if last_update(app).is_some_and(|update| !update.phase.is_finished()) {
             return None;
         }
-        let images_of = |name: &String| {
-            let revision = store.get(&Key::new("Revision", app.namespace()?, name))?;
-            Some(revision.typed::<Revision>().ok()?.spec.images)
-        };
-        let held = held_update(app).and_then(|update| match update.trigger {
-            UpdateTrigger::Rollback => Some(&update.from_revision),
-            UpdateTrigger::Manual | UpdateTrigger::Auto => update.to_revision.as_ref(),
-        });
         let revision = app.status.as_ref()?.revision.clone()?;
-        Some(Self { running: images_of(&revision)?, held: held.and_then(images_of), revision })
+        let stored = store.get(&Key::new("Revision", app.namespace()?, &revision))?;
+        let held =
+            held_update(app).map(|update| update.held_images.clone()).filter(|images| !images.is_empty());
+        Some(Self { revision, running: stored.typed::<Revision>().ok()?.spec.images, held })
     }
 
     /// The images whose tags are looked up. While a version is held back, the spec names the tags of that version.
@@ -39,11 +34,9 @@ impl Baseline {
 
     /// Whether pulling these newer images leaves nothing of the version that is held back.
     pub(super) fn is_held_replaced_by(&self, newer: &[RevisionImage]) -> bool {
-        let is_replaced = |held: &RevisionImage| {
-            self.running.contains(held) || newer.iter().any(|image| image.service == held.service)
-        };
-        !newer.is_empty()
-            && self.held.as_ref().is_some_and(|held| *held != self.running && held.iter().all(is_replaced))
+        let mut changed = self.held.iter().flatten().filter(|held| !self.running.contains(held)).peekable();
+        changed.peek().is_some()
+            && changed.all(|held| newer.iter().any(|image| image.service == held.service))
     }
 }
 

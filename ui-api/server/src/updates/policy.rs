@@ -46,7 +46,8 @@ pub(super) fn decide(
     let Some(held) = held_update(app) else { return Ok((!found.images.is_empty()).then_some(Action::Pull)) };
     if baseline.is_held_replaced_by(&found.images) {
         Ok(Some(Action::Pull))
-    } else if held.trigger == UpdateTrigger::Rollback {
+    } else if held.trigger == UpdateTrigger::Rollback || held.failures == 0 {
+        // A version that is held back without having failed was undone.
         Err("It includes the version that was undone.")
     } else if !held.hazards.is_empty() {
         Err("It includes a change of a database that needs your decision.")
@@ -86,7 +87,9 @@ pub(super) fn is_busy(app: &App, now: Timestamp) -> bool {
     let is_within = |patience, since| now.duration_since(since).abs() < patience;
     if let Some(update) = last_update(app).filter(|update| !update.phase.is_finished()) {
         let patience = if update.phase == UpdatePhase::Pulling { PULL_PATIENCE } else { UPDATE_PATIENCE };
-        return is_within(patience, update.started_at.0);
+        // The update of a stopped app rests until a person starts it.
+        let is_resting = app.spec.state != Power::Running && update.phase == UpdatePhase::Starting;
+        return !is_resting && is_within(patience, update.started_at.0);
     }
     let answered = app.status.as_ref().and_then(|status| status.observed_requests.get(PULL_REQUESTED_AT));
     answered != app.annotations().get(PULL_REQUESTED_AT)

@@ -69,7 +69,16 @@ fn state_hash(app: &App) -> String {
 impl Updater {
     pub(super) async fn refresh(&self, search: &mut Search, app: &App, packages: &Packages) {
         let requested_at = app.annotations().get(CHECK_REQUESTED_AT).cloned();
-        let Some(baseline) = Baseline::load(&self.store, app) else { return };
+        let Some(baseline) = Baseline::load(&self.store, app) else {
+            let known = self.findings.get(app);
+            if known.check.requested_at != requested_at {
+                // Answers the request now. The error makes the search follow as soon as it can.
+                let error = Some("the app is still being installed or updated".to_owned());
+                self.findings.publish(app, Finding { check: UpdateCheck { requested_at, error }, ..known });
+                search.images.inputs.clear();
+            }
+            return;
+        };
         self.refresh_images(search, app, &baseline).await;
         self.refresh_package(&mut search.package, app, packages).await;
         let mut found =

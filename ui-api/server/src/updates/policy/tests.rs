@@ -60,7 +60,7 @@ fn held_version_does_not_return_with_another_image() {
     for update in [
         json!({"held": true, "trigger": "Rollback"}),
         json!({"held": true, "failures": 3}),
-        json!({"held": true, "hazards": [{"service": "web", "message": ""}]}),
+        json!({"held": true, "failures": 1, "hazards": [{"service": "web", "message": ""}]}),
     ] {
         let newer = |service| AvailableUpdate { images: vec![image(service, "3")], ..Default::default() };
         assert!(decide(&app(&update), &baseline, &newer("db")).is_err(), "{update}");
