@@ -40,6 +40,19 @@ name: a failed version is tried again after an edit, and forgotten with the old 
 steps:
   - apply: apps/page.yaml
   - wait: 10s
+  # Requests with nothing to do leave the app alone.
+  - patch: { app/page: { metadata: { annotations: { hearth.dev/pull-requested-at: first } } } }
+  - wait: 10s
+  - assert: { app/page: { status: { imageUpdate: { requestedAt: first } } } }
+  - patch: { app/page: { metadata: { annotations: { hearth.dev/rollback: unknown } } } }
+  - wait: 10s
+  - assert: { app/page: { status: { update: { phase: Aborted, message: { $contains: "not a kept revision" } } } } }
+  - break: { component: registry, is: unreachable, for: 10s }
+  - patch: { app/page: { metadata: { annotations: { hearth.dev/pull-requested-at: second } } } }
+  - wait: 20s
+  - assert: { app/page: { status: { summary: Ready, update: { phase: Aborted, trigger: Manual, held: false } } } }
+  - assertMachine: { writes: { stop container page-web: 0 } }
+  # The new version crashes.
   - break: { image: "registry.home/web:2", is: failing }
   - patch:
       app/page:
@@ -56,21 +69,3 @@ steps:
   - apply: apps/page.yaml
   - wait: 10s
   - assert: { app/page: { status: { summary: Ready, update: { held: false } } } }
----
-apiVersion: test.hearth.dev/v1
-kind: Case
-name: requests with nothing to do leave the app alone
-steps:
-  - apply: apps/page.yaml
-  - wait: 10s
-  - patch: { app/page: { metadata: { annotations: { hearth.dev/pull-requested-at: first } } } }
-  - wait: 10s
-  - assert: { app/page: { status: { imageUpdate: { requestedAt: first } } } }
-  - patch: { app/page: { metadata: { annotations: { hearth.dev/rollback: unknown } } } }
-  - wait: 10s
-  - assert: { app/page: { status: { update: { phase: Aborted, message: { $contains: "not a kept revision" } } } } }
-  - break: { component: registry, is: unreachable, for: 10s }
-  - patch: { app/page: { metadata: { annotations: { hearth.dev/pull-requested-at: second } } } }
-  - wait: 20s
-  - assert: { app/page: { status: { summary: Ready, update: { phase: Aborted, trigger: Manual, held: false } } } }
-  - assertMachine: { writes: { stop container page-web: 0 } }
