@@ -12,7 +12,9 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use hearth_backends::Snapshots;
-use hearth_backends::snapshots::{CopyProgress, Creation, NewSnapshot, SnapshotId, SnapshotState};
+use hearth_backends::snapshots::{
+    CopyProgress, Creation, NewSnapshot, ObservedSnapshot, SnapshotId, SnapshotState,
+};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext, StepError,
     Unavailable, Watch, Watches,
@@ -40,7 +42,7 @@ pub struct SnapshotObservation {
     state: Option<SnapshotState>,
     /// Whether an update or rollback of the App is running.
     is_app_updating: bool,
-    /// The App whose running update names it, and the Snapshots that are about to restore it.
+    /// The App whose running update uses it, and the Snapshots that are about to restore it.
     needed_by: Vec<ObjectRef>,
 }
 
@@ -72,6 +74,10 @@ impl SnapshotController {
                 Creation::SourceUnusable(why) => return Err(StepError::new(Reason::DataMissing, why)),
             }
         }
+    }
+
+    fn has_expired(&self, copy: &ObservedSnapshot) -> bool {
+        plan::expiry(&copy.taken_at).0 <= self.store.clock().now()
     }
 
     async fn expire(&self, desired: &Desired<Snapshot>) -> Result<(), StepError> {
@@ -114,10 +120,8 @@ impl Controller for SnapshotController {
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
-        let now = self.store.clock().now();
         let resource = |(SnapshotId { instance, uid }, state)| {
-            let is_kept =
-                matches!(&state, SnapshotState::Complete(copy) if now < plan::expiry(&copy.taken_at).0);
+            let is_kept = matches!(&state, SnapshotState::Complete(copy) if !self.has_expired(copy));
             // Without a lineage it is not removed as an orphan.
             let has_lineage = !is_kept || self.store.by_uid(&uid).is_some();
             ExternalResource {
@@ -145,7 +149,11 @@ impl Controller for SnapshotController {
         let restores =
             others.iter().filter(|other| is_this(&other.spec.restore_from) && plan::is_pending(other));
         let mut needed_by = Vec::from_iter(restores.map(|restore| restore.reference()));
-        needed_by.extend(update.filter(|update| is_this(&update.snapshot)).map(|_| app_key.reference()));
+        // The App learns that its data was restored only from the Snapshot of the restore.
+        let is_restore = desired.object.spec.restore_from.is_some();
+        needed_by.extend(
+            update.filter(|update| is_restore || is_this(&update.snapshot)).map(|_| app_key.reference()),
+        );
         Ok(SnapshotObservation { state, is_app_updating: update.is_some(), needed_by })
     }
 
@@ -171,6 +179,7 @@ impl Controller for SnapshotController {
         match step {
             SnapshotStep::Copy | SnapshotStep::Restore { .. } => self.take(desired, cx).await,
             SnapshotStep::Expire => self.expire(desired).await,
+            SnapshotStep::Cancel => self.snapshots.cancel(&id(desired)).await.map_err(step_error),
             SnapshotStep::Delete => self.snapshots.remove(&id(desired)).await.map_err(step_error),
         }
     }
@@ -186,7 +195,14 @@ impl Controller for SnapshotController {
 
     async fn remove_orphan(&self, orphan: &ExternalResource) -> Result<(), StepError> {
         let instance = orphan.name.split('/').next().unwrap_or_default().to_owned();
-        self.snapshots.remove(&SnapshotId { instance, uid: orphan.uid.clone() }).await.map_err(step_error)
+        let id = SnapshotId { instance, uid: orphan.uid.clone() };
+        match self.snapshots.inspect(&id).await.map_err(step_error)? {
+            Some(SnapshotState::Complete(copy)) if self.has_expired(&copy) => {
+                self.snapshots.remove(&id).await
+            }
+            _ => self.snapshots.cancel(&id).await,
+        }
+        .map_err(step_error)
     }
 }
 

@@ -17,6 +17,7 @@ ensure_packages() {
     has ss || missing+=(iproute2)
     is_static busybox || missing+=(busybox-static)
     has zstd || missing+=(zstd)
+    has mkfs.ext4 || missing+=(e2fsprogs)
     has jq || missing+=(jq)
     has strace || missing+=(strace) # answers for a disk that fails
     has setcap || missing+=(libcap2-bin)

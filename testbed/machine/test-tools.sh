@@ -19,6 +19,7 @@ ensure_test_tools() {
     step "test tools"
     ensure_tool typos
     ensure_browser
+    { has mkfs.btrfs && has mkfs.xfs; } || [ "$1" != long ] || install_debian btrfs-progs xfsprogs
     if [ "$(uname -m)" = x86_64 ]; then
         ensure_tool shellcheck
         ensure_tool docker-compose

@@ -161,6 +161,10 @@ impl Snapshots for Client {
         self.change(Change::CreateSnapshot(new.clone())).await
     }
 
+    async fn cancel(&self, id: &SnapshotId) -> Result<()> {
+        self.change(Change::CancelSnapshot(id.clone())).await
+    }
+
     async fn remove(&self, id: &SnapshotId) -> Result<()> {
         self.change(Change::RemoveSnapshot(id.clone())).await
     }

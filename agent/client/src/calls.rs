@@ -91,6 +91,7 @@ pub enum Change {
     WriteMountedFiles(#[serde(with = "encoding::mounted_files")] MountedFiles),
     RemoveMountedFiles { instance: String, container: String },
     CreateSnapshot(NewSnapshot),
+    CancelSnapshot(SnapshotId),
     RemoveSnapshot(SnapshotId),
     EnsureAccount { account: AccountRef, settings: AccountSettings },
     AdoptAccount(AccountRef),

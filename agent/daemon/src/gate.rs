@@ -1,7 +1,7 @@
 //! Serves the Docker gate, and tells it what the agent's store declares and where that is on this machine.
 
 mod mounts;
-mod proxy;
+pub(crate) mod proxy;
 mod refusals;
 #[cfg(test)]
 mod tests;

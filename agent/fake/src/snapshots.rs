@@ -81,16 +81,14 @@ impl Snapshots for Machine {
         self.call(Op::ListSnapshots, "", |state| Ok(state.disk.snapshots.iter().map(listed).collect())).await
     }
 
+    async fn cancel(&self, id: &SnapshotId) -> Result<(), BackendError> {
+        let is_incomplete = |stored: &StoredSnapshot| stored.observed.is_none();
+        self.call(Op::RemoveSnapshot, &id.instance, |state| state.disk.remove_snapshot(id, is_incomplete))
+            .await
+    }
+
     async fn remove(&self, id: &SnapshotId) -> Result<(), BackendError> {
-        check_id(id)?;
-        self.call(Op::RemoveSnapshot, &id.instance, |state| {
-            while state.disk.snapshot_state(id) == Some(SnapshotState::Replacing) {
-                state.disk.replace_next(id);
-            }
-            state.disk.snapshots.retain(|uid, stored| (uid, &stored.instance) != (&id.uid, &id.instance));
-            Ok(())
-        })
-        .await
+        self.call(Op::RemoveSnapshot, &id.instance, |state| state.disk.remove_snapshot(id, |_| true)).await
     }
 }
 
@@ -101,6 +99,21 @@ impl Disk {
 
     fn snapshot_state(&self, id: &SnapshotId) -> Option<SnapshotState> {
         self.find_snapshot(&id.instance, &id.uid).map(StoredSnapshot::state)
+    }
+
+    fn remove_snapshot(
+        &mut self,
+        id: &SnapshotId,
+        may_remove: fn(&StoredSnapshot) -> bool,
+    ) -> Result<(), BackendError> {
+        check_id(id)?;
+        while self.snapshot_state(id) == Some(SnapshotState::Replacing) {
+            self.replace_next(id);
+        }
+        if self.find_snapshot(&id.instance, &id.uid).is_some_and(may_remove) {
+            self.snapshots.remove(&id.uid);
+        }
+        Ok(())
     }
 
     fn advance_snapshot(&mut self, new: &NewSnapshot) -> Result<Creation, BackendError> {

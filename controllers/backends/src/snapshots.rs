@@ -25,7 +25,10 @@ pub trait Snapshots: Send + Sync {
     /// The snapshots of all instances, including incomplete ones.
     async fn list(&self) -> Result<Vec<(SnapshotId, SnapshotState)>, BackendError>;
 
-    /// Removes a snapshot and cancels its creation. A restore that has begun to replace directories is completed first.
+    /// Ends a creation. The snapshot is then absent and the app's data unchanged or, if it was too late for that, complete.
+    async fn cancel(&self, id: &SnapshotId) -> Result<(), BackendError>;
+
+    /// Like [`Snapshots::cancel`], but also removes a complete snapshot.
     async fn remove(&self, id: &SnapshotId) -> Result<(), BackendError>;
 }
 

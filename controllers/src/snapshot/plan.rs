@@ -23,6 +23,8 @@ pub enum SnapshotStep {
     Restore {
         source: String,
     },
+    /// Unlike `Delete` it keeps what a restore has replaced since the observation.
+    Cancel,
     /// Deletes the object.
     Expire,
     /// Deletes the copy.
@@ -42,7 +44,11 @@ pub(super) fn plan(desired: &Desired<Snapshot>, observed: &SnapshotObservation) 
             return Plan::wait(wait.on(observed.needed_by.clone()));
         }
         failure if observed.state.is_some() && (desired.deleting || failure.is_some()) => {
-            SnapshotStep::Delete
+            if is_complete {
+                SnapshotStep::Delete
+            } else {
+                SnapshotStep::Cancel
+            }
         }
         _ if desired.deleting => return Plan::nothing(),
         _ if has_expired && !is_needed && !observed.is_app_updating => SnapshotStep::Expire,
@@ -115,6 +121,7 @@ impl Step for SnapshotStep {
         match self {
             Self::Copy => "Copy the app's data".into(),
             Self::Restore { source } => format!("Restore snapshot {source}"),
+            Self::Cancel => "End the unfinished copy".into(),
             Self::Expire => "Delete the expired snapshot".into(),
             Self::Delete => "Delete the copy of the app's data".into(),
         }
@@ -126,6 +133,7 @@ impl Step for SnapshotStep {
             Self::Restore { source } => {
                 ("DataRestored", format!("Restored snapshot {source} and kept the replaced data"))
             }
+            Self::Cancel => ("Cancelled", "Ended the unfinished copy".into()),
             Self::Expire => ("Expired", "The snapshot expired".into()),
             Self::Delete => ("Deleted", "Deleted the copy of the app's data".into()),
         }
@@ -136,6 +144,6 @@ impl Step for SnapshotStep {
     }
 
     fn timeout(&self) -> Duration {
-        if *self == Self::Delete { DELETE_TIMEOUT } else { DEFAULT_STEP_TIMEOUT }
+        if matches!(self, Self::Cancel | Self::Delete) { DELETE_TIMEOUT } else { DEFAULT_STEP_TIMEOUT }
     }
 }

@@ -47,3 +47,4 @@ mod shares;
 mod shrink;
 mod simulation;
 mod updates;
+mod snapshots;

@@ -112,6 +112,7 @@ forward!(Snapshots {
     fn inspect(id: &SnapshotId) -> Result<Option<SnapshotState>>;
     fn list() -> Result<Vec<(SnapshotId, SnapshotState)>>;
     after delivered: fn create(new: &NewSnapshot) -> Result<Creation>;
+    after delivered: fn cancel(id: &SnapshotId) -> Result<()>;
     after delivered: fn remove(id: &SnapshotId) -> Result<()>;
 });
 

@@ -13,6 +13,7 @@ use hearth_backends::BackendError;
 use serde::Serialize;
 
 use super::{ApiError, Reply};
+use crate::gate::proxy;
 use crate::policy::paths;
 use crate::{Agent, Backends};
 
@@ -97,7 +98,12 @@ async fn change(State(agent): State<Arc<Agent>>, Json(call): Json<Change>) -> Re
         Change::RemoveMountedFiles { instance, container } => {
             volumes.remove_mounted_files(&instance, &container).await
         }
+        // The server itself has these directories mounted.
+        Change::CreateSnapshot(new) if new.id.instance == proxy::INSTANCE => {
+            Err(BackendError::Rejected("the proxy's directories have no snapshots".into()))
+        }
         Change::CreateSnapshot(new) => return reply(snapshots.create(&new).await),
+        Change::CancelSnapshot(id) => snapshots.cancel(&id).await,
         Change::RemoveSnapshot(id) => snapshots.remove(&id).await,
         Change::EnsureAccount { account, settings } => accounts.ensure(&account, &settings).await,
         Change::AdoptAccount(account) => accounts.adopt(&account).await,

@@ -9,7 +9,7 @@ use hearth_kinds::{ContainerSpec, SYSTEM};
 use crate::Agent;
 
 /// The server can reach sockets in this instance, and could pass open directories through them to a process with uid 0.
-pub(super) const INSTANCE: &str = "caddy";
+pub(crate) const INSTANCE: &str = "caddy";
 
 pub(super) const ENV: &[(&str, &str)] = &[
     ("CADDY_ADMIN", "unix//run/hearth/admin.sock|0666"),

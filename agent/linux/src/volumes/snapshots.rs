@@ -60,8 +60,15 @@ impl Snapshots for LinuxVolumes {
         self.run_blocking(Disk::list_snapshots).await
     }
 
-    async fn remove(&self, id: &SnapshotId) -> Result<(), BackendError> {
+    async fn cancel(&self, id: &SnapshotId) -> Result<(), BackendError> {
         self.jobs.cancel(id).await;
+        let id = id.clone();
+        self.run_blocking(move |disk| disk.discard_incomplete(&id).and_then(|_| disk.finish_restore(&id)))
+            .await
+    }
+
+    async fn remove(&self, id: &SnapshotId) -> Result<(), BackendError> {
+        self.cancel(id).await?;
         let id = id.clone();
         self.run_blocking(move |disk| disk.remove_snapshot(&id)).await
     }
@@ -107,7 +114,6 @@ impl Disk {
     }
 
     fn remove_snapshot(&self, id: &SnapshotId) -> Result<(), BackendError> {
-        self.finish_restore(id)?;
         let Some(snapshots) = self.find_dir(&[&id.instance, SNAPSHOTS_DIR])? else { return Ok(()) };
         if let (Some(directory), Ok(name)) = (self.find_snapshot_dir(id)?, CString::new(id.uid.as_str())) {
             manifest::remove(&directory)?;

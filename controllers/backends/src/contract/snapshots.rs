@@ -124,6 +124,7 @@ pub(super) async fn snapshot_is_listed_until_it_is_removed(fixture: &dyn VolumeF
     assert!(
         matches!(&state, SnapshotState::Complete(copy) if copy.bytes > 0 && copy.taken_at == new.taken_at)
     );
+    assert_eq!(snapshots.cancel(&new.id).await, Ok(()));
     assert_eq!(snapshots.list().await, Ok(vec![(new.id.clone(), state)]));
     for _ in 0..2 {
         assert_eq!(snapshots.remove(&new.id).await, Ok(()));

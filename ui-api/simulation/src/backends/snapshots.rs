@@ -32,6 +32,10 @@ impl Snapshots for ScheduledBackends {
         self.read_call(Op::ListSnapshots, String::new(), self.machine.list()).await
     }
 
+    async fn cancel(&self, id: &SnapshotId) -> Result<(), BackendError> {
+        self.write_call(Op::RemoveSnapshot, id.uid.clone(), self.machine.cancel(id)).await
+    }
+
     async fn remove(&self, id: &SnapshotId) -> Result<(), BackendError> {
         self.write_call(Op::RemoveSnapshot, id.uid.clone(), self.machine.remove(id)).await
     }

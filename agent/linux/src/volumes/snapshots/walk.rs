@@ -18,6 +18,9 @@ use serde::{Deserialize, Serialize};
 /// Each level keeps a directory open in the source and one in the copy, and a process may have only 1024 open files.
 const MAX_DEPTH: usize = 200;
 
+/// Linux's limit for the value of an extended attribute, and for the list of their names.
+const MAX_ATTRIBUTE_BYTES: usize = 64 << 10;
+
 /// The unit of `stx_blocks`.
 const BLOCK_BYTES: u64 = 512;
 
@@ -207,20 +210,10 @@ pub(super) fn changed() -> io::Error {
 }
 
 fn attributes(file: &File) -> io::Result<Vec<(Vec<u8>, Vec<u8>)>> {
-    let names = read_sized(|buffer| rustix::fs::flistxattr(file, buffer))?;
-    let read =
-        |name: &[u8]| Ok((name.to_vec(), read_sized(|buffer| rustix::fs::fgetxattr(file, name, buffer))?));
+    let mut buffer = Box::<[u8]>::new_uninit_slice(MAX_ATTRIBUTE_BYTES);
+    let names = rustix::fs::flistxattr(file, &mut *buffer)?.0.to_vec();
+    let read = |name: &[u8]| Ok((name.to_vec(), rustix::fs::fgetxattr(file, name, &mut *buffer)?.0.to_vec()));
     names.split(|byte| *byte == 0).filter(|name| !name.is_empty()).map(read).collect()
-}
-
-/// For system calls that answer an empty buffer with the size they need.
-fn read_sized(call: impl Fn(&mut [u8]) -> Result<usize, Errno>) -> io::Result<Vec<u8>> {
-    let mut buffer = vec![0; call(&mut [])?];
-    if !buffer.is_empty() {
-        let length = call(&mut buffer)?;
-        buffer.truncate(length);
-    }
-    Ok(buffer)
 }
 
 fn extents(file: &File, stat: &Statx) -> io::Result<Vec<Range<u64>>> {

@@ -3,7 +3,6 @@
 
 use std::path::Path;
 use std::process::Command;
-use std::time::Instant;
 
 use hearth_backends::contract::snapshots::{PATHS, finish, request};
 use hearth_backends::contract::volumes::{ALL, VolumeFixture};
@@ -37,10 +36,10 @@ fn shell(fixture: &Fixture, script: &str) -> String {
     String::from_utf8_lossy(&output.stdout).into_owned()
 }
 
-/// Metadata, attributes and contents of a tree, as other programs see them.
+/// Metadata, attributes and contents of a tree, as other programs see them. xfs changes the time of a directory that moves.
 fn listing(fixture: &Fixture, path: &str) -> String {
-    let script = r#"find . ! -type s -printf '%p %y %m %U:%G %T@ %n %l\n' | sort
-tar --create --sparse --sort=name . | sha256sum
+    let script = r#"stat -c "%a %u:%g" .; find * ! -type s -printf '%p %y %m %U:%G %T@ %n %l\n' | sort
+tar --create --sparse --sort=name * | sha256sum
 python3 -c 'import os; print([sorted((n, os.getxattr(p, n)) for n in os.listxattr(p)) for p in ("file", "a", "a/b")])'"#;
     shell(fixture, &format!("cd {path}; {script}"))
 }
@@ -72,13 +71,21 @@ fn read(fixture: &Fixture) -> [String; 2] {
 }
 
 /// A fixture with a file system of its own, inside a private host.
-fn on_disk(kind: &str, size: &str) -> Option<Fixture> {
+struct OnDisk(Fixture);
+
+impl Drop for OnDisk {
+    fn drop(&mut self) {
+        shell(&self.0, "umount --lazy $PWD");
+    }
+}
+
+fn on_disk(kind: &str, size: &str) -> Option<OnDisk> {
     let fixture = private_host::enter(&[]).then(fixture)??;
     shell(
         &fixture,
         &format!("truncate -s {size} ../disk; mkfs.{kind} -q ../disk; mount -o loop ../disk $PWD"),
     );
-    Some(fixture)
+    Some(OnDisk(fixture))
 }
 
 /// Returns the listing of the original.
@@ -102,20 +109,20 @@ async fn check_round_trip(fixture: &Fixture, method: SnapshotMethod) -> String {
 
 #[tokio::test]
 async fn archive_preserves_everything_and_opens_with_tar() {
-    let Some(fixture) = on_disk("ext4", "512M") else { return };
-    let original = check_round_trip(&fixture, SnapshotMethod::Archive).await;
-    shell(&fixture, "mkdir out; tar -C out --xattrs --xattrs-include='*' -xf i/snapshots/first/0.tar.zst");
+    let Some(OnDisk(fixture)) = &on_disk("ext4", "512M") else { return };
+    let original = check_round_trip(fixture, SnapshotMethod::Archive).await;
+    shell(fixture, "mkdir out; tar -C out --xattrs --xattrs-include='*' -xf i/snapshots/first/0.tar.zst");
     // With GNU tar, entries inherit the access control list of their directory.
     let without_attributes = |listing: &str| listing.split("[[").next().unwrap().to_owned();
-    assert_eq!(without_attributes(&listing(&fixture, "out")), without_attributes(&original));
+    assert_eq!(without_attributes(&listing(fixture, "out")), without_attributes(&original));
 }
 
 async fn check_reflinks(kind: &str) {
-    let Some(fixture) = on_disk(kind, "512M") else { return };
-    check_round_trip(&fixture, SnapshotMethod::Reflink).await;
+    let Some(OnDisk(fixture)) = &on_disk(kind, "512M") else { return };
+    check_round_trip(fixture, SnapshotMethod::Reflink).await;
     for test in ALL.iter().filter(|test| test.name.starts_with("restore_")) {
-        shell(&fixture, "rm -r i");
-        (test.run)(&fixture).await;
+        shell(fixture, "rm -r i");
+        (test.run)(fixture).await;
     }
 }
 
@@ -131,20 +138,20 @@ async fn long_reflinks_preserve_everything_on_xfs() {
 
 #[tokio::test]
 async fn small_disk_and_mounts_are_refused_without_a_trace() {
-    let Some(fixture) = on_disk("ext4", "48M") else { return };
-    update(&fixture).await;
-    shell(&fixture, "fallocate -l 28M i/data/config/large");
+    let Some(OnDisk(fixture)) = &on_disk("ext4", "48M") else { return };
+    update(fixture).await;
+    shell(fixture, "fallocate -l 28M i/data/config/large");
     for source in [None, Some("first")] {
         let result = finish(&fixture.volumes, &request("second", source)).await;
         assert!(matches!(result, Ok(Creation::NoSpace(_))), "{result:?}");
     }
     for (mount, message) in [("config/inner", "mounted at ./inner"), ("config", "file system of its own")] {
-        shell(&fixture, &format!("cd i/data; mkdir -p {mount}; mount --bind {mount} {mount}"));
+        shell(fixture, &format!("cd i/data; mkdir -p {mount}; mount --bind {mount} {mount}"));
         let error = finish(&fixture.volumes, &request("second", None)).await.unwrap_err();
         assert!(error.to_string().contains(message), "{error}");
     }
-    assert_eq!(shell(&fixture, "ls i/snapshots"), "first\n");
-    assert_eq!(read(&fixture), ["new"; 2]);
+    assert_eq!(shell(fixture, "ls i/snapshots"), "first\n");
+    assert_eq!(read(fixture), ["new"; 2]);
 }
 
 #[tokio::test]
@@ -169,14 +176,14 @@ async fn restore_creates_nothing_inside_a_former_data_dir() {
     assert_eq!(shell(&fixture, "ls i/data; cat i/data/config/text"), "config\nnew");
 }
 
-/// Not a test of its own: creates the snapshot `second`, which restores `first` if that exists.
+/// Not a test of its own: creates the snapshot `second`, which restores `first` if that exists. The benchmark runs it too.
 #[tokio::test]
 async fn helper_process_creates_snapshot() {
     let Ok(root) = std::env::var(ROOT) else { return };
     let source = Path::new(&root).join("i/snapshots/first").exists().then_some("first");
     let new = request("second", source);
-    let (volumes, start) = (LinuxVolumes::new(root).unwrap(), Instant::now());
-    println!("result: {:?} after {:?}", finish(&volumes, &new).await, start.elapsed());
+    let volumes = LinuxVolumes::new(root).unwrap();
+    println!("result: {:?}", finish(&volumes, &new).await);
 }
 
 /// The command that runs the helper process with a fault in a system call.
@@ -188,48 +195,48 @@ fn helper(call: &str, fault: &str) -> String {
 
 #[tokio::test]
 async fn kill_at_each_sync_restores_all_paths_or_none() {
-    let Some(fixture) = on_disk("ext4", "48M") else { return };
+    let Some(OnDisk(fixture)) = &on_disk("ext4", "48M") else { return };
     let mut mixed_states = 0;
     for (count, resumes) in (1..).flat_map(|count| [(count, true), (count, false)]) {
-        shell(&fixture, "rm -rf i");
-        update(&fixture).await;
+        shell(fixture, "rm -rf i");
+        update(fixture).await;
         let output =
-            shell(&fixture, &(helper("fsync", &format!("signal=KILL:when={count}")) + " || [ $? = 137 ]"));
+            shell(fixture, &(helper("fsync", &format!("signal=KILL:when={count}")) + " || [ $? = 137 ]"));
         if output.contains("result:") {
             break;
         }
         let id = request("second", None).id;
         let state = fixture.volumes.inspect(&id).await.unwrap();
-        mixed_states += usize::from(read(&fixture) == ["old", "new"]);
+        mixed_states += usize::from(read(fixture) == ["old", "new"]);
         if resumes {
-            complete(&fixture, "second", Some("first")).await;
-            assert_eq!(shell(&fixture, "cat i/snapshots/second/*/text"), "newnew");
+            complete(fixture, "second", Some("first")).await;
         } else {
-            fixture.volumes.remove(&id).await.unwrap();
+            fixture.volumes.cancel(&id).await.unwrap();
         }
         let is_cancelled = !resumes && state == Some(SnapshotState::Incomplete);
-        assert_eq!(read(&fixture), [if is_cancelled { "new" } else { "old" }; 2], "sync {count}, {state:?}");
+        assert_eq!(read(fixture), [if is_cancelled { "new" } else { "old" }; 2], "sync {count}, {state:?}");
+        assert!(is_cancelled || shell(fixture, "cat i/snapshots/second/*/text") == "newnew");
     }
     assert!(mixed_states > 0, "no kill hit the time between two exchanges");
 }
 
 #[tokio::test]
 async fn write_error_in_restore_is_no_damage_and_changes_nothing() {
-    let Some(fixture) = on_disk("ext4", "48M") else { return };
-    update(&fixture).await;
-    let output = shell(&fixture, &helper("pwrite64", "error=ENOSPC:when=2"));
+    let Some(OnDisk(fixture)) = &on_disk("ext4", "48M") else { return };
+    update(fixture).await;
+    let output = shell(fixture, &helper("pwrite64", "error=ENOSPC:when=2"));
     assert!(output.contains("Err(Failed(") && output.contains("No space left"), "{output}");
-    assert_eq!(read(&fixture), ["new"; 2]);
-    assert_eq!(shell(&fixture, "ls i/snapshots"), "first\n");
+    assert_eq!(read(fixture), ["new"; 2]);
+    assert_eq!(shell(fixture, "ls i/snapshots"), "first\n");
 }
 
 #[tokio::test]
 async fn copy_fails_if_the_data_changes_meanwhile() {
-    let Some(fixture) = on_disk("ext4", "48M") else { return };
-    write(&fixture, "old").await;
+    let Some(OnDisk(fixture)) = &on_disk("ext4", "48M") else { return };
+    write(fixture, "old").await;
     // The compressor runs in the middle of the copy.
     shell(
-        &fixture,
+        fixture,
         r#"cp /usr/bin/zstd .; printf '#!/bin/sh\necho >>%s\nexec %s "$@"' $PWD/i/data/config/text $PWD/zstd >writer
 chmod +x writer; mount --bind writer /usr/bin/zstd"#,
     );
