@@ -6,7 +6,7 @@
 //! - **Never** takes or restores a Snapshot twice, since the data is newer by then, and never deletes one that a
 //!   running update or restore needs. A copy that has lost its object is kept until it expires.
 //! - **When a copy fails** `status.failure` says why, and the app can run again. A restore is retried until it
-//!   succeeds, unless its source is absent or damaged.
+//!   succeeds, unless its source is absent or damaged, or the disk is too small for a rollback on request.
 
 use std::sync::Arc;
 
@@ -42,6 +42,8 @@ pub struct SnapshotObservation {
     state: Option<SnapshotState>,
     /// Whether an update or rollback of the App is running.
     is_app_updating: bool,
+    /// Whether it is for the data that this update or rollback began with.
+    is_starting_point: bool,
     /// The App whose running update uses it, and the Snapshots that are about to restore it.
     needed_by: Vec<ObjectRef>,
 }
@@ -149,12 +151,11 @@ impl Controller for SnapshotController {
         let restores =
             others.iter().filter(|other| is_this(&other.spec.restore_from) && plan::is_pending(other));
         let mut needed_by = Vec::from_iter(restores.map(|restore| restore.reference()));
+        let is_starting_point = update.is_some_and(|update| is_this(&update.snapshot));
         // The App learns that its data was restored only from the Snapshot of the restore.
         let is_restore = desired.object.spec.restore_from.is_some();
-        needed_by.extend(
-            update.filter(|update| is_restore || is_this(&update.snapshot)).map(|_| app_key.reference()),
-        );
-        Ok(SnapshotObservation { state, is_app_updating: update.is_some(), needed_by })
+        needed_by.extend(update.filter(|_| is_restore || is_starting_point).map(|_| app_key.reference()));
+        Ok(SnapshotObservation { state, is_app_updating: update.is_some(), is_starting_point, needed_by })
     }
 
     fn diff(&self, desired: &Desired<Snapshot>, observed: &SnapshotObservation) -> Comparison {

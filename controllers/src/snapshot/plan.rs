@@ -78,7 +78,7 @@ pub(super) fn status(
     let common = outcome.common_status(desired.deleting, observed.map(drop), Reason::InSync);
     let mut status = SnapshotStatus { common, ..desired.object.status.clone().unwrap_or_default() };
     if let Outcome::Failed { step, error, .. } = outcome
-        && step.is_final_failure(error.reason)
+        && step.is_final_failure(error.reason, observed.is_ok_and(|observed| observed.is_starting_point))
     {
         status.failure = Some(error.message.clone());
         status.expires_at = Some(expiry(&Time(desired.now)));
@@ -107,12 +107,14 @@ pub(super) fn is_pending(snapshot: &Snapshot) -> bool {
 }
 
 impl SnapshotStep {
-    /// A copy is given up at once, so that the old version can run again. Without its restore an app cannot run at all.
-    fn is_final_failure(&self, reason: Reason) -> bool {
-        matches!(
-            (self, reason),
-            (Self::Copy, Reason::StepFailed | Reason::DiskFull) | (Self::Restore { .. }, Reason::DataMissing)
-        )
+    /// A step is given up at once if the app can run without it. After a failed update it cannot run without its restore.
+    fn is_final_failure(&self, reason: Reason, is_starting_point: bool) -> bool {
+        match (self, reason) {
+            (Self::Copy, Reason::StepFailed | Reason::DiskFull)
+            | (Self::Restore { .. }, Reason::DataMissing) => true,
+            (Self::Restore { .. }, Reason::DiskFull) => is_starting_point,
+            _ => false,
+        }
     }
 }
 

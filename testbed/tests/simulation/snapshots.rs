@@ -16,8 +16,8 @@ use serde_json::{Value, json};
 use crate::foreign::now;
 use crate::simulation::Simulation;
 
-/// Longer than two listings and any delay of a retry.
-const A_WHILE: Duration = Duration::from_mins(10);
+/// Longer than two listings and than the delays of the first retries.
+const A_WHILE: Duration = Duration::from_mins(3);
 
 fn rows() -> DataDir {
     DataDir { instance: "i".into(), path: "rows".into() }
@@ -35,7 +35,7 @@ fn take(simulation: &mut Simulation, name: &str, source: Option<&str>) {
         spec["restoreFrom"] = source.into();
     }
     simulation.apply(&object("Snapshot", name, &spec));
-    simulation.wait(A_WHILE).unwrap();
+    simulation.wait(Duration::from_secs(10)).unwrap();
 }
 
 fn find(simulation: &Simulation, name: &str) -> Option<Snapshot> {
@@ -68,11 +68,11 @@ fn snapshots_and_orphans_are_kept_for_seven_days() {
     (orphan.paths, orphan.taken_at) = (vec![rows().path], Time(simulation.clock.now()));
     now(finish(&simulation.machine, &orphan));
     simulation.crash();
-    simulation.advance_stopped(RETENTION - 3 * A_WHILE);
+    simulation.advance_stopped(RETENTION - 2 * A_WHILE);
     simulation.start();
     simulation.wait(A_WHILE).unwrap();
     assert_eq!(copies(&simulation), 2);
-    simulation.wait(3 * A_WHILE).unwrap();
+    simulation.wait(2 * A_WHILE).unwrap();
     assert_eq!((copies(&simulation), find(&simulation, "first")), (0, None));
 }
 
@@ -82,7 +82,7 @@ fn restore_outlasts_a_full_disk_and_holds_its_source() {
     simulation.machine.set_disk_full(&rows(), true);
     take(&mut simulation, "second", Some("first"));
     simulation.delete("Snapshot", "first");
-    simulation.wait(A_WHILE).unwrap();
+    simulation.wait(Duration::from_secs(10)).unwrap();
     assert_eq!(find(&simulation, "second").unwrap().failure(), None);
     simulation.machine.set_disk_full(&rows(), false);
     simulation.wait(A_WHILE).unwrap();
@@ -99,6 +99,7 @@ fn failed_or_lost_snapshot_is_not_taken_again() {
     let (lost, _) = now(simulation.machine.list()).remove(0);
     now(simulation.machine.remove(&lost));
     take(&mut simulation, "second", Some("first"));
+    simulation.wait(A_WHILE).unwrap();
     assert_eq!(copies(&simulation), 0);
     assert!(find(&simulation, "failed").unwrap().failure().unwrap().contains("free another 96 MB"));
     assert!(find(&simulation, "second").unwrap().failure().is_some());
