@@ -20,7 +20,7 @@ pub(super) fn machine() -> (Machine, ManualClock) {
 }
 
 pub(super) async fn new_container(machine: &Machine, name: &str) -> NewContainer {
-    Images::pull(machine, "app:1", &|_| ()).await.unwrap();
+    Images::pull(machine, "app:1", None, &|_| ()).await.unwrap();
     let image = Images::inspect(machine, "app:1").await.unwrap().unwrap();
     NewContainer {
         env: [("PASSWORD".to_owned(), "secret".to_owned())].into(),

@@ -224,7 +224,7 @@ async fn pull_of_new_version_keeps_image_that_is_in_use() {
     run(&machine, "web").await;
     let old = Images::inspect(&machine, "app:1").await.unwrap().unwrap();
     machine.publish("app:1").unwrap();
-    Images::pull(&machine, "app:1", &|_| ()).await.unwrap();
+    Images::pull(&machine, "app:1", None, &|_| ()).await.unwrap();
     let new = Images::inspect(&machine, "app:1").await.unwrap().unwrap();
     assert_ne!((&old.id, &old.digest), (&new.id, &new.digest));
     assert!(Images::inspect(&machine, &old.id).await.unwrap().is_some());
