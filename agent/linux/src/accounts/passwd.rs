@@ -80,12 +80,12 @@ pub(super) fn is_taken(name_or_id: &str) -> Result<bool, BackendError> {
 }
 
 /// Creates a disabled account without a password.
+///
+/// The rules for sshd select by group, once for each connection. Only a primary group appears and disappears together with the
+/// account, so with any other a connection could escape the rules, and then wait for the password.
 pub(super) fn create(Record { name, uid, home, .. }: &Record) -> Result<(), BackendError> {
-    let id = uid.to_string();
-    if field(&files::load("/etc/group")?, name, 2) != id {
-        run_in(&ACCOUNTS, &["groupadd", "--gid", &id, name], "")?;
-    }
-    let identity = ["useradd", "--uid", &id, "--gid", &id];
+    run_in(&ACCOUNTS, &["groupadd", "--force", "--system", PEOPLE_GROUP], "")?;
+    let identity = ["useradd", "--uid", &uid.to_string(), "--gid", PEOPLE_GROUP];
     let home = ["--create-home", "--home-dir", home, "--key", "HOME_MODE=0700"];
     let disabled = ["--password", "!*", "--expiredate", "1", "--shell", NO_SHELL];
     // Processes with subordinate IDs would outlive the account.

@@ -187,18 +187,23 @@ async fn caller_gets_neither_records_nor_ssh_by_password() {
     }
 }
 
-/// A connection keeps the rules with which it began, and can wait until the account has a shell.
+/// A connection keeps the rules with which it began, and can wait until the account has a password or a shell.
 #[tokio::test]
-async fn passwords_are_forbidden_before_an_account_gets_ssh() {
+async fn ssh_rules_apply_from_the_first_moment_of_an_account() {
     if !private_host::enter(&[]) {
         return;
     }
     LinuxAccounts::forbid_ssh_passwords().await.unwrap();
     ensure(&files_only()).await;
+    // As just after `useradd`.
+    assert!(succeeds("usermod --groups '' anna"));
     assert!(succeeds("mkdir -p /run/sshd; ssh-keygen -q -t ed25519 -N '' -f /run/key"));
-    assert!(succeeds(
-        "/usr/sbin/sshd -T -h /run/key -C user=anna | grep -x 'authenticationmethods publickey'"
-    ));
+    for rule in ["authenticationmethods publickey", "denyusers *"] {
+        assert!(
+            succeeds(&format!("/usr/sbin/sshd -T -h /run/key -C user=anna | grep -Fx '{rule}'")),
+            "{rule}"
+        );
+    }
 }
 
 /// sshd checks the account when a connection names it, but reads the keys again at each attempt.
