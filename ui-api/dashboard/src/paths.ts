@@ -4,13 +4,14 @@ import type { Metadata } from './api/resources';
 import { isMember } from './api/role';
 
 type Name = Pick<Metadata, 'name' | 'namespace'>;
-export type AppTab = 'overview' | 'status' | 'logs' | 'changes' | 'configuration';
+export type AppTab = 'overview' | 'status' | 'logs' | 'updates' | 'changes' | 'configuration';
 
 const encode = encodeURIComponent;
 
 export const paths = {
   home: '/',
   store: '/store',
+  updates: '/updates',
   shares: '/shares',
   addresses: '/names',
   people: '/people',

@@ -11,6 +11,7 @@ import LogsTab from './kinds/app/logs-tab';
 import OverviewTab from './kinds/app/overview-tab';
 import AppPage from './kinds/app/page';
 import StatusTab from './kinds/app/status-tab';
+import UpdatesTab from './kinds/app/updates/tab';
 import HomePage from './pages/home/home';
 import { Gate } from './pages/sign-in/gate';
 import { paths } from './paths';
@@ -34,6 +35,7 @@ const appPages = app.addChildren([
   tab('/', OverviewTab),
   tab('status', StatusTab),
   tab('logs', LogsTab),
+  tab('updates', UpdatesTab),
   tab('changes', ChangesTab),
   tab(
     'configuration',
@@ -45,6 +47,7 @@ const pages = [
   appPages,
   createRoute({ getParentRoute: () => root, path: paths.home, component: HomePage }),
   page(paths.store, () => import('./pages/store/store')),
+  page(paths.updates, () => import('./pages/updates/updates')),
   page(paths.shares, () => import('./pages/shares/shares')),
   page(`${paths.shares}/$namespace/$name`, () => import('./pages/shares/folder-page')),
   page(paths.addresses, () => import('./pages/addresses/addresses')),

@@ -58,7 +58,7 @@ export interface Fix {
   params: Params;
   title: string;
   request?: FixRequest;
-  open?: { object: ObjectRef; plural: string; view: 'logs' | 'configuration' };
+  open?: { object: ObjectRef; plural: string; view: 'logs' | 'updates' | 'configuration' };
 }
 
 export interface FixRequest {

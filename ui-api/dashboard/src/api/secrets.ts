@@ -6,6 +6,7 @@ export interface Secret {
   apiVersion: 'v1';
   kind: 'Secret';
   metadata: Pick<Metadata, 'name' | 'namespace'>;
+  type?: string;
   stringData?: Record<string, string>;
 }
 

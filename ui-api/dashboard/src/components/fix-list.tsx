@@ -1,4 +1,4 @@
-import { FileText, LifeBuoy, Lightbulb, Settings2, Wrench } from 'lucide-react';
+import { CircleArrowUp, FileText, LifeBuoy, Lightbulb, Settings2, Wrench } from 'lucide-react';
 import { openedBundle } from '../api/bundle';
 import type { Issue } from '../api/overview';
 import { clock } from '../lib/format';
@@ -8,7 +8,7 @@ import { FixButton } from './fix-button';
 import { fixWords, issueAdvice, issueTitle } from './issue-words';
 import './fix-list.css';
 
-const ICONS = { logs: FileText, configuration: Settings2 };
+const ICONS = { logs: FileText, updates: CircleArrowUp, configuration: Settings2 };
 
 /** What a person can do about an issue: plain words, the fixes, and then the exact message. */
 export function FixList({ issue }: { issue: Issue }) {

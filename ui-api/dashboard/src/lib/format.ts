@@ -32,6 +32,16 @@ export function clock(date: Date, withSeconds = false): string {
   return new Intl.DateTimeFormat(language, { hour: '2-digit', minute: '2-digit', ...seconds }).format(date);
 }
 
+/** `3 March at 09:14`. */
+export function dayAndTime(date: Date): string {
+  return new Intl.DateTimeFormat(language, {
+    day: 'numeric',
+    month: 'long',
+    hour: '2-digit',
+    minute: '2-digit',
+  }).format(date);
+}
+
 /** Relative in the last hour, then the time of day, then the weekday, then the date. */
 export function moment(date: Date, now: Date): string {
   // A support bundle may be read days later, when "2 minutes ago" is no longer true.

@@ -64,14 +64,6 @@ export function checkNow(app: App): Promise<App> {
   });
 }
 
-/** Pulls the app's tags again. Returns the request, which `status.imageUpdate` repeats with the result. */
-export async function pullImages(app: App): Promise<string> {
-  const now = serverNow().toISOString();
-  const readPackage = app.spec.package && { 'hearth.dev/reconcile-requested-at': now };
-  await patchApp(app, { metadata: { annotations: { 'hearth.dev/pull-requested-at': now, ...readPackage } } });
-  return now;
-}
-
 export async function removeApp(app: App, withData: boolean): Promise<void> {
   const dataPolicy = withData ? 'Delete' : 'Retain';
   if (dataPolicy !== app.spec.dataPolicy) await patchApp(app, { spec: { dataPolicy } });

@@ -2,6 +2,7 @@
 import type { Change, Difference } from '../../api/history';
 import { capitalise, fieldName } from '../../lib/field-name';
 import { memory, parseBytes } from '../../lib/format';
+import { imagesOf, parseImage } from '../../lib/images';
 import { t } from '../../texts/texts';
 
 /** Written by the server itself and of no interest. */
@@ -26,13 +27,16 @@ function actionOf(verb: Change['verb'], all: Difference[]): string {
   // A new version often comes with new values.
   const compose = differences.find(({ field }) => field === 'spec.compose');
   if (compose) return composeAction(compose.desired ?? '', compose.observed ?? '');
+  const request = Object.entries(texts.requests).find(([name]) =>
+    differences.some(({ field, desired }) => desired && field.includes(name)),
+  );
+  if (request) return request[1];
   const [first] = differences;
   if (first && differences.every(({ field }) => field.startsWith('spec.access'))) return t.access.changed;
   if (!first || differences.length > 1) return texts.changedFields(differences.length);
   const { field, desired } = first;
   if (field === 'spec.state') return desired === 'Stopped' ? texts.stopped : texts.started;
   if (field.includes('paused-until')) return desired ? texts.paused : texts.resumed;
-  if (field.includes('pull-requested')) return texts.pulled;
   if (field.includes('reconcile-requested')) return texts.checked;
   if (field === 'spec.resources.memoryLimit' && desired) return texts.memory(memory(parseBytes(desired)));
   return texts.changedField(fieldName(field));
@@ -40,10 +44,9 @@ function actionOf(verb: Change['verb'], all: Difference[]): string {
 
 /** If only the version of an image changed, it is an update. */
 function composeAction(desired: string, observed: string): string {
-  const images = (text: string) => [...text.matchAll(/image:\s*["']?([^\s"',}]+)/g)].map((match) => match[1] ?? '');
-  const [after, before] = [images(desired), images(observed)];
+  const [after, before] = [imagesOf(desired), imagesOf(observed)];
   const changed = after.filter((image, index) => image !== before[index]);
   const [image] = changed;
-  const version = image?.match(/:([\w.-]+)$/)?.[1];
+  const version = image && parseImage(image).tag;
   return changed.length === 1 && version ? t.details.changes.updated(version) : t.details.changes.compose;
 }

@@ -16,7 +16,7 @@ import { PauseDialog } from './pause-dialog';
 import { RemoveDialog } from './remove-dialog';
 import { RestartDialog } from './restart-dialog';
 import { appName, pausedUntil } from './status';
-import { UpdateSheet } from './update-sheet';
+import { UpdateSheet } from './updates/update-sheet';
 
 interface AppMenuProps {
   app: App;

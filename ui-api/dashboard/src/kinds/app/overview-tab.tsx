@@ -2,10 +2,12 @@ import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useMachineAddress } from '../../api/addresses';
 import { type Change, loadHistory } from '../../api/history';
-import type { App, Container, Volume } from '../../api/resources';
+import type { App, Container, Revision, Volume } from '../../api/resources';
 import { useMemoryOf } from '../../api/usage';
 import { useConnectionReason } from '../../components/use-action';
+import { useNow } from '../../lib/clock';
 import { memory, parseBytes } from '../../lib/format';
+import { imagesOf, parseImage } from '../../lib/images';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -19,6 +21,8 @@ import { openUrl } from './address';
 import { describeChange } from './changes';
 import { SignInFact } from './passwords';
 import { PutBackDialog } from './put-back-dialog';
+import { describeOffer, describeOutcome, hasOffer, updateProgress } from './updates/status';
+import { imagesOfRevision } from './updates/use-copies';
 import { useExistingApp, useParts } from './use-app';
 
 const texts = t.details;
@@ -57,7 +61,6 @@ function AppFacts({ app }: { app: App }) {
   );
   const used = useMemoryOf(metadata);
   const limit = spec.resources?.memoryLimit ?? limits.sort((a, b) => parseBytes(b) - parseBytes(a))[0];
-  const images = [...(spec.compose ?? '').matchAll(/image:\s*["']?([^\s"',}]+)/g)].map((match) => match[1]);
   const { facts } = texts;
   const change = (what: string) => (
     <a href={paths.app(metadata, 'configuration')}>
@@ -106,13 +109,7 @@ function AppFacts({ app }: { app: App }) {
       <Fact label={facts.data} note={volumes.map((volume) => volume.spec.path).join(', ')}>
         {volumes.length > 0 ? facts.folders(volumes.length) : facts.noData}
       </Fact>
-      {images.length > 0 && (
-        <Fact label={facts.version}>
-          {images.map((image) => (
-            <Version key={image} image={image} />
-          ))}
-        </Fact>
-      )}
+      <VersionFact app={app} />
       {status?.warnings?.map((warning) => (
         <Fact key={warning} label={facts.warning}>
           {warning}
@@ -132,12 +129,22 @@ function PortFact({ port }: { port: number }) {
   );
 }
 
-function Version({ image = '' }: { image?: string }) {
-  const [, name, version] = image.match(/^(.+?):([\w.-]+)$/) ?? ['', image, ''];
+/** After a rollback the app runs other images than its spec names. */
+function VersionFact({ app }: { app: App }) {
+  const running = imagesOfRevision(useParts<Revision>(app, 'revisions').items, app.status?.revision);
+  const images = running.length > 0 ? running : [...new Set(imagesOf(app.spec.compose))];
+  const now = useNow();
+  if (images.length === 0) return null;
+  const update = updateProgress(app) ? undefined : app.status?.update;
+  const news = hasOffer(app) ? describeOffer(app) : update && describeOutcome(update, now);
   return (
-    <div>
-      {version} <span className="faint">{name}</span>
-    </div>
+    <Fact label={texts.facts.version} note={news && <a href={paths.app(app.metadata, 'updates')}>{news.title}</a>}>
+      {images.map(parseImage).map(({ name, tag }) => (
+        <div key={name + tag}>
+          {tag} <span className="faint">{name}</span>
+        </div>
+      ))}
+    </Fact>
   );
 }
 

@@ -20,13 +20,14 @@ import { openUrl } from './address';
 import { AppMenu } from './menu';
 import { AppPicture } from './picture';
 import { appName, appState } from './status';
-import { UpdateButton } from './update-sheet';
+import { UpdateButton } from './updates/buttons';
+import { updateProgress } from './updates/status';
 import { useApp } from './use-app';
 import { useTrouble } from './use-home';
 import './app.css';
 import '../../ui/tabs.css';
 
-const TABS: AppTab[] = ['overview', 'status', 'logs', 'changes', 'configuration'];
+const TABS: AppTab[] = ['overview', 'status', 'logs', 'updates', 'changes', 'configuration'];
 
 export default function AppPage() {
   const { app, home } = useApp();
@@ -107,7 +108,10 @@ function Head({ app }: { app: App }) {
   );
 }
 
-function subtitle({ status }: App, mark: string, now: Date): string {
+function subtitle(app: App, mark: string, now: Date): string {
+  const { status } = app;
+  const progress = updateProgress(app);
+  if (mark === 'busy' && progress) return `${progress.short}. ${progress.hint}`;
   if (mark === 'stopped') return t.details.stoppedHint;
   if (mark === 'paused') return t.details.pausedHint;
   const since = status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;

@@ -3,6 +3,7 @@ import { type Change, preview } from '../../api/history';
 import type { App } from '../../api/resources';
 import { PreviewList } from '../../components/preview-list';
 import { useAction } from '../../components/use-action';
+import { imagesOf } from '../../lib/images';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Sheet } from '../../ui/sheet';
@@ -10,6 +11,8 @@ import { Failure, Loading } from '../../ui/states';
 import { replaceSpec } from './actions';
 import { previewWords } from './effects';
 import { appName } from './status';
+import { RollbackSheet } from './updates/rollback-sheet';
+import { useCopies } from './updates/use-copies';
 
 interface PutBackDialogProps {
   app: App;
@@ -25,8 +28,19 @@ function restoredSpec({ access: before, ...earlier }: App['spec'], { access, ...
   return { ...earlier, access: isSame(earlier, current) ? (before ?? { who: 'Everyone' }) : access };
 }
 
-/** Shows what putting the app back would do, before it is done. */
+/** Shows what putting the app back would do. An earlier version returns with its data while a copy is kept. */
 export function PutBackDialog({ app, change, onClose }: PutBackDialogProps) {
+  const { copies, runningImages, isComplete } = useCopies(app);
+  if (!isComplete) return null;
+  const earlier = imagesOf(change.spec.compose);
+  const isEarlier = (images: string[]) => earlier.every((image) => images.includes(image));
+  const keepsVersion = isEarlier(runningImages) || isEarlier(imagesOf(app.spec.compose));
+  const copy = !keepsVersion && copies.find(({ images }) => isEarlier(images));
+  if (copy) return <RollbackSheet app={app} to={copy.metadata.name} onClose={onClose} />;
+  return <SpecDialog app={app} change={change} onClose={onClose} />;
+}
+
+function SpecDialog({ app, change, onClose }: PutBackDialogProps) {
   const texts = t.details.changes;
   const wanted = { ...app, spec: restoredSpec(change.spec, app.spec) };
   const keepsAccess = wanted.spec.access === app.spec.access && !isSame(change.spec.access, app.spec.access);

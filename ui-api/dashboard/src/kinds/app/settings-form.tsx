@@ -16,6 +16,7 @@ import { PasswordsButton } from './passwords';
 import { Answer } from './plan-questions';
 import { RequestedGrants } from './requested-grants';
 import { appName } from './status';
+import { UpdateSettings } from './updates/settings';
 
 const texts = t.configuration.form;
 const NAME = ['metadata', 'annotations', DISPLAY_NAME];
@@ -76,6 +77,7 @@ export function SettingsForm({ app, form, spec }: { app: App; form: Form; spec: 
           {field('hostNames')}
         </>
       )}
+      <UpdateSettings app={app} form={form} />
       <h2>{texts.limits}</h2>
       {LIMITS.map((limit) => (
         <Limit key={limit.name} form={form} {...limit} />

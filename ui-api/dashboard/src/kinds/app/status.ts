@@ -4,6 +4,7 @@ import { type App, type CommonStatus, type Container, DISPLAY_NAME } from '../..
 import { bytes, clock } from '../../lib/format';
 import { displayName, findKnownApp } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
+import { updateProgress } from './updates/status';
 
 export type Mark = keyof typeof t.app.marks;
 
@@ -64,6 +65,8 @@ export function appState(app: App, now: Date): AppState {
 
   if (metadata.deletionTimestamp) return state('removing', states.removing);
   if (pause) return state('paused', t.app.pausedUntil(clock(pause)));
+  const update = updateProgress(app);
+  if (update && (status?.summary === 'Ready' || status?.summary === 'Progressing')) return state('busy', update);
   switch (status?.summary) {
     case 'Ready':
       return spec.state === 'Stopped' ? state('stopped', states.stopped) : state('ready', states.ready);

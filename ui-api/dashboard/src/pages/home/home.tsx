@@ -11,6 +11,7 @@ import { t } from '../../texts/texts';
 import { Forbidden, Loading } from '../../ui/states';
 import { AccountOffer } from '../account/account-offer';
 import { AddTile, AppTile, SharedTile } from './tile';
+import { UpdateNews } from './update-news';
 import './home.css';
 
 export default function HomePage() {
@@ -37,6 +38,7 @@ export default function HomePage() {
       <p className="report soft">{total === 0 ? t.home.firstReport : !isMachineDown && t.home.report(open, total)}</p>
       {issues.length > 0 && <h2 className="sr">{t.home.issues}</h2>}
       {issues.length > 0 && <IssueList issues={issues} />}
+      <UpdateNews apps={home.apps} now={now} />
       <h2 className="sr">{t.home.apps}</h2>
       <ul className="wall">
         {home.apps.map((app) => (

@@ -9,6 +9,8 @@ import { openUrl } from '../../kinds/app/address';
 import { AppMenu } from '../../kinds/app/menu';
 import { AppPicture, Picture } from '../../kinds/app/picture';
 import { appName, appPurpose, appState, sharedAppName } from '../../kinds/app/status';
+import { UpdateButton } from '../../kinds/app/updates/buttons';
+import { hasOffer, updateProgress } from '../../kinds/app/updates/status';
 import { readableName } from '../../lib/known-apps';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
@@ -51,8 +53,9 @@ export const AppTile = memo(function AppTile({ app, now }: AppTileProps) {
       ) : (
         <a href={paths.app(app.metadata, 'status')}>{content}</a>
       )}
+      {hasOffer(app) && <UpdateButton app={app} look="link" />}
       <AppMenu app={app} />
-      {done !== undefined && <ProgressBar done={done} label={t.app.settingUp(name)} />}
+      {done !== undefined && <ProgressBar done={done} label={(updateProgress(app)?.title ?? t.app.settingUp)(name)} />}
     </li>
   );
 });

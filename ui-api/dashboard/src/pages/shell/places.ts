@@ -1,5 +1,16 @@
 /** The places of the dashboard, for the rail, the bar of phones and the search. */
-import { Folder, Globe, HeartPulse, House, type LucideIcon, ScrollText, Store, Users, Wrench } from 'lucide-react';
+import {
+  CircleArrowUp,
+  Folder,
+  Globe,
+  HeartPulse,
+  House,
+  type LucideIcon,
+  ScrollText,
+  Store,
+  Users,
+  Wrench,
+} from 'lucide-react';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 
@@ -11,6 +22,7 @@ export interface Place {
 
 export const HOME: Place = { path: paths.home, title: t.shell.home, Icon: House };
 export const STORE: Place = { path: paths.store, title: t.shell.store, Icon: Store };
+export const UPDATES: Place = { path: paths.updates, title: t.update.page.title, Icon: CircleArrowUp };
 export const SHARES: Place = { path: paths.shares, title: t.shares.title, Icon: Folder };
 export const HEALTH: Place = { path: paths.health, title: t.shell.health, Icon: HeartPulse };
 export const PEOPLE: Place = { path: paths.people, title: t.people.title, Icon: Users };
@@ -18,4 +30,4 @@ export const ADDRESSES: Place = { path: paths.addresses, title: t.shell.addresse
 export const ACTIVITY: Place = { path: paths.activity, title: t.shell.activity, Icon: ScrollText };
 export const ADVANCED: Place = { path: paths.advanced, title: t.shell.advanced, Icon: Wrench };
 
-export const PLACES = [HOME, STORE, SHARES, PEOPLE, ADDRESSES, ACTIVITY, HEALTH];
+export const PLACES = [HOME, STORE, UPDATES, SHARES, PEOPLE, ADDRESSES, ACTIVITY, HEALTH];

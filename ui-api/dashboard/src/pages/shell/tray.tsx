@@ -1,7 +1,9 @@
 import type { Subject } from '../../api/overview';
-import { refKey } from '../../api/resources';
-import { workTitle } from '../../components/issue-words';
+import { refKey, refOf } from '../../api/resources';
+import { subjectName, workTitle } from '../../components/issue-words';
 import { progressState } from '../../kinds/app/status';
+import { updateProgress } from '../../kinds/app/updates/status';
+import { useHome } from '../../kinds/app/use-home';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Dial } from '../../ui/progress';
@@ -33,11 +35,14 @@ function WorkRow({ work }: { work: Subject }) {
     object,
     chain: [own],
   } = work;
-  const { done = 0, detail, short } = progressState(own?.progress);
+  const app = useHome().apps.find((app) => refKey(refOf(app)) === refKey(object));
+  const update = app && updateProgress(app);
+  const title = update?.title(subjectName(work)) ?? workTitle(work);
+  const { done = 0, detail, short } = update ?? progressState(own?.progress);
   return (
     <li>
       <Dial done={done} />
-      {object.kind === 'App' ? <a href={paths.app(object, 'status')}>{workTitle(work)}</a> : <b>{workTitle(work)}</b>}
+      {object.kind === 'App' ? <a href={paths.app(object, update ? 'updates' : 'status')}>{title}</a> : <b>{title}</b>}
       <span>{detail ?? short ?? (own?.summary === 'Waiting' && t.app.marks.wait)}</span>
     </li>
   );

@@ -3,9 +3,9 @@ import { useState } from 'react';
 import type { Access } from '../../api/app-access';
 import type { Conflict, Grant, InstallPlan } from '../../api/plan';
 import type { App } from '../../api/resources';
-import { isMember } from '../../api/role';
 import { AccessFact, AccessFields } from '../../kinds/app/access';
 import { describeEffect } from '../../kinds/app/effects';
+import { GrantRow } from '../../kinds/app/grant-row';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Fact, Facts } from '../../ui/facts';
@@ -144,31 +144,5 @@ function Address({ plan: { app, conflicts }, onRename }: Pick<PlanFactsProps, 'p
         {hasPages(app) ? `${app.spec.slug ?? app.metadata.name}.local` : app.metadata.name}
       </b>
     </Fact>
-  );
-}
-
-/** What it gets outside its own place, each with the reason. */
-function GrantRow({
-  grant: { id, sentence, reason, need, isGranted, obstacle },
-  onGrant,
-}: {
-  grant: Grant;
-  onGrant: PlanFactsProps['onGrant'];
-}) {
-  return (
-    <label className="tick">
-      <input
-        type="checkbox"
-        checked={isGranted}
-        disabled={isMember()}
-        onChange={(event) => onGrant(id, event.target.checked)}
-      />
-      <span>
-        {sentence}
-        <span className="small soft" style={{ display: 'block' }}>
-          {[reason, need === 'Required' && texts.required, obstacle].filter(Boolean).join('. ')}.
-        </span>
-      </span>
-    </label>
   );
 }

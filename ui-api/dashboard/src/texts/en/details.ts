@@ -1,6 +1,13 @@
 /** The pages about one app, except its configuration. */
 export const details = {
-  tabs: { overview: 'Overview', status: 'Status', logs: 'Logs', changes: 'Changes', configuration: 'Configuration' },
+  tabs: {
+    overview: 'Overview',
+    status: 'Status',
+    logs: 'Logs',
+    updates: 'Updates',
+    changes: 'Changes',
+    configuration: 'Configuration',
+  },
   about: 'About this app',
   notFound: 'There is no such app',
   open: 'Open',
@@ -113,7 +120,13 @@ export const details = {
     stopped: 'stopped it',
     paused: 'paused its repairs',
     resumed: 'resumed its repairs',
-    pulled: 'looked for an update',
+    requests: {
+      'hearth.dev/rollback': 'had it put back',
+      'hearth.dev/migration-requested-at': 'agreed to convert its database',
+      'hearth.dev/retry-requested-at': 'tried an update again',
+      'hearth.dev/pull-requested-at': 'asked for its newest version',
+      'hearth.dev/check-requested-at': 'looked for an update',
+    },
     checked: 'had it checked',
     compose: 'changed what it runs',
     updated: (version: string) => `updated it to ${version}`,

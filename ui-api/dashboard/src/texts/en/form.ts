@@ -73,6 +73,12 @@ const app: Record<string, FieldWords> = {
     label: 'Seconds it may take to start',
     hint: 'After this, Hearth reports a problem.',
   },
+  'spec.updates': { label: 'Automatic updates' },
+  'spec.updates.policy': { label: 'Automatic updates' },
+  'spec.updates.window.start': { label: 'Updates not before' },
+  'spec.updates.window.end': { label: 'Updates not after' },
+  'spec.data': { label: 'Its data in an update' },
+  'spec.imagePullSecrets': { label: 'Private downloads' },
   'spec.dataPolicy': {
     label: 'When you remove the app',
     options: { Retain: 'Keep its data', Delete: 'Delete its data' },

@@ -1,4 +1,5 @@
 import { thingsNeedYou } from './numbers';
+import { update } from './update';
 
 export const home = {
   title: 'Home',
@@ -6,6 +7,7 @@ export const home = {
   sentences: {
     Empty: () => ['Your home is ready.', 'What should it do first?'],
     Fine: () => ['Everything works.'],
+    UpdatesAvailable: (count) => ['Everything works.', update.page.available(count)],
     NothingToDo: () => ['Nothing needs you.'],
     Working: (count) => [`Hearth is working on ${count} things.`],
     PartlyFine: (count) => [thingsNeedYou(count), 'The rest is fine.'],

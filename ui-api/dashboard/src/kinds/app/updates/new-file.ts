@@ -1,0 +1,15 @@
+/** An installed app with a new compose file. It keeps its permissions, settings and passwords. */
+import { isFromOwnFile } from '../../../api/packages';
+import { type InstallPlan, loadUpgradePlan, type PlanRequest } from '../../../api/plan';
+import type { App } from '../../../api/resources';
+import { t } from '../../../texts/texts';
+
+export type NewFile = Pick<InstallPlan, 'app' | 'secrets' | 'questions' | 'notes' | 'problems'>;
+
+export async function planNewFile(installed: App, file: PlanRequest): Promise<NewFile> {
+  // A compose file is converted only if the first one was, because converting may rename its data directories.
+  if (isFromOwnFile(installed)) return loadUpgradePlan(installed, file);
+  const problems = file.compose ? [] : [{ field: '', message: t.update.plan.noLink }];
+  const spec = { ...installed.spec, compose: file.compose, package: undefined };
+  return { app: { ...installed, spec }, secrets: [], questions: [], notes: [], problems };
+}

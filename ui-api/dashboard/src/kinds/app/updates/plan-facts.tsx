@@ -1,0 +1,110 @@
+/** The rows of the plan of an update, some of which a rollback shares. */
+import type { UpdatePlan, VersionPlan } from '../../../api/updates';
+import { capitalise } from '../../../lib/field-name';
+import { bytes } from '../../../lib/format';
+import { t } from '../../../texts/texts';
+import { Fact, Facts } from '../../../ui/facts';
+import { Tick } from '../../../ui/field';
+import { GrantRow } from '../grant-row';
+import type { Decisions } from './use-plan';
+
+const texts = t.update.plan;
+
+const pathsOf = (data: VersionPlan['data']) => data.map(({ path }) => path).join(', ');
+export const statePaths = ({ data }: VersionPlan) => pathsOf(data.filter((entry) => entry.class === 'State'));
+
+function describeImage({ from, to }: VersionPlan['images'][number]): string {
+  if (!from || !to) return to ? texts.added(to) : texts.removed(from ?? '');
+  return from === to ? texts.otherBuild(to) : `${from} → ${to}`;
+}
+
+/** The most telling line comes first. */
+export function versionLines({ fromVersion, toVersion, images }: VersionPlan): string[] {
+  const version = toVersion && toVersion !== fromVersion ? [[fromVersion, toVersion].filter(Boolean).join(' → ')] : [];
+  return [...new Set([...version, ...images.map(describeImage)])];
+}
+
+export function VersionFact({ plan }: { plan: VersionPlan }) {
+  const [first, ...rest] = versionLines(plan);
+  if (!first) return null;
+  return (
+    <Fact label={texts.version}>
+      <b>{first}</b>
+      {rest.map((line) => (
+        <p key={line}>{line}</p>
+      ))}
+    </Fact>
+  );
+}
+
+export function UntouchedFact({ plan }: { plan: VersionPlan }) {
+  const paths = pathsOf(plan.data.filter((entry) => entry.class !== 'State'));
+  return (
+    paths && (
+      <Fact label={texts.notCopied} note={texts.notCopiedHint}>
+        {paths}
+      </Fact>
+    )
+  );
+}
+
+export function Notes({ notes }: { notes: string[] }) {
+  return notes.map((note) => (
+    <p key={note} className="small soft">
+      {note}
+    </p>
+  ));
+}
+
+interface UpdateFactsProps {
+  plan: UpdatePlan;
+  decisions: Decisions;
+  onDecide: (change: Partial<Decisions>) => void;
+}
+
+export function UpdateFacts({ plan, decisions: { grants, migrate }, onDecide }: UpdateFactsProps) {
+  const { snapshotBytes, freeBytes, hazards } = plan;
+  const copied = snapshotBytes && freeBytes ? texts.space(bytes(snapshotBytes), bytes(freeBytes)) : texts.copied;
+  return (
+    <Facts>
+      <VersionFact plan={plan} />
+      {hazards.length > 0 && (
+        <Fact label={texts.database}>
+          <div className="hazards">
+            {hazards.map(({ service, message }) => (
+              <div key={service + message}>{capitalise(message)}</div>
+            ))}
+            {hazards.every(({ canMigrate }) => canMigrate) && (
+              <Tick
+                label={texts.migrate}
+                hint={texts.migrateHint}
+                checked={migrate}
+                onChange={(isOn) => onDecide({ migrate: isOn })}
+              />
+            )}
+          </div>
+        </Fact>
+      )}
+      {plan.grants.length > 0 && (
+        <Fact label={texts.permissions}>
+          {plan.grants.map((grant) => (
+            <GrantRow
+              key={grant.id + grant.sentence}
+              grant={{ ...grant, isGranted: grants[grant.id] ?? false }}
+              onGrant={(id, isGranted) => onDecide({ grants: { ...grants, [id]: isGranted } })}
+            />
+          ))}
+        </Fact>
+      )}
+      {plan.releaseNotes && (
+        <Fact label={texts.news}>
+          <div className="release-notes">{plan.releaseNotes}</div>
+        </Fact>
+      )}
+      <Fact label={texts.data} note={statePaths(plan)}>
+        {statePaths(plan) ? copied : texts.nothingCopied}
+      </Fact>
+      <UntouchedFact plan={plan} />
+    </Facts>
+  );
+}

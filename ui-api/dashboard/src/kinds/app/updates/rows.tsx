@@ -1,0 +1,101 @@
+/** One row for each thing that is known about an app's updates. In a list of several apps, a row names its app. */
+import { CircleArrowUp } from 'lucide-react';
+import type { ReactNode } from 'react';
+import type { App } from '../../../api/resources';
+import { useNow } from '../../../lib/clock';
+import { capitalise } from '../../../lib/field-name';
+import { paths } from '../../../paths';
+import { t } from '../../../texts/texts';
+import { Mark } from '../../../ui/mark';
+import { ProgressBar } from '../../../ui/progress';
+import { Time } from '../../../ui/time';
+import { appName } from '../status';
+import { RollbackButton, UpdateButton } from './buttons';
+import { canUndo, describeOffer, describeOutcome, hasOffer, updateProgress } from './status';
+import './updates.css';
+
+const texts = t.update;
+export const OFFER_ICON = <CircleArrowUp className="i soft" aria-hidden="true" />;
+
+export interface AppRowProps {
+  app: App;
+  isNamed?: boolean;
+}
+
+interface RowProps extends Partial<AppRowProps> {
+  icon: ReactNode;
+  title: ReactNode;
+  actions?: ReactNode;
+  children?: ReactNode;
+}
+
+export function Row({ app, isNamed, icon, title, actions, children }: RowProps) {
+  return (
+    <li>
+      {icon}
+      <div>
+        <h3>{app && isNamed ? <a href={paths.app(app.metadata, 'updates')}>{appName(app)}</a> : title}</h3>
+        {isNamed && title}
+        {children}
+      </div>
+      <div className="acts">{actions}</div>
+    </li>
+  );
+}
+
+export function ProgressRow(props: AppRowProps) {
+  const progress = updateProgress(props.app);
+  if (!progress) return null;
+  const { summary, message } = props.app.status ?? {};
+  const obstacle = summary !== 'Progressing' && summary !== 'Ready' && message;
+  return (
+    <Row {...props} icon={<Mark name={obstacle ? 'wait' : 'busy'} />} title={progress.short}>
+      <p>{obstacle || (progress.detail ?? progress.hint)}</p>
+      <ProgressBar done={progress.done} label={progress.title(appName(props.app))} />
+    </Row>
+  );
+}
+
+export function OfferRow(props: AppRowProps) {
+  if (!hasOffer(props.app)) return null;
+  const { title, detail } = describeOffer(props.app);
+  return (
+    <Row {...props} icon={OFFER_ICON} title={title} actions={<UpdateButton app={props.app} />}>
+      <p>{detail}</p>
+    </Row>
+  );
+}
+
+export function FailedCheckRow(props: AppRowProps) {
+  const error = props.app.status?.updateCheck?.error;
+  if (!error) return null;
+  return (
+    <Row {...props} icon={<Mark name="wait" />} title={texts.check.failed}>
+      <p>{capitalise(error)}</p>
+    </Row>
+  );
+}
+
+export function OutcomeRow(props: AppRowProps) {
+  const { app } = props;
+  const now = useNow();
+  const update = app.status?.update;
+  if (!update || updateProgress(app)) return null;
+  const { mark, title, detail } = describeOutcome(update, now);
+  const { undo, redo, again, review } = texts.outcome;
+  const isRollback = update.trigger === 'Rollback';
+  const retry = update.hazards?.length ? review : isRollback ? again : t.shell.tryAgain;
+  const actions = (
+    <>
+      {update.held && !hasOffer(app) && <UpdateButton app={app} label={retry} />}
+      {canUndo(update, now) && <RollbackButton app={app} label={isRollback ? redo : undo} />}
+    </>
+  );
+  return (
+    <Row {...props} icon={<Mark name={mark} />} title={title} actions={actions}>
+      <p>{detail}</p>
+      {update.message && <p>{capitalise(update.message)}</p>}
+      <Time at={update.finishedAt ?? update.startedAt} />
+    </Row>
+  );
+}

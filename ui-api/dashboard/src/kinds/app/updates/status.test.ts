@@ -1,0 +1,34 @@
+import { expect, test } from 'vitest';
+import type { App } from '../../../api/resources';
+import type { Update } from '../../../api/updates';
+import { canUndo, describeOutcome, hasOffer, updateProgress } from './status';
+
+const NOW = new Date('2026-03-10T12:00:00Z');
+const updateWith = (fields: Partial<Update>) =>
+  ({ phase: 'Succeeded', trigger: 'Manual', fromVersion: '1', toVersion: '2', ...fields }) as Update;
+const appIn = (phase: Update['phase'], state = 'Running') =>
+  ({ metadata: {}, spec: { state }, status: { available: {}, update: updateWith({ phase }) } }) as App;
+
+test.each<[Partial<Update>, string]>([
+  [{}, 'Updated to version 2'],
+  [{ toVersion: '1' }, 'Updated to a newer build'],
+  [{ phase: 'RolledBack' }, 'The update to version 2 did not work'],
+  [{ phase: 'Aborted', trigger: 'Rollback' }, 'It could not be put back'],
+])('names the outcome of %o', (fields, title) => {
+  expect(describeOutcome(updateWith(fields), NOW).title).toBe(title);
+});
+
+test('offers undo only while the copy is kept', () => {
+  expect(canUndo(updateWith({ snapshot: 'a', undoUntil: '2026-03-11T00:00:00Z' }), NOW)).toBe(true);
+  expect(canUndo(updateWith({ snapshot: 'a', undoUntil: '2026-03-10T00:00:00Z' }), NOW)).toBe(false);
+  expect(canUndo(updateWith({ phase: 'RolledBack' }), NOW)).toBe(false);
+});
+
+test('offers no update while one is running', () => {
+  expect([appIn('Pulling'), appIn('Succeeded')].map(hasOffer)).toEqual([false, true]);
+});
+
+test('shows no progress while a stopped app awaits its start', () => {
+  expect(updateProgress(appIn('Starting', 'Stopped'))).toBeUndefined();
+  expect(updateProgress(appIn('Snapshotting', 'Stopped'))?.short).toBe('Copying its data');
+});
