@@ -1,5 +1,5 @@
 /** Plans, updates and forms: what the command line does with flags and YAML. */
-import { expect, heading, PHONE, test } from './browser';
+import { expect, heading, PHONE, test, tile } from './browser';
 
 const manifest = (name: string, spec: object) =>
   JSON.stringify({ apiVersion: 'hearth.dev/v1', kind: 'App', metadata: { name }, spec });
@@ -9,11 +9,8 @@ const compose = (version: number, more = '') =>
 test('an app of the Store is updated, shows its password, and is allowed more', async ({ ownHome }) => {
   const { page, server } = await ownHome();
   const sheet = page.getByRole('dialog');
-  await server.cli('install', 'qbittorrent', '--yes', '--no-wait', '--deny', 'port:peers-udp');
+  const installed = await server.installOutdated('qbittorrent', '--deny', 'port:peers-udp');
   const load = async () => JSON.parse(await server.cli('get', 'app/qbittorrent', '-o', 'json')).spec;
-  const installed = await load();
-  const spec = { ...installed, compose: installed.compose.replace(/image: .*/, 'image: example/older:1') };
-  await server.apply(manifest('qbittorrent', spec));
 
   await page.goto('/apps/household/qbittorrent');
   await page.getByRole('button', { name: 'Update' }).click();
@@ -69,14 +66,14 @@ test('an uploaded app gets a new file, a new password and new images', { tag: '@
     .setInputFiles({ name: 'compose.yaml', mimeType: 'text/yaml', buffer: Buffer.from(compose(1)) });
   await expect(sheet).toContainText(/is free.*is free.*Downloads \S*example\/diary:1/);
   await sheet.getByRole('button', { name: 'Install Diary' }).click();
+  await expect(tile(page, 'Diary')).toContainText('Working');
   await page.getByRole('button', { name: 'More for Diary' }).click();
   await page.getByRole('menuitem', { name: 'Update' }).click();
-  await sheet.getByRole('button', { name: 'Update Diary' }).click();
   await expect(sheet).toContainText('It is up to date');
   await sheet.getByRole('radio', { name: 'New file' }).check();
   await sheet.getByLabel('Compose file').fill(compose(2, '    environment: [JWT_SECRET=$JWT_SECRET]\n'));
   await sheet.getByRole('button', { name: 'See what changes' }).click();
-  await expect(sheet).toContainText(/Downloads .*diary:2/);
+  await expect(sheet).toContainText(/diary:1 → .*diary:2/);
   await sheet.getByRole('button', { name: 'Update Diary' }).click();
   await expect(sheet).toBeHidden();
 

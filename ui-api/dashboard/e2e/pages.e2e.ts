@@ -6,6 +6,7 @@ import { expect, heading, PHONE, test } from './browser';
 const PAGES = {
   '/': /need/,
   '/store': /next/,
+  '/updates': /update|check/,
   '/shares': /shared/,
   '/names': /addresses/,
   '/people': /account/,
@@ -23,6 +24,7 @@ const PAGES = {
   '/apps/household/jellyfin': /is working/,
   '/apps/household/paperless/status': /keeps stopping/,
   '/apps/household/paperless/logs': /keeps stopping/,
+  '/apps/household/jellyfin/updates': /is working/,
   '/apps/household/jellyfin/changes': /is working/,
   '/apps/household/jellyfin/configuration': /is working/,
 };

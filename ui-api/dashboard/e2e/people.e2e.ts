@@ -1,6 +1,4 @@
 /** An admin invites, changes, disables and removes people. */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, PHONE, test } from './browser';
 
@@ -70,12 +68,7 @@ test('manual changes are kept or put back, and an earlier account is adopted', {
   const { page, server } = await ownHome();
   const click = (name: string) => page.getByRole('button', { name }).click();
   const editAccount = async (edit: (account: { settings: object }) => void) => {
-    await server.kill();
-    const file = join(server.dataDir, 'fake.json');
-    const machine = JSON.parse(readFileSync(file, 'utf8'));
-    edit(machine.accounts.by_name.anna);
-    writeFileSync(file, JSON.stringify(machine));
-    await server.start();
+    await server.editMachine(({ accounts }) => edit(accounts.by_name.anna));
     await page.goto('/people/anna');
     await expect(heading(page)).toContainText('needs you');
   };

@@ -7,6 +7,7 @@ import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { promisify } from 'node:util';
 import { expect } from '@playwright/test';
+import { parse } from 'yaml';
 
 export const BINARY = process.env.HEARTH_TEST_BINARY ?? join(import.meta.dirname, '../../../target/debug/hearth');
 /** Below the ports that the system hands out, so that nothing takes one while a server restarts. */
@@ -91,6 +92,16 @@ export class Server {
     await this.cli('apply', '-f', file);
   }
 
+  /** Installs an earlier version of a package. Returns the spec that the catalogue's version has. */
+  async installOutdated(name: string, ...flags: string[]): Promise<object> {
+    const app = parse(await this.cli('install', name, '--yes', '--dry-run', '--show', ...flags));
+    const compose = `services: { ${name}: { image: "example/older:1", expose: ["${app.spec.mainPort}"] } }`;
+    app.metadata.annotations['hearth.dev/package-version'] = '0.1';
+    await this.apply(JSON.stringify({ ...app, spec: { ...app.spec, compose, values: undefined } }));
+    await this.cli('wait', `app/${name}`);
+    return app.spec;
+  }
+
   /** A new one-time link, relative to any address of the dashboard. */
   async signInLink(): Promise<string> {
     return `/${new URL(await this.cli('dashboard')).hash}`;
@@ -113,6 +124,17 @@ export class Server {
   /** Ends the process without warning. Its data stays. */
   async kill(): Promise<void> {
     if (this.process?.kill('SIGKILL')) await once(this.process, 'exit');
+  }
+
+  /** Changes the simulated machine while the server is away. */
+  // biome-ignore lint/suspicious/noExplicitAny: the fake backends define its shape
+  async editMachine(edit: (machine: any) => unknown): Promise<void> {
+    await this.kill();
+    const file = join(this.dataDir, 'fake.json');
+    const machine = JSON.parse(readFileSync(file, 'utf8'));
+    edit(machine);
+    writeFileSync(file, JSON.stringify(machine));
+    await this.start();
   }
 
   async remove(): Promise<void> {

@@ -1,6 +1,4 @@
 /** Folders and who may open them. */
-import { readFileSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { expectAccessible, expectToFit } from './accessibility';
 import { expect, heading, PHONE, test } from './browser';
@@ -15,12 +13,7 @@ const right = (page: Page, person: string, name: string) =>
 /** Changes a share on the simulated machine. */
 async function editByHand(server: Server, share: string, change: object): Promise<void> {
   await server.cli('wait', `share/${share}`);
-  await server.kill();
-  const file = join(server.dataDir, 'fake.json');
-  const machine = JSON.parse(readFileSync(file, 'utf8'));
-  Object.assign(machine.samba.sections[share], change);
-  writeFileSync(file, JSON.stringify(machine));
-  await server.start();
+  await server.editMachine(({ samba }) => Object.assign(samba.sections[share], change));
 }
 
 test('an admin adds a folder and shares it, and a member sees only their part', async ({ ownHome, newPerson }) => {

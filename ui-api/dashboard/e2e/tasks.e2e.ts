@@ -34,7 +34,7 @@ function tasksOn(page: Page) {
   return {
     install: [page.getByRole('link', { name: 'Add an app' }), button('Install Jellyfin'), confirm('Install Jellyfin')],
     open: [tile(page, 'Jellyfin').getByRole('link')],
-    update: [button('More for Jellyfin'), page.getByRole('menuitem', { name: 'Update' }), confirm('Update Jellyfin')],
+    update: [tile(page, 'Vaultwarden').getByRole('button', { name: 'Update' }), confirm('Update Vaultwarden')],
     remove: [button('More for Jellyfin'), page.getByRole('menuitem', { name: 'Remove' }), confirm('Remove Jellyfin')],
     explain: [tile(page, 'Notes').getByRole('link')],
   };
@@ -43,7 +43,7 @@ function tasksOn(page: Page) {
 const machine = { registry: { versions: {}, unknown: ['example/notes:1'], unreachable: [], is_down: false } };
 
 for (const [way, activate] of Object.entries({ 'on a phone': tap, 'with the keyboard': reachWithKeys })) {
-  test(`${way}: install in 3 clicks, open in 1, update in 3, remove in 3, explain in 1`, async ({ ownHome }) => {
+  test(`${way}: install in 3 clicks, open in 1, update in 2, remove in 3, explain in 1`, async ({ ownHome }) => {
     const { page, server } = await ownHome({ machine });
     if (activate === tap) await page.setViewportSize(PHONE);
     const tasks = tasksOn(page);
@@ -65,14 +65,10 @@ for (const [way, activate] of Object.entries({ 'on a phone': tap, 'with the keyb
     await expect(app).toHaveURL(/^http:\/\/127.0.0.1:19\d{3}/);
     await app.close();
 
-    const load = async () => JSON.parse(await server.cli('get', 'app/jellyfin', '-o', 'json'));
-    const { apiVersion, kind, spec } = await load();
-    const older = { ...spec, compose: spec.compose.replace(/image: .*/, 'image: example/older:1') };
-    await server.apply(JSON.stringify({ apiVersion, kind, metadata: { name: 'jellyfin' }, spec: older }));
-    await page.reload();
+    const spec = await server.installOutdated('vaultwarden');
     await perform(tasks.update);
     await expect(page.getByRole('dialog')).toBeHidden();
-    expect((await load()).spec.compose).toBe(spec.compose);
+    expect(JSON.parse(await server.cli('get', 'app/vaultwarden', '-o', 'json')).spec).toEqual(spec);
 
     await perform(tasks.remove);
     await expect(tile(page, 'Jellyfin')).toHaveCount(0);

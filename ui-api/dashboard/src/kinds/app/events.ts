@@ -14,6 +14,8 @@ const INTERNAL = [
   'RoutesUpdated',
 ];
 
+const NOTABLE = ['PutBack', 'Drifted', 'DriftReported', 'DriftEnded', 'CrashLoopOver', 'Updated', 'RolledBack'];
+
 /** Nothing for events of other apps, and for internal steps. */
 export function describeEvent({ involvedObject, reason, message, type }: Event, app: string): string | undefined {
   const { kind, name } = involvedObject;
@@ -29,7 +31,7 @@ export function describeEvent({ involvedObject, reason, message, type }: Event, 
   return phrase ? phrase(partName(name, app)) : message;
 }
 
-/** What somebody who was away wants to know: problems, and repairs after changes from outside. */
+/** What somebody who was away wants to know: problems, updates, and repairs after changes from outside. */
 export function isNotable({ type, reason }: Event): boolean {
-  return type === 'Warning' || ['PutBack', 'Drifted', 'DriftReported', 'DriftEnded', 'CrashLoopOver'].includes(reason);
+  return type === 'Warning' || NOTABLE.includes(reason);
 }

@@ -123,8 +123,8 @@ export const details = {
     requests: {
       'hearth.dev/rollback': 'had it put back',
       'hearth.dev/migration-requested-at': 'agreed to convert its database',
-      'hearth.dev/retry-requested-at': 'tried an update again',
-      'hearth.dev/pull-requested-at': 'asked for its newest version',
+      'hearth.dev/retry-requested-at': 'asked for an update',
+      'hearth.dev/pull-requested-at': 'asked for an update',
       'hearth.dev/check-requested-at': 'looked for an update',
     },
     checked: 'had it checked',

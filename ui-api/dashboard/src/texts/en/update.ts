@@ -22,6 +22,7 @@ export const update = {
     Starting: 'Starting',
     Restoring: 'Putting its data back',
   },
+  cancel: 'Cancel update',
   continues: 'Hearth continues if you close this page.',
   recovering: 'The new version did not work, so Hearth goes back to the earlier one.',
   offer: {
@@ -35,6 +36,7 @@ export const update = {
     putBack: (version: Version) => `Put back to ${versionOr(version, 'the build it had before')}`,
     rolledBack: (version: Version) => `The update to ${versionOr(version, 'a newer build')} did not work`,
     aborted: (version: Version) => `The update to ${versionOr(version, 'a newer build')} was not started`,
+    skipped: 'The newer version was skipped',
     notPutBack: 'It could not be put back',
     awaitsStart: 'The update finishes when you start it',
     restored: 'Hearth put the earlier version back, with its data.',

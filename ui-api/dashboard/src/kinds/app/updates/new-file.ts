@@ -8,8 +8,17 @@ export type NewFile = Pick<InstallPlan, 'app' | 'secrets' | 'questions' | 'notes
 
 export async function planNewFile(installed: App, file: PlanRequest): Promise<NewFile> {
   // A compose file is converted only if the first one was, because converting may rename its data directories.
-  if (isFromOwnFile(installed)) return loadUpgradePlan(installed, file);
+  if (isFromOwnFile(installed)) return convert(installed, file);
   const problems = file.compose ? [] : [{ field: '', message: t.update.plan.noLink }];
   const spec = { ...installed.spec, compose: file.compose, package: undefined };
   return { app: { ...installed, spec }, secrets: [], questions: [], notes: [], problems };
+}
+
+async function convert(installed: App, file: PlanRequest): Promise<NewFile> {
+  const plan = await loadUpgradePlan(installed, file);
+  const isOpen = (name: string) =>
+    !installed.spec.values?.some((value) => value.name === name) ||
+    file.answers?.[name] !== undefined ||
+    plan.problems.some(({ field }) => field === `answers.${name}`);
+  return { ...plan, questions: plan.questions.filter(({ name }) => isOpen(name)) };
 }

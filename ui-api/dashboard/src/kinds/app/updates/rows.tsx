@@ -47,9 +47,10 @@ export function ProgressRow(props: AppRowProps) {
   const progress = updateProgress(props.app);
   if (!progress) return null;
   const { summary, message } = props.app.status ?? {};
+  const cancel = progress.canCancel && <RollbackButton app={props.app} label={texts.cancel} />;
   const obstacle = summary !== 'Progressing' && summary !== 'Ready' && message;
   return (
-    <Row {...props} icon={<Mark name={obstacle ? 'wait' : 'busy'} />} title={progress.short}>
+    <Row {...props} icon={<Mark name={obstacle ? 'wait' : 'busy'} />} title={progress.short} actions={cancel}>
       <p>{obstacle || (progress.detail ?? progress.hint)}</p>
       <ProgressBar done={progress.done} label={progress.title(appName(props.app))} />
     </Row>
@@ -88,6 +89,7 @@ export function OutcomeRow(props: AppRowProps) {
   const actions = (
     <>
       {update.held && !hasOffer(app) && <UpdateButton app={app} label={retry} />}
+      {!update.finishedAt && !isRollback && <RollbackButton app={app} label={texts.cancel} />}
       {canUndo(update, now) && <RollbackButton app={app} label={isRollback ? redo : undo} />}
     </>
   );

@@ -12,6 +12,7 @@ const appIn = (phase: Update['phase'], state = 'Running') =>
 test.each<[Partial<Update>, string]>([
   [{}, 'Updated to version 2'],
   [{ toVersion: '1' }, 'Updated to a newer build'],
+  [{ trigger: 'Rollback', fromRevision: 'a', toRevision: 'a' }, 'The newer version was skipped'],
   [{ phase: 'RolledBack' }, 'The update to version 2 did not work'],
   [{ phase: 'Aborted', trigger: 'Rollback' }, 'It could not be put back'],
 ])('names the outcome of %o', (fields, title) => {

@@ -43,6 +43,7 @@ export function updateProgress({ metadata, spec, status }: App) {
     sentence: isBackwards ? texts.isPutBack : texts.isUpdated,
     short: texts.phases[update.phase],
     detail: of > 0 ? t.app.amount(bytes(done), bytes(of)) : undefined,
+    canCancel: !isBackwards,
     hint: isRecovery ? texts.recovering : texts.continues,
     done: DONE[update.phase] + (of > 0 ? (PHASE_SHARE * done) / of : 0),
   };
@@ -62,9 +63,14 @@ export function describeOffer(app: App): { title: string; detail: string } {
   };
 }
 
-export function canUndo({ phase, undoUntil, snapshot }: Update, now: Date): boolean {
+/** A rollback to the running version only declines the one that is held back. */
+const isSkip = ({ trigger, fromRevision, toRevision, snapshot }: Update) =>
+  trigger === 'Rollback' && fromRevision === toRevision && !snapshot;
+
+export function canUndo(update: Update, now: Date): boolean {
+  const { phase, undoUntil, snapshot } = update;
   // An app without data has no copy that could expire.
-  return phase === 'Succeeded' && (undoUntil ? new Date(undoUntil) > now : !snapshot);
+  return phase === 'Succeeded' && !isSkip(update) && (undoUntil ? new Date(undoUntil) > now : !snapshot);
 }
 
 export function endedWithin({ status }: App, days: number, now: Date): boolean {
@@ -79,6 +85,7 @@ export function describeOutcome(update: Update, now: Date): { mark: MarkName; ti
   const undo = undoUntil && canUndo(update, now) && outcome.undoUntil(dayAndTime(new Date(undoUntil)));
   if (isStep(phase)) return { mark: 'wait', title: outcome.awaitsStart, detail: '' };
   if (phase === 'Succeeded') {
+    if (isSkip(update)) return { mark: 'ready', title: outcome.skipped, detail: outcome.untouched };
     return trigger === 'Rollback'
       ? { mark: 'ready', title: outcome.putBack(version), detail: joined(update.held && outcome.held, undo) }
       : {

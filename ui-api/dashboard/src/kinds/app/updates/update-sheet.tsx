@@ -20,6 +20,8 @@ import { usePlan } from './use-plan';
 
 const texts = t.update.plan;
 const SOURCES = (['newest', 'file'] as const).map((value) => ({ value, label: texts.sources[value] }));
+/** Fields of problems that the row about the database explains. */
+const SHOWN_AS_FACTS = ['migrate', 'hazards'];
 
 interface UpdateSheetProps {
   app: App;
@@ -56,7 +58,7 @@ function Plan({ app, file, onClose }: UpdateSheetProps & { file?: PlanRequest })
   return (
     <>
       {plan && <UpdateFacts plan={plan} decisions={decisions} onDecide={decide} />}
-      <PlanProblems problems={otherProblems(proposal).filter(({ field }) => field !== 'migrate')} />
+      <PlanProblems problems={otherProblems(proposal).filter(({ field }) => !SHOWN_AS_FACTS.includes(field))} />
       <PlanQuestions
         questions={questions}
         problems={problems}
