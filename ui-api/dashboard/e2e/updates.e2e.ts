@@ -54,7 +54,7 @@ test('an update is found, installed in 2 clicks and undone', async ({ ownHome })
 
   await page.getByRole('link', { name: 'Updates', exact: true }).click();
   await press('Undo update');
-  await expect(sheet).toContainText('Everything it has saved in data since then is replaced');
+  await expect(sheet).toContainText('Everything it has saved in the folder “data” since then is replaced');
   await confirm('Put back Diary');
   await expect(main).toContainText('The newer version waits until you ask for it');
   expect((await load(server, 'app/diary')).status.revision).toBe(revision);
@@ -160,7 +160,7 @@ test('settings are saved, and Home reports an automatic update', LONG, async ({ 
   await page.goto('/apps/household/diary/configuration');
   await page.getByLabel('Not before').fill(inHours(-2));
   await page.getByLabel('Not after').fill(inHours(2));
-  await page.getByLabel('photos', { exact: true }).selectOption('Cache');
+  await page.getByLabel('Folder “photos”').selectOption('Cache');
   await press('Sign in to a registry');
   await sheet.getByLabel('User name').fill('ana');
   await sheet.getByLabel('Password or token').fill('secret');

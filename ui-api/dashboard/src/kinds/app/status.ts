@@ -42,7 +42,9 @@ export function canOpen({ spec, status, metadata }: App): boolean {
   const services = status?.services ?? [];
   const main =
     services.find(({ name }) => name === spec.mainService) ?? services.find(({ type }) => type === 'Service');
-  const answers = main?.summary === 'Ready' || main?.summary === 'Paused';
+  // A new version runs for a while before people are let in.
+  const isOnTrial = status?.update?.phase === 'Starting';
+  const answers = !isOnTrial && (main?.summary === 'Ready' || main?.summary === 'Paused');
   return Boolean(status?.url) && answers && spec.state !== 'Stopped' && !metadata.deletionTimestamp;
 }
 

@@ -5,6 +5,7 @@ import { IssueList } from '../../components/issue-list';
 import { sentenceOf } from '../../components/issue-words';
 import { useTitle } from '../../components/use-title';
 import { canOpen } from '../../kinds/app/status';
+import { updateProgress } from '../../kinds/app/updates/status';
 import { useHome } from '../../kinds/app/use-home';
 import { useNow } from '../../lib/clock';
 import { t } from '../../texts/texts';
@@ -26,10 +27,13 @@ export default function HomePage() {
   const isMachineDown = issues.some(({ isMachineWide, severity }) => isMachineWide && severity === 'Failed');
   const open = home.apps.filter(canOpen).length + sharedApps.filter(({ isServing }) => isServing).length;
   const total = home.apps.length + sharedApps.length;
+  const updating = home.apps.filter(updateProgress).length;
+  const isOnlyUpdating = overview.sentence.code === 'Working' && overview.sentence.count === updating;
+  const sentence = isOnlyUpdating ? [t.update.page.running(updating)] : sentenceOf(overview);
   return (
     <>
       <h1>
-        {sentenceOf(overview).map((part) => (
+        {sentence.map((part) => (
           <Fragment key={part}>
             <span>{part}</span>{' '}
           </Fragment>

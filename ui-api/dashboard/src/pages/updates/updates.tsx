@@ -15,7 +15,7 @@ import { Forbidden, Loading } from '../../ui/states';
 const { page: texts, policy } = t.update;
 const RECENT_DAYS = 7;
 
-const isHeld = ({ status }: App) => status?.update?.held;
+const isHeld = ({ status }: App) => Boolean(status?.update?.held);
 const isUnchecked = ({ status }: App) => status?.updateCheck?.error;
 const isUnfinished = ({ status }: App) => status?.update && !status.update.finishedAt;
 const startOf = ({ status }: App) => status?.update?.startedAt ?? '';
@@ -36,7 +36,7 @@ export default function UpdatesPage() {
   const offered = apps.filter(hasOffer);
   const recent = apps
     .filter((app) => !updateProgress(app) && (isHeld(app) || isUnfinished(app) || endedWithin(app, RECENT_DAYS, now)))
-    .sort((a, b) => startOf(b).localeCompare(startOf(a)));
+    .sort((a, b) => Number(isHeld(b)) - Number(isHeld(a)) || startOf(b).localeCompare(startOf(a)));
   return (
     <>
       <h1>{sentenceOf(apps)}</h1>

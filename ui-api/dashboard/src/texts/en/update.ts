@@ -71,6 +71,7 @@ export const update = {
     removed: (image: string) => `Removes ${image}`,
     news: 'What is new',
     data: 'Its data',
+    folders: (paths: string[]) => `the ${paths.length === 1 ? 'folder' : 'folders'} “${paths.join('”, “')}”`,
     copied: 'Copied first',
     space: (size: string, free: string) => `Copied first: ${size}, with ${free} free`,
     nothingCopied: 'Nothing needs to be copied',
@@ -127,6 +128,7 @@ export const update = {
   classes: {
     title: 'Its data in an update',
     hint: 'A database must be copied, or an earlier version may not be able to read it.',
+    folder: (path: string) => `Folder “${path}”`,
     options: {
       State: 'Settings or database: copy it first',
       Files: 'My own files: never put them back',

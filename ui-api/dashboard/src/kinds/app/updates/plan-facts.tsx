@@ -10,7 +10,7 @@ import type { Decisions } from './use-plan';
 
 const texts = t.update.plan;
 
-const pathsOf = (data: VersionPlan['data']) => data.map(({ path }) => path).join(', ');
+const pathsOf = (data: VersionPlan['data']) => (data.length > 0 ? texts.folders(data.map(({ path }) => path)) : '');
 export const statePaths = ({ data }: VersionPlan) => pathsOf(data.filter((entry) => entry.class === 'State'));
 
 function describeImage({ from, to }: VersionPlan['images'][number]): string {
@@ -42,7 +42,7 @@ export function UntouchedFact({ plan }: { plan: VersionPlan }) {
   return (
     paths && (
       <Fact label={texts.notCopied} note={texts.notCopiedHint}>
-        {paths}
+        {capitalise(paths)}
       </Fact>
     )
   );
@@ -101,7 +101,7 @@ export function UpdateFacts({ plan, decisions: { grants, migrate }, onDecide }: 
           <div className="release-notes">{plan.releaseNotes}</div>
         </Fact>
       )}
-      <Fact label={texts.data} note={statePaths(plan)}>
+      <Fact label={texts.data} note={capitalise(statePaths(plan))}>
         {statePaths(plan) ? copied : texts.nothingCopied}
       </Fact>
       <UntouchedFact plan={plan} />

@@ -25,17 +25,19 @@ export interface AppRowProps {
 interface RowProps extends Partial<AppRowProps> {
   icon: ReactNode;
   title: ReactNode;
+  at?: string | null;
   actions?: ReactNode;
   children?: ReactNode;
 }
 
-export function Row({ app, isNamed, icon, title, actions, children }: RowProps) {
+export function Row({ app, isNamed, icon, title, at, actions, children }: RowProps) {
   return (
     <li>
       {icon}
       <div>
         <h3>{app && isNamed ? <a href={paths.app(app.metadata, 'updates')}>{appName(app)}</a> : title}</h3>
-        {isNamed && title}
+        {at && <Time at={at} />}
+        {isNamed && <div>{title}</div>}
         {children}
       </div>
       <div className="acts">{actions}</div>
@@ -94,10 +96,9 @@ export function OutcomeRow(props: AppRowProps) {
     </>
   );
   return (
-    <Row {...props} icon={<Mark name={mark} />} title={title} actions={actions}>
+    <Row {...props} icon={<Mark name={mark} />} title={title} at={update.finishedAt} actions={actions}>
       <p>{detail}</p>
       {update.message && <p>{capitalise(update.message)}</p>}
-      <Time at={update.finishedAt ?? update.startedAt} />
     </Row>
   );
 }

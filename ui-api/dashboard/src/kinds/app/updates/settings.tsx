@@ -68,7 +68,7 @@ function DataClasses({ directories, form }: { directories: AppData[]; form: Form
         return (
           <Select
             key={directory.path}
-            label={directory.path}
+            label={classes.folder(directory.path)}
             problem={form.problemAt([...path, 'path'])}
             value={entry.class}
             onChange={({ target }) => form.set(path, { path: entry.path, class: target.value })}

@@ -5,7 +5,6 @@ import { shortImage } from '../../../lib/images';
 import { paths } from '../../../paths';
 import { t } from '../../../texts/texts';
 import { Loading } from '../../../ui/states';
-import { Time } from '../../../ui/time';
 import { useExistingApp } from '../use-app';
 import { RollbackButton } from './buttons';
 import { CheckButton } from './check';
@@ -67,13 +66,13 @@ function Copies({ app }: { app: App }) {
           key={metadata.uid}
           icon={<History className="i soft" aria-hidden="true" />}
           title={texts.copies.reasons[spec.reason]}
+          at={status?.takenAt}
           actions={<RollbackButton app={app} to={metadata.name} label={t.details.changes.goBack} />}
         >
           <p>{images.map(shortImage).join(', ')}</p>
           {status?.expiresAt && (
             <p>{texts.copies.kept(bytes(status.bytes ?? 0), dayAndTime(new Date(status.expiresAt)))}</p>
           )}
-          <Time at={status?.takenAt ?? ''} />
         </Row>
       ))}
     </ul>
