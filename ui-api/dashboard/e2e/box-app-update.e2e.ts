@@ -6,7 +6,8 @@ import { eventually } from './household';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from './real-machine';
 
 const IN_NOTES = `docker exec ${containersOf('notes')} sh -ec`;
-const WRITE = 'cd /data; mkdir -m 2750 own; echo old >own/note; ln own/note same; ln -s /etc link; chown -R 999:999 own';
+const WRITE =
+  'cd /data; mkdir -m 2750 own; echo old >own/note; ln own/note same; ln -s /etc link; chown -R 999:999 own';
 const READ = 'echo version $SAMPLE_VERSION; cd /data; stat -c "%N %a %u %h %Y" * own/*; cat own/note';
 
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
@@ -24,7 +25,7 @@ test('an app is updated and rolled back with its data', { tag: ['@real', '@box',
 
     await timed('a version destroys the data, and the power fails', async () => {
       await applyApp(server, 'notes', { image, command: ['sh', '-c', 'rm -rf /data/*; touch /data/lost; exit 1'] });
-      await eventually(() => server.run("find /var/lib/hearth/instances -name lost | grep ."));
+      await eventually(() => server.run('find /var/lib/hearth/instances -name lost | grep .'));
       await server.cut();
       await server.boot();
       await expectPhase(server, 'RolledBack');

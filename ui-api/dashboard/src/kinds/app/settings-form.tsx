@@ -1,5 +1,6 @@
 /** The settings that people change most. Everything else is in the text. */
 
+import { lazy, Suspense } from 'react';
 import type { Access } from '../../api/app-access';
 import { useObjects } from '../../api/live';
 import { usePackageOf } from '../../api/packages';
@@ -16,7 +17,8 @@ import { PasswordsButton } from './passwords';
 import { Answer } from './plan-questions';
 import { RequestedGrants } from './requested-grants';
 import { appName } from './status';
-import { UpdateSettings } from './updates/settings';
+
+const UpdateSettings = lazy(() => import('./updates/settings'));
 
 const texts = t.configuration.form;
 const NAME = ['metadata', 'annotations', DISPLAY_NAME];
@@ -77,7 +79,9 @@ export function SettingsForm({ app, form, spec }: { app: App; form: Form; spec: 
           {field('hostNames')}
         </>
       )}
-      <UpdateSettings app={app} form={form} />
+      <Suspense>
+        <UpdateSettings app={app} form={form} />
+      </Suspense>
       <h2>{texts.limits}</h2>
       {LIMITS.map((limit) => (
         <Limit key={limit.name} form={form} {...limit} />

@@ -37,7 +37,10 @@ export const issues = {
       title: () => 'Convert the database',
       effect: () => 'Hearth copies the data, converts it for the new version, and goes back if that fails.',
     },
-    SkipVersion: { title: () => 'Skip this version', effect: () => 'The app stays as it is until a newer one appears.' },
+    SkipVersion: {
+      title: () => 'Skip this version',
+      effect: () => 'The app stays as it is until a newer one appears.',
+    },
     SetSecret: { title: () => 'Set it', effect: (name) => `Enter ${name}, or let Hearth make a safe one.` },
     MoreMemory: { title: (size) => `Give it ${size}`, effect: () => 'The app restarts once and keeps its data.' },
     PutBack: { title: () => 'Put it back', effect: () => 'Hearth undoes what was changed outside.' },

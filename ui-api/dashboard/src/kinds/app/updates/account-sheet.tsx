@@ -29,7 +29,7 @@ async function saveAccount({ metadata }: App, { host, ...credentials }: Account)
   return name;
 }
 
-export default function AccountSheet({
+export function AccountSheet({
   app,
   onSaved,
   onClose,

@@ -1,12 +1,10 @@
 /** Accounts for private images. Each is a Secret, of which the form holds only the name. */
-import { lazy, Suspense } from 'react';
 import type { App } from '../../../api/resources';
 import { type Form, listAt } from '../../../components/form/form';
 import { SheetButton } from '../../../components/sheet-button';
 import { t } from '../../../texts/texts';
 import { Button } from '../../../ui/button';
-
-const AccountSheet = lazy(() => import('./account-sheet'));
+import { AccountSheet } from './account-sheet';
 
 const texts = t.update.registry;
 const SECRETS = ['spec', 'imagePullSecrets'];
@@ -28,14 +26,7 @@ export function RegistryAccounts({ app, form }: { app: App; form: Form }) {
             </Button>
           </div>
         ))}
-        <SheetButton
-          look="link"
-          sheet={(onClose) => (
-            <Suspense>
-              <AccountSheet app={app} onSaved={add} onClose={onClose} />
-            </Suspense>
-          )}
-        >
+        <SheetButton look="link" sheet={(onClose) => <AccountSheet app={app} onSaved={add} onClose={onClose} />}>
           {texts.add}
         </SheetButton>
       </div>

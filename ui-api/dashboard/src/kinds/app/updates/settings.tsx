@@ -12,7 +12,7 @@ const POLICY = ['spec', 'updates', 'policy'];
 const WINDOW = ['spec', 'updates', 'window'];
 const DATA = ['spec', 'data'];
 
-export function UpdateSettings({ app, form }: { app: App; form: Form }) {
+export default function UpdateSettings({ app, form }: { app: App; form: Form }) {
   const isAutomatic = form.get(POLICY) === 'Auto';
   return (
     <>
