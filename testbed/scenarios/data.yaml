@@ -38,7 +38,7 @@ apiVersion: test.hearth.dev/v1
 kind: Case
 name: an app keeps its data directory through updates
 steps:
-  - apply: &store
+  - apply:
       apiVersion: hearth.dev/v1
       kind: App
       metadata: { name: store }
@@ -52,7 +52,11 @@ steps:
           compose: |
             services: { web: { image: "registry.home/web:2", expose: ["80"], volumes: ["./store:/data"] } }
   - settle
-  - apply: *store
+  - patch:
+      app/store:
+        spec:
+          compose: |
+            services: { web: { image: "registry.home/web:3", expose: ["80"], volumes: ["./store:/data"] } }
   - settle
   - assert: { app/store: { status: { summary: Ready } } }
   - assertMachine:

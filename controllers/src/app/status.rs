@@ -18,6 +18,7 @@ use super::image_pins::{ImagePins, image_pins};
 use super::image_volumes::unmounted_data;
 use super::observe::AppObservation;
 use super::render::Rendering;
+use super::teardown::must_revert_update;
 use super::update::machine::Stage;
 use super::{local_name, update};
 use crate::typed::ResourceExt;
@@ -78,6 +79,10 @@ pub(super) fn report(
         }
     }
     update::report::add_to_status(&mut status, observed);
+    if desired.deleting && !must_revert_update(desired, observed) {
+        // Snapshots are not deleted while the status shows an unfinished update.
+        status.update = None;
+    }
     status.common = common;
     let admitted = admitted_condition(desired, observed).into_iter();
     let conditions = admitted.chain(conditions(&status, &observed.children));

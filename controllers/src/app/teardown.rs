@@ -15,12 +15,9 @@ use crate::typed::ResourceExt;
 
 pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> {
     let deletes_data = desired.object.spec.data_policy == DataPolicy::Delete;
-    if !deletes_data
-        && !is_orphaning(desired)
-        && observed.updates.journal.keeps_app_closed()
+    if must_revert_update(desired, observed)
         && let Some(plan) = update::plan(desired, observed)
     {
-        // The data that stays must not be what an unfinished update has left.
         return plan;
     }
     if observed.is_recorded {
@@ -52,6 +49,13 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Plan<Ap
         }
     }
     if deletes_data && observed.has_files { Plan::steps(vec![AppStep::RemoveFiles]) } else { Plan::nothing() }
+}
+
+/// The data that stays must not be what an unfinished update has left.
+pub(super) fn must_revert_update(desired: &Desired<App>, observed: &AppObservation) -> bool {
+    desired.object.spec.data_policy != DataPolicy::Delete
+        && !is_orphaning(desired)
+        && observed.updates.journal.keeps_app_closed()
 }
 
 /// Whether a container has to stay until its dependents are deleted. In a dependency cycle none has to.

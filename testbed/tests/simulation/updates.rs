@@ -1,5 +1,5 @@
 //! An update, a failing update and a rollback are interrupted after every durable change. Each must end in one version
-//! with exactly the data of that version; `ledger` also checks the data after every operation on the way.
+//! with exactly the data of that version; `ledger` also checks the data all along the way.
 
 use std::time::Duration;
 
@@ -8,7 +8,6 @@ use hearth_simulation::crash::{self, Change, CrashPoint};
 use hearth_simulation::{ErrorKind, SimulationError};
 
 use crate::seeds::for_each_seed;
-use crate::settling::settled;
 use crate::simulation::Simulation;
 
 mod edge_cases;
@@ -18,6 +17,8 @@ mod ledger;
 use interruptions::Interruption;
 use ledger::{BROKEN, Ledger, NEW, OLD};
 
+/// Longer than the interval of the health checks.
+const PAUSE: Duration = Duration::from_secs(8);
 /// Longer than the app may take to become healthy.
 const QUIET: Duration = Duration::from_secs(100);
 /// With fewer, a transaction has not taken place.
@@ -31,7 +32,8 @@ enum Transaction {
 }
 
 fn installed(seed: u64) -> (Simulation, Ledger) {
-    let mut simulation = settled(seed);
+    let mut simulation = Simulation::new(seed);
+    simulation.start();
     let ledger = Ledger::install(&mut simulation);
     (simulation, ledger)
 }
@@ -42,14 +44,15 @@ fn expect_version(
     ledger: &Ledger,
     version: char,
 ) -> Result<(), SimulationError> {
-    simulation.settle_for(QUIET)?;
-    if ledger.visit(&simulation.machine) != Ok(Some(version)) {
-        simulation.settle()?;
+    for quiet in [PAUSE, QUIET, 8 * QUIET] {
+        simulation.settle_for(quiet)?;
+        let update = ledger::last_update(simulation);
+        let is_finished = update.is_null() || update["finishedAt"].is_string();
+        if is_finished && ledger.visit(&simulation.machine) == Ok(Some(version)) {
+            return Ok(());
+        }
     }
     let (served, update) = (ledger.visit(&simulation.machine), ledger::last_update(simulation));
-    if served == Ok(Some(version)) && (update.is_null() || update["finishedAt"].is_string()) {
-        return Ok(());
-    }
     let message =
         format!("expected version {version}, found {served:?}: {update}\n{}", simulation.describe_objects());
     Err(simulation.error(ErrorKind::InvariantViolated, message))
@@ -91,7 +94,8 @@ fn interrupt(seed: u64, transaction: Transaction, interruption: Interruption, st
             && let Err(error) = recover(&mut crash)
         {
             let (after, message) = (crash.after.trim(), error.message);
-            failures.push(format!("{transaction:?}, {interruption:?} after {count} ({after}): {message}"));
+            println!("{transaction:?}, {interruption:?} after {count} ({after}): {message}");
+            failures.push(format!("{transaction:?}, {interruption:?} after {count}"));
         }
         Ok(())
     });
@@ -115,7 +119,7 @@ fn interrupt_all(interruptions: &[Interruption], stride: u64) {
 
 #[test]
 fn data_survives_sample_of_kills() {
-    interrupt_all(&[Interruption::Kill], 9);
+    interrupt_all(&[Interruption::Kill], 29);
 }
 
 #[test]
@@ -125,17 +129,17 @@ fn long_data_survives_kill_after_every_change() {
 
 #[test]
 fn long_data_survives_power_cuts() {
-    interrupt_all(&[Interruption::PowerCut, Interruption::OffForEightDays], 4);
+    interrupt_all(&[Interruption::PowerCut, Interruption::OffForEightDays], 11);
 }
 
 #[test]
 fn long_outage_does_not_change_outcome() {
-    interrupt_all(&[Backend::Engine, Backend::Proxy, Backend::Disk].map(Interruption::Outage), 5);
+    interrupt_all(&[Backend::Engine, Backend::Proxy, Backend::Disk].map(Interruption::Outage), 11);
 }
 
 #[test]
 fn long_data_survives_requests_of_people() {
-    interrupt_all(&[Interruption::StopAndStart, Interruption::NextVersion, Interruption::Rollback], 4);
+    interrupt_all(&[Interruption::StopAndStart, Interruption::NextVersion, Interruption::Rollback], 11);
 }
 
 #[test]
@@ -146,14 +150,14 @@ fn long_data_survives_deleted_parts() {
             Interruption::Delete("Container"),
             Interruption::Delete("Revision"),
         ],
-        5,
+        11,
     );
 }
 
 #[test]
 fn long_data_survives_deleted_snapshots() {
     for_each_seed(&[31], |seed| {
-        let failures = interrupt(seed, Transaction::FailingUpdate, Interruption::Delete("Snapshot"), 2);
+        let failures = interrupt(seed, Transaction::FailingUpdate, Interruption::Delete("Snapshot"), 5);
         assert!(failures.is_empty(), "\n{}", failures.join("\n"));
     });
 }

@@ -55,33 +55,6 @@ async fn changed_environment_recreates_one_container(server: &TestServer) {
 }
 
 #[test]
-fn long_fake_upgrade_replaces_containers_with_newer_image() {
-    on_fake(upgrade_replaces_containers_with_newer_image);
-}
-
-#[test]
-fn real_upgrade_replaces_containers_with_newer_image() {
-    on_real(upgrade_replaces_containers_with_newer_image);
-}
-
-async fn upgrade_replaces_containers_with_newer_image(server: &TestServer) {
-    let services = sample_services(server).await;
-    server.install(&app("trio", &services)).await;
-    let (web, db) = (server.container("trio-web").await.unwrap(), server.container_id("trio-db").await);
-    let upgrade = ["upgrade", "trio", "--yes", "--wait"];
-    let output = server.try_cli(&upgrade).await;
-    assert!(output.stdout.contains("already up to date"), "{}{}", output.stdout, output.stderr);
-    assert_eq!(server.container_id("trio-web").await, web.id);
-
-    server.machine.move_tag(services["web"]["image"].as_str().unwrap(), "web:2").await;
-    let output = server.try_cli(&upgrade).await;
-    assert!(output.stdout.contains("has new images for web\n"), "{}{}", output.stdout, output.stderr);
-    server.wait_until_served("trio").await;
-    assert_ne!(server.container("trio-web").await.unwrap().image_id, web.image_id);
-    assert_eq!(server.container_id("trio-db").await, db);
-}
-
-#[test]
 fn long_fake_removed_service_is_deleted_and_keeps_data() {
     on_fake(removed_service_is_deleted_and_keeps_data);
 }

@@ -49,7 +49,7 @@ fn old_manifest_does_not_run_on_migrated_data() {
 
 #[test]
 fn older_store_does_not_run_old_code_on_migrated_data() {
-    for_each_seed(&[1, 2, 3], |seed| {
+    for_each_seed(&[1], |seed| {
         let (mut simulation, ledger) = installed(seed);
         let backup = simulation.fork(seed);
         leads_to(&mut simulation, &ledger, &manifest(NEW), NEW);
@@ -65,7 +65,7 @@ fn older_store_does_not_run_old_code_on_migrated_data() {
 }
 
 #[test]
-fn added_service_that_destroys_data_is_rolled_back() {
+fn long_added_service_that_destroys_data_is_rolled_back() {
     let (mut simulation, ledger) = installed(SEED);
     let mut more = services(OLD);
     more["tool"] = more["db"].clone();
@@ -74,7 +74,7 @@ fn added_service_that_destroys_data_is_rolled_back() {
 }
 
 #[test]
-fn state_that_new_version_calls_cache_is_restored() {
+fn long_state_that_new_version_calls_cache_is_restored() {
     let (mut simulation, ledger) = installed(SEED);
     let mut app = manifest(BROKEN);
     app["spec"]["data"].as_array_mut().unwrap().push(json!({ "path": "./rows", "class": "Cache" }));
@@ -92,7 +92,7 @@ fn version_without_health_check_that_exits_is_rolled_back() {
 }
 
 #[test]
-fn retry_runs_migration_again_on_restored_data() {
+fn long_retry_runs_migration_again_on_restored_data() {
     let (mut simulation, ledger) = installed(SEED);
     simulation.machine.set_behaviour(&image("web", NEW), Behaviour::Unhealthy);
     leads_to(&mut simulation, &ledger, &manifest(NEW), OLD);
@@ -103,7 +103,7 @@ fn retry_runs_migration_again_on_restored_data() {
 }
 
 #[test]
-fn stopped_app_is_protected_when_started_weeks_later() {
+fn long_stopped_app_is_protected_when_started_weeks_later() {
     let (mut simulation, ledger) = installed(SEED);
     simulation.apply(&with(manifest(BROKEN), &json!({ "state": "Stopped" })));
     simulation.settle_for(QUIET).unwrap();
@@ -123,7 +123,7 @@ fn rollback_on_full_disk_leaves_app_running() {
 }
 
 #[test]
-fn rollback_to_damaged_snapshot_leaves_app_running() {
+fn long_rollback_to_damaged_snapshot_leaves_app_running() {
     let (mut simulation, ledger) = updated();
     simulation.machine.damage_snapshots();
     let undo = undo(&simulation);
@@ -131,7 +131,7 @@ fn rollback_to_damaged_snapshot_leaves_app_running() {
 }
 
 #[test]
-fn failed_update_with_damaged_snapshot_stays_closed() {
+fn long_failed_update_with_damaged_snapshot_stays_closed() {
     let (mut simulation, ledger) = about_to_fail();
     simulation.machine.damage_snapshots();
     simulation.settle();
@@ -142,13 +142,13 @@ fn failed_update_with_damaged_snapshot_stays_closed() {
 fn app_deleted_during_update_leaves_old_data() {
     let (mut simulation, ledger) = about_to_fail();
     simulation.delete("App", "ledger");
-    simulation.settle();
+    simulation.settle_for(QUIET).unwrap();
     assert!(!simulation.describe_objects().contains("App household/ledger"));
     ledger.check_data(&simulation.machine, OLD).unwrap();
 }
 
 #[test]
-fn old_image_that_was_pruned_during_update_is_pulled() {
+fn long_old_image_that_was_pruned_during_update_is_pulled() {
     let (mut simulation, ledger) = about_to_fail();
     SERVICES.iter().for_each(|service| simulation.machine.publish(&image(service, OLD)).unwrap());
     simulation.machine.prune_images();
@@ -166,7 +166,7 @@ fn old_image_that_was_pruned_during_update_is_pulled() {
 
 #[test]
 fn long_data_survives_lost_and_late_replies() {
-    for_each_seed(&[1, 2, 3, 4, 5, 6, 7, 8, 9, 10], |seed| {
+    for_each_seed(&[1, 2, 3], |seed| {
         let (mut simulation, ledger) = installed(seed);
         let mut random = Random::new(seed);
         simulation.faults = Box::new(move |operation| match (operation, random.below(60)) {

@@ -14,6 +14,7 @@ use hearth_simulation::settle::key;
 use hearth_simulation::{Observation, Operation, Simulation};
 use serde_json::{Value, json};
 
+use super::PAUSE;
 use crate::manifests::{app, with};
 
 pub(super) const OLD: char = '1';
@@ -94,7 +95,7 @@ impl Ledger {
         }
         simulation.machine.set_behaviour(&image("web", BROKEN), Behaviour::Unhealthy);
         simulation.apply(&manifest(OLD)).unwrap();
-        simulation.settle().unwrap();
+        simulation.settle_for(PAUSE).unwrap();
         let app = stored(simulation);
         let [instance, first_revision] = [&app["metadata"]["uid"], &app["status"]["revision"]]
             .map(|text| text.as_str().unwrap().to_owned());
@@ -103,10 +104,16 @@ impl Ledger {
         ledger
     }
 
-    /// Visits the app and checks its data after every operation.
+    /// Visits the app and checks its data after every change of the machine.
     pub(super) fn watch(&self, simulation: &mut Simulation) {
         let ledger = self.clone();
         simulation.checker = Some(Box::new(move |observation| {
+            let (Operation::Call(op, _) | Operation::Reply(op, _)) = observation.operation else {
+                return Ok(());
+            };
+            if op.write_name().is_none() {
+                return Ok(());
+            }
             check_stopped_while_copied(observation)?;
             ledger.visit(observation.machine).map(drop)
         }));

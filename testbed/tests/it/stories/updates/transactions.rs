@@ -22,6 +22,7 @@ fn real_moved_tag_is_updated_and_undone_without_registry() {
         let (image, is_reachable) = behind_switch(&server.machine.image("web:1").await).await;
         let notebook = Notebook::install(server, &image).await;
         let (old, container) = (notebook.state(), server.container("notebook-web").await.unwrap());
+        assert!(server.cli(UPGRADE).await.contains("up to date"));
         server.machine.move_tag(&image, "web:2").await;
 
         is_reachable.store(false, Ordering::SeqCst);
