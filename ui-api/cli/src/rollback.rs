@@ -51,9 +51,10 @@ pub(super) struct Rollback {
 }
 
 pub(super) async fn run(args: Rollback, client: &Client, out: &Output) -> Outcome {
-    let target = match args.object.as_slice() {
-        [name] if !name.contains('/') => parse_app(name, client)?,
-        words => parse_one(words, client.namespace())?,
+    let app_name = args.object.first().filter(|name| args.object.len() == 1 && !name.contains('/'));
+    let target = match app_name {
+        Some(name) => parse_app(name, client)?,
+        None => parse_one(&args.object, client.namespace())?,
     };
     let object = client.find(&target).await?;
     let rows = history::rows(&target, client).await?;
@@ -63,7 +64,8 @@ pub(super) async fn run(args: Rollback, client: &Client, out: &Output) -> Outcom
     }
     let is_app = target.kind.kind == "App";
     let was_updated = object["status"]["update"].is_object();
-    if is_app && args.to.as_ref().map_or(was_updated, |to| to.parse::<i64>().is_err()) {
+    let means_update = was_updated || app_name.is_some() || args.keep_data;
+    if is_app && args.to.as_ref().map_or(means_update, |to| to.parse::<i64>().is_err()) {
         return app::roll_back(args, &target, client, out).await;
     }
     let row = select_generation(&args, &target, &object, &rows)?;

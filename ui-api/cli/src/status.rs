@@ -10,11 +10,13 @@ use hearth_server::resource::namespace_flag;
 use serde_json::Value;
 
 use super::client::{Client, ClientError, JSON};
+use super::describe::section;
 use super::doctor;
-use super::exit::{Exit, Outcome};
+use super::exit::{Exit, Failure, Outcome};
 use super::output::{Output, Style, display_width, paint};
 use super::progress::state_of;
-use super::resource::{Target, kinds};
+use super::resource::{Target, find_kind, kinds};
+use super::upgrade::status_text;
 use super::wait::current_summary;
 use super::why::name_of;
 
@@ -59,6 +61,7 @@ pub(super) async fn run(_: Status, client: &Client, out: &Output) -> Outcome {
         }
     }
     print_causes(client, out).await?;
+    print_updates(client, out).await?;
     let shown: Vec<Check> = checks
         .into_iter()
         .filter(|check| check.status != CheckStatus::Ok || ALWAYS_SHOWN.contains(&check.name.as_str()))
@@ -83,13 +86,10 @@ async fn print_causes(client: &Client, out: &Output) -> Result<(), ClientError> 
         Err(error) if error.is_not_found() || error.is_forbidden() => return Ok(()),
         answer => answer?,
     };
-    let Ok(Overview { issues, sentence, .. }) = serde_json::from_value(answer) else {
+    let Ok(Overview { issues, .. }) = serde_json::from_value(answer) else {
         out.note("the root causes cannot be read; compare the versions with `hearth version`");
         return Ok(());
     };
-    if sentence.code == "UpdatesAvailable" {
-        out.line(&format!("\nUpdates available: {}; see `hearth upgrade`", sentence.count));
-    }
     let lines: Vec<String> =
         issues.iter().filter_map(|issue| cause_line(issue, client.namespace())).collect();
     if !lines.is_empty() {
@@ -98,6 +98,23 @@ async fn print_causes(client: &Client, out: &Output) -> Result<(), ClientError> 
     for line in lines.iter().take(MAX_CAUSES) {
         out.line(&out.width().map_or_else(|| line.clone(), |width| out.cut(line, width)));
     }
+    Ok(())
+}
+
+async fn print_updates(client: &Client, out: &Output) -> Result<(), Failure> {
+    let kind = find_kind("app")?;
+    let listings = match client.list_all_namespaces(&kind, "", JSON).await {
+        Err(error) if error.is_forbidden() => return Ok(()),
+        listings => listings?,
+    };
+    let apps = listings.iter().flat_map(|listing| listing["items"].as_array().into_iter().flatten());
+    let mut lines: Vec<String> =
+        apps.filter_map(|app| status_text::news(&Target::from_object(app)?, app)).collect();
+    if lines.len() > MAX_CAUSES {
+        let more = lines.split_off(MAX_CAUSES).len();
+        lines.push(format!("and {more} more; see `hearth upgrade`"));
+    }
+    section("Updates:", lines, out);
     Ok(())
 }
 

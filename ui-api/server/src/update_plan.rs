@@ -106,6 +106,8 @@ pub struct RollbackPlan {
     pub change: VersionChange,
     /// The Revision that runs afterwards.
     pub revision: String,
+    /// Whether version and data stay, so that it only declines a newer version.
+    pub is_current: bool,
     /// `None` if no data is restored.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub snapshot: Option<String>,

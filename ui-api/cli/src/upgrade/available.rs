@@ -120,5 +120,6 @@ pub(super) async fn list(client: &Client, out: &Output) -> Outcome {
     if apps.iter().any(|checked| status_of(&checked.app).available.is_some()) {
         out.note("install one with `hearth upgrade NAME`, or all with `hearth upgrade --all`");
     }
+    out.note("for your own compose files only new builds of the same tag are found, not other tags");
     Ok(Exit::Done)
 }

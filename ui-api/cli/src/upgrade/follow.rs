@@ -1,5 +1,6 @@
 //! Follows an update or a rollback to its end. Ready is not enough: an app is Ready again after a failed update.
 
+use std::convert::Infallible;
 use std::time::Duration;
 
 use hearth_kinds::app::{UpdatePhase, UpdateStatus, UpdateTrigger};
@@ -12,12 +13,16 @@ use tokio::time::Instant;
 use super::status_text::{self, status_of};
 use crate::client::Client;
 use crate::exit::{Exit, Failure};
+use crate::last_output::read_excerpts;
 use crate::output::Output;
+use crate::progress::state_of;
 use crate::resource::Target;
+use crate::tree::load_tree;
 use crate::wait::{Goal, WaitResult, current_summary, wait_until};
 
 /// Large images over a home connection, and then a copy of large data.
 const TIMEOUT: Duration = Duration::from_secs(3600);
+const OUTPUT_INTERVAL: Duration = Duration::from_secs(1);
 
 /// Whether the requests were carried out, or cannot continue without a person.
 pub(crate) fn evaluate(requests: &Requests, app: &Value) -> Option<WaitResult> {
@@ -34,6 +39,8 @@ pub(crate) fn evaluate(requests: &Requests, app: &Value) -> Option<WaitResult> {
         // An update that only the spec asks for may be about to begin.
         _ if requests.is_empty() && summary == Summary::Progressing => None,
         _ if has_begun && has_ended => Some(WaitResult::Reached),
+        // The server would try a misspelled tag for ever.
+        Some(Reason::ImagePullFailed) if requests.is_empty() => Some(WaitResult::Unhealthy(summary)),
         Some(Reason::Paused | Reason::ObserveOnly) => Some(WaitResult::Unhealthy(summary)),
         Some(Reason::InvalidSpec | Reason::DataMissing | Reason::ApprovalRequired) if has_begun => {
             Some(WaitResult::Unhealthy(summary))
@@ -58,8 +65,12 @@ pub(crate) async fn wait_for_result(
     out: &Output,
 ) -> Result<(), Failure> {
     let pull = requests.get(PULL_REQUESTED_AT).cloned();
-    let app = show_progress(target, &Goal::Updated(requests), client, out).await?;
-    check_not_failed(target, before, &app, client)?;
+    let (goal, mut output) = (Goal::Updated(requests), Vec::new());
+    let app = tokio::select! {
+        app = show_progress(target, &goal, client, out) => app?,
+        never = keep_failing_output(target, client, &mut output) => match never {},
+    };
+    check_not_failed(target, before, &app, client).map_err(|failure| failure.with_details(output))?;
     let Some(update) = new_update(before, &app) else {
         let pulled = status_of(&app).image_update.filter(|it| Some(&it.requested_at) == pull.as_ref());
         if let Some(error) = pulled.and_then(|pulled| pulled.error) {
@@ -79,6 +90,29 @@ pub(crate) async fn wait_for_result(
     Ok(())
 }
 
+/// The containers of a failed version are removed, and their logs with them.
+async fn keep_failing_output(target: &Target, client: &Client, output: &mut Vec<String>) -> Infallible {
+    loop {
+        tokio::time::sleep(OUTPUT_INTERVAL).await;
+        // The wait itself reports errors.
+        if let Ok(Some(app)) = client.find(target).await
+            && app["status"]["update"]["phase"] == "Starting"
+            && let Ok(tree) = load_tree(client, app).await
+        {
+            let mut lines = Vec::new();
+            for object in tree.objects() {
+                for excerpt in read_excerpts(object, client).await {
+                    lines.push(format!("{}:", excerpt.title));
+                    lines.extend(excerpt.lines.iter().map(|line| format!("  {line}")));
+                }
+            }
+            if !lines.is_empty() {
+                *output = lines;
+            }
+        }
+    }
+}
+
 /// Returns the App once it has reached the goal.
 async fn show_progress(
     target: &Target,
@@ -86,20 +120,20 @@ async fn show_progress(
     client: &Client,
     out: &Output,
 ) -> Result<Value, Failure> {
-    let (mut app, mut shown, mut drawn) = (Value::Null, None, 0);
+    let (mut app, mut shown, mut drawn) = (Value::Null, String::new(), 0);
     let deadline = Instant::now() + client.wait_timeout(TIMEOUT);
     let show = |object: Option<&Value>| {
         app = object.cloned().unwrap_or_default();
-        let phase = status_of(&app).update.map(|update| update.phase).filter(|phase| !phase.is_finished());
-        if let Some(phase) = phase.filter(|_| phase != shown) {
+        let step = Some(step_of(&app)).filter(|step| !step.is_empty() && *step != shown);
+        if let Some(step) = step {
             if drawn > 0 {
                 drawn = out.draw(drawn, &[]);
             }
-            out.note(&format!("{target}: {}", status_text::activity(phase)));
-            shown = Some(phase);
+            out.note(&format!("{target}: {step}"));
+            shown = step;
         }
         if out.is_live() && !out.is_quiet() {
-            drawn = out.draw(drawn, &[format!("  {}", crate::progress::state_of(out, &app))]);
+            drawn = out.draw(drawn, &[format!("  {}", state_of(out, &app))]);
         }
     };
     let result = wait_until(client, target, goal, deadline, show).await;
@@ -116,6 +150,18 @@ async fn show_progress(
     let hint =
         format!("the server continues when it can; see `hearth why {}`", status_text::argument(target));
     Err(Failure::new(exit, message).hint(hint))
+}
+
+/// Empty if no update is in progress.
+fn step_of(app: &Value) -> String {
+    let status = status_of(app);
+    match (status.update.filter(|update| !update.phase.is_finished()), status.common.reason) {
+        (None, _) | (_, Some(Reason::Stopped)) => String::new(),
+        (_, Some(Reason::ImagePullFailed | Reason::BackendUnavailable | Reason::DiskFull)) => {
+            format!("waiting: {}", app["status"]["message"].as_str().unwrap_or_default())
+        }
+        (Some(update), _) => status_text::activity(update.phase).to_owned(),
+    }
 }
 
 /// The update in the status, unless it had ended before. A request that finds nothing new leaves the last one there.

@@ -57,13 +57,20 @@ pub(crate) fn rollback_lines(
     if let Some((time, snapshot)) = plan.data_from.as_ref().zip(plan.snapshot.as_ref()) {
         let age = duration::format(now.duration_since(time.0).as_secs());
         data = vec![
-            format!("Restored from snapshot/{snapshot}: {}", change.paths_of(DataClass::State).join(", ")),
-            format!("What the app has saved there in the last {age} is replaced, and kept aside for 7 days."),
+            format!(
+                "Restored from snapshot/{snapshot}, taken {age} ago: {}",
+                change.paths_of(DataClass::State).join(", ")
+            ),
+            "Their present content, with everything saved since, is kept aside for 7 days.".to_owned(),
         ];
         data.extend(other_data("Not touched", change));
     }
+    let title = match plan.is_current {
+        true => format!("Keep the present version of {target}"),
+        false => format!("Roll back {target}{} (to revision/{})", versions(change), plan.revision),
+    };
     [
-        vec![format!("Roll back {target}{} (to revision/{})", versions(change), plan.revision)],
+        vec![title],
         section("Images:", image_lines(change, "the build that ran then", out)),
         section("Data:", data),
         section("Notes:", &change.notes),

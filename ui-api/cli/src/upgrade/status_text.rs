@@ -31,12 +31,12 @@ pub(super) fn policy(app: &Value) -> String {
     }
 }
 
-pub(crate) fn available(status: &AppStatus) -> Option<String> {
+pub(super) fn available(status: &AppStatus) -> Option<String> {
     let available = status.available.as_ref()?;
     let services: Vec<&str> = available.images.iter().map(|image| image.service.as_str()).collect();
     Some(match &available.version {
         Some(version) if available.new_permissions.is_empty() => format!("version {version}"),
-        Some(version) => format!("version {version}, with new permissions"),
+        Some(version) => format!("version {version} with new permissions"),
         None => format!("new build of {}", services.join(", ")),
     })
 }
@@ -74,7 +74,9 @@ pub(super) fn outcome(update: &UpdateStatus) -> String {
     let away = update.downtime_seconds.map(|seconds| format!(" (away for {})", duration::format(seconds)));
     let away = away.unwrap_or_default();
     match update.phase {
-        UpdatePhase::Succeeded if update.held && is_skip(update) => "skipped the new version".into(),
+        UpdatePhase::Succeeded if update.trigger == UpdateTrigger::Rollback && is_skip(update) => {
+            "skipped the new version".into()
+        }
         UpdatePhase::Succeeded => format!("{change}{to} succeeded{away}"),
         UpdatePhase::RolledBack => format!("{change}{to} failed and was undone{away}"),
         UpdatePhase::Aborted => format!("{change}{to} was not carried out"),
@@ -108,12 +110,23 @@ pub(super) fn next_step(target: &Target, update: &UpdateStatus, now: Timestamp) 
         (UpdatePhase::Succeeded, None) if update.snapshot.is_none() && !is_skip(update) => {
             format!("undo it with `{rollback}`")
         }
+        (phase, _) if !phase.is_finished() && !is_rollback => format!("cancel it with `{rollback}`"),
         _ if !update.held => return None,
         _ if update.hazards.is_empty() => format!("try again with `{upgrade}`, {skip}"),
         _ if update.hazards.iter().all(|hazard| hazard.can_migrate) => {
             format!("convert the database with `{upgrade} --migrate`, {skip}")
         }
         _ => format!("change the compose file, {skip}"),
+    })
+}
+
+/// What `hearth status` says about the updates of an app.
+pub(crate) fn news(target: &Target, app: &Value) -> Option<String> {
+    let (status, name) = (status_of(app), argument(target));
+    let failed = status.update.as_ref().filter(|it| it.held && it.trigger != UpdateTrigger::Rollback);
+    let failed = failed.map(|update| format!("{target}: {}; see `hearth why {name}`", outcome(update)));
+    failed.or_else(|| {
+        Some(format!("{target}: {} is available; see `hearth upgrade {name}`", available(&status)?))
     })
 }
 

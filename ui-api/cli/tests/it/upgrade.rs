@@ -47,6 +47,7 @@ fn upgrade_to(server: &FullServer, image: &str) -> String {
 #[tokio::test(flavor = "multi_thread")]
 async fn finds_new_build_and_never_hides_failed_check() {
     let server = with_app(IMAGE).await;
+    expect(&server, "rollback notes", Exit::Rejected, &["never been updated"]).await;
     expect(&server, "upgrade notes", Exit::Done, &["already up to date"]).await;
     server.machine.publish(IMAGE).unwrap();
     server.machine.set_registry_down(true);
@@ -94,7 +95,7 @@ async fn failed_update_is_reported_until_it_is_skipped() {
     let output = server.apply(&failing, &["--wait"]).await;
     assert!(output.exit == Exit::Unhealthy && output.stderr.contains("failed and was undone"), "{output:?}");
     expect(&server, "why app/notes", Exit::Done, &["Cause", "skip this version"]).await;
-    expect(&server, "status", Exit::Done, &["UpdateRolledBack"]).await;
+    expect(&server, "status", Exit::Done, &["UpdateRolledBack", "hearth why app/notes"]).await;
     expect(&server, "upgrade notes --dry-run", Exit::Done, &["held-back version", "notes:2"]).await;
     expect(&server, "rollback notes --yes", Exit::Done, &["No data is replaced", "skipped the new"]).await;
     assert!(!expect(&server, "status", Exit::Done, &[]).await.contains("UpdateRolledBack"));

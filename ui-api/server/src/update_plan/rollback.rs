@@ -49,10 +49,11 @@ fn try_plan(
                        may not understand";
         change.problems.push(Problem::new("keepData", message));
     }
+    let is_current = target == current && snapshot.is_none();
     if installed.unfinished_update().is_some() {
         change.notes.push("The update in progress is cancelled, and its changes are undone.".into());
-    } else if target == current && snapshot.is_none() {
-        change.notes.push("This version runs already. A version that is held back is skipped.".into());
+    } else if is_current {
+        change.notes.push("A version that is held back is skipped. Later ones are offered again.".into());
     }
     let (revision, snapshot_name) = (target.name_any(), snapshot.map(ResourceExt::name_any));
     change.digest = digest(&current.name_any(), &revision, snapshot_name.as_deref());
@@ -62,7 +63,7 @@ fn try_plan(
     };
     change.requests.insert(ROLLBACK.to_owned(), request.annotation(&now.to_string()));
     let data_from = snapshot.and_then(|snapshot| snapshot.status.as_ref()?.taken_at.clone());
-    Ok(RollbackPlan { change, revision, snapshot: snapshot_name, data_from })
+    Ok(RollbackPlan { change, revision, is_current, snapshot: snapshot_name, data_from })
 }
 
 /// The Snapshot or Revision that undoes the last update or rollback. Older data is restored only by its name.
