@@ -11,7 +11,7 @@ use hearth_meta::Time;
 use hearth_meta::labels::{MIGRATION_REQUESTED_AT, PULL_REQUESTED_AT, RETRY_REQUESTED_AT, ROLLBACK};
 use serde::{Deserialize, Serialize};
 
-use super::machine::{Event, Stage};
+use super::machine::{Cancellation, Event, Stage};
 use super::sources::{SOURCES_DIR, Sources};
 use super::version::Version;
 use crate::app::observe::Files;
@@ -67,7 +67,7 @@ pub(in crate::app) struct Transaction {
     pub(super) failing_before: Vec<String>,
     /// Whether the pull found only what runs already or is held back.
     pub(super) is_needless: bool,
-    pub(super) is_cancelled: bool,
+    pub(super) cancellation: Option<Cancellation>,
     pub(super) message: Option<String>,
 }
 
@@ -98,7 +98,7 @@ impl Transaction {
             hazards: Vec::new(),
             failing_before: Vec::new(),
             is_needless: false,
-            is_cancelled: false,
+            cancellation: None,
             message: None,
         }
     }
@@ -107,7 +107,14 @@ impl Transaction {
         match event {
             Event::Done => {}
             Event::Failed(message) => self.message = Some(message),
-            Event::Cancelled(cause) => (self.is_cancelled, self.message) = (true, Some(cause.to_owned())),
+            Event::Cancelled(cause) => {
+                let message = match cause {
+                    Cancellation::Deleted => "The app was deleted",
+                    Cancellation::Undone => "A rollback was requested",
+                    Cancellation::Edited => "The app was changed during the update",
+                };
+                (self.cancellation, self.message) = (Some(cause), Some(message.to_owned()));
+            }
         }
     }
 

@@ -52,7 +52,14 @@ pub(super) enum Event {
     Done,
     Failed(String),
     /// A person wants something else now. That does not count against the new version.
-    Cancelled(&'static str),
+    Cancelled(Cancellation),
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub(super) enum Cancellation {
+    Deleted,
+    Undone,
+    Edited,
 }
 
 impl Stage {
@@ -133,7 +140,7 @@ pub(super) fn advance(
 fn commit(journal: &mut Journal, transaction: &Transaction, ending: Ending) {
     let is_rollback = transaction.trigger == UpdateTrigger::Rollback;
     let mut requests = transaction.requests.clone();
-    if transaction.is_cancelled && !is_rollback {
+    if transaction.cancellation.is_some() && !is_rollback {
         // They also apply to the update that replaces this one. A consent does not.
         requests.retain(|name, _| ![PULL_REQUESTED_AT, RETRY_REQUESTED_AT].contains(&name.as_str()));
     }
@@ -143,7 +150,14 @@ fn commit(journal: &mut Journal, transaction: &Transaction, ending: Ending) {
     journal.close_requests(requests);
     let Transaction { from, to, .. } = transaction;
     match ending {
-        _ if transaction.is_cancelled => {}
+        // The rollback that follows would not know the digests that it undoes.
+        _ if transaction.cancellation == Some(Cancellation::Undone)
+            && !is_rollback
+            && to.revision.is_some() =>
+        {
+            journal.hold = Some(Hold { is_undone: true, failures: 0, ..hold_failed(None, transaction) });
+        }
+        _ if transaction.cancellation.is_some() => {}
         Ending::Succeeded => {
             journal.hold = is_rollback.then(|| hold_undone(journal, transaction)).flatten();
             journal.current = Some(to.clone());

@@ -9,7 +9,7 @@ use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, ROLLBACK};
 use super::data::{snapshot_for_rollback, state_paths};
 use super::images::has_lost_image_for_good;
 use super::journal::{Journal, Transaction};
-use super::machine::{Event, Stage, advance};
+use super::machine::{Cancellation, Event, Stage, advance};
 use super::stages::has_lost_snapshot;
 use crate::app::observe::AppObservation;
 use crate::typed::ResourceExt;
@@ -87,7 +87,7 @@ pub(super) fn cancellation(
     transaction: &Transaction,
     desired: &Desired<App>,
     observed: &AppObservation,
-) -> Option<&'static str> {
+) -> Option<Cancellation> {
     let requests = observed.updates.journal.open_requests(&desired.object);
     let new_rollback =
         requests.get(ROLLBACK).filter(|request| transaction.requests.get(ROLLBACK) != Some(request));
@@ -98,12 +98,12 @@ pub(super) fn cancellation(
         // Half of a restore belongs to neither version.
         Stage::Restoring => None,
         Stage::Reverting if !has_lost_snapshot(transaction, desired, observed) => None,
-        _ if desired.deleting => Some("The app was deleted"),
-        _ if new_rollback.is_some_and(is_possible) => Some("A rollback was requested"),
+        _ if desired.deleting => Some(Cancellation::Deleted),
+        _ if new_rollback.is_some_and(is_possible) => Some(Cancellation::Undone),
         Stage::Reverting | Stage::Reopening(_) => None,
         _ if transaction.is_rollback() => None,
-        _ if is_edited => Some("The app was changed during the update"),
-        Stage::Pulling if requests != transaction.requests => Some("Another update was requested"),
+        _ if is_edited => Some(Cancellation::Edited),
+        Stage::Pulling if requests != transaction.requests => Some(Cancellation::Edited),
         _ => None,
     }
 }

@@ -5,7 +5,7 @@ use hearth_meta::{Time, Timestamp};
 
 use super::super::journal::{Journal, Transaction};
 use super::super::version::{ServiceImage, Version};
-use super::{Event, Stage, advance};
+use super::{Cancellation, Event, Stage, advance};
 
 const NOW: Timestamp = Timestamp::UNIX_EPOCH;
 
@@ -52,7 +52,7 @@ fn explore(journal: &Journal, data: &Version, is_saved: bool) {
         assert_eq!(journal.current.as_ref(), Some(data), "people use one version on the data of another");
     }
     let Some(transaction) = &journal.transaction else { return };
-    for event in [Event::Done, Event::Failed("broken".into()), Event::Cancelled("edited")] {
+    for event in [Event::Done, Event::Failed("broken".into()), Event::Cancelled(Cancellation::Edited)] {
         let (data, is_saved) = match (transaction.stage, &event) {
             (Stage::Snapshotting, Event::Done) => (data, true),
             (Stage::Restoring, Event::Done) => (&transaction.to, true),
@@ -95,4 +95,14 @@ fn undone_version_is_held_until_the_rollback_is_undone() {
         assert!(undone.hold.as_ref().is_some_and(|hold| hold.is_undone && hold.version == new));
         assert_eq!(finish(begin(undone, UpdateTrigger::Rollback, &new, &new), None).hold, None);
     }
+}
+
+#[test]
+fn rollback_during_update_holds_the_moved_tag() {
+    let (old, new) = (version("1", "a"), version("1", "pushed again"));
+    let journal = begin(running(&old), UpdateTrigger::Auto, &old, &new);
+    let starting = Transaction { stage: Stage::Starting, ..journal.transaction.clone().unwrap() };
+    let cancelled = finish(advance(&journal, starting, Event::Cancelled(Cancellation::Undone), NOW), None);
+    let hold = finish(begin(cancelled, UpdateTrigger::Rollback, &old, &old), None).hold.unwrap();
+    assert!(hold.is_undone && hold.version == new);
 }
