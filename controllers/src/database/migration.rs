@@ -43,6 +43,7 @@ pub(crate) fn describe_failure(exit_code: Option<i64>) -> &'static str {
         Some(17) => "the restored tables have other row counts than the old ones",
         Some(18) => "the new version rejects a setting in postgresql.conf or postgresql.auto.conf",
         Some(19) => "the disk is full",
+        Some(20) => "its data directory contains no database",
         _ => "the job ended unexpectedly",
     }
 }
@@ -52,6 +53,10 @@ fn job(server: &Server, action: &str) -> Option<ContainerSpec> {
     let is_root = |user: &&str| matches!(user.split(':').next(), Some("0" | "root"));
     let owner = service.user.as_deref().filter(|user| !is_root(user)).unwrap_or("postgres");
     let kept = KEPT_VARIABLES.iter().filter_map(|name| Some(variable(name, server.variable(name)?)));
+    // A backup service runs the same image with another program, and has no data.
+    let program = service.entrypoint.iter().chain(&service.command).flatten().next();
+    let may_be_client = program.is_some_and(|word| word != "postgres" && !word.starts_with('-')).to_string();
+    let own = [("PGDATA", server.data_path()), ("OWNER", owner), ("MAY_BE_CLIENT", may_be_client.as_str())];
     Some(ContainerSpec {
         image: service.image.clone(),
         entrypoint: Some(["sh", "-c", SCRIPT, SCRIPT_NAME].map(str::to_owned).into()),
@@ -59,7 +64,7 @@ fn job(server: &Server, action: &str) -> Option<ContainerSpec> {
         // The two images may have different IDs for the same user.
         user: Some("0:0".into()),
         capabilities: APP_CAPABILITIES.map(str::to_owned).into(),
-        env: kept.chain([variable("PGDATA", server.data_path()), variable("OWNER", owner)]).collect(),
+        env: kept.chain(own.map(|(name, value)| variable(name, value))).collect(),
         mounts: vec![server.data_mount()?.0.clone()],
         health: Some(HealthCheck::disabled()),
         r#type: ContainerType::Job,

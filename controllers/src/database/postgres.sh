@@ -10,7 +10,11 @@ export PGHOST="$run" PGPORT=5432 PGDATABASE=template1
 export PGOPTIONS='-c statement_timeout=0 -c default_transaction_read_only=off'
 
 fail() {
-    [ "$(df -Pk "$old" | awk 'NR == 2 { print $4 }')" -gt 32768 ] || exit 19
+    free_kib=$(df -Pk "$old" | awk 'NR == 2 { print $4 }')
+    # Restoring the snapshot needs the space. The empty dump makes a repeated job fail too.
+    [ ! -e "$work/sql.gz" ] || : >"$work/sql.gz"
+    rm -rf "$new" || :
+    [ "$free_kib" -gt 32768 ] || exit 19
     exit "$1"
 }
 
@@ -52,8 +56,10 @@ start_server() {
 stop_server() { as_owner pg_ctl stop -D "$1" -w -t 3600 -m fast; }
 
 dump() {
-    # A service that uses only the client programs has no data.
-    [ -e "$old/PG_VERSION" ] || [ -e "$work" ] || return 0
+    if [ ! -e "$old/PG_VERSION" ]; then
+        if [ "$MAY_BE_CLIENT" = true ] && [ ! -e "$work" ]; then return; fi
+        exit 20
+    fi
     if [ -L "$old/pg_wal" ] || [ -n "$(ls "$old/pg_tblspc")" ]; then exit 11; fi
     rm -rf "$work" "$old/postmaster.pid"
     mkdir -m 700 "$work" || fail 12
@@ -108,11 +114,11 @@ create_database() {
 
 load_dump() {
     sql -c 'SELECT name FROM pg_available_extensions' >"$run/extensions"
-    if grep -vxFf "$run/extensions" "$work/extensions"; then exit 15; fi
+    if grep -vxFf "$run/extensions" "$work/extensions"; then fail 15; fi
     { gzip -dc "$work/sql.gz" && touch "$run/read"; } | without_first_user | sql -d postgres >/dev/null || fail 16
     [ -e "$run/read" ] || fail 16
     count_rows >"$run/rows" || fail 17
-    cmp "$run/rows" "$work/rows" || exit 17
+    cmp "$run/rows" "$work/rows" || fail 17
     in_each_database ANALYZE || fail 16
     stop_server "$new"
 }
