@@ -117,6 +117,7 @@ async fn upgrade_app(target: &Target, args: &Upgrade, client: &Client, data: &Ou
     }
     version.passwords.iter().for_each(|password| out.line(&password.to_string()));
     plan_text::update_lines(target, &plan, &version.options, out).iter().for_each(|line| out.line(line));
+    out.line("");
     reject_problems(&plan.change.problems, &format!("{target} was not changed"))?;
     if version.options.spec.is_some() && before["metadata"]["generation"] != plan.generation {
         return Err(Failure::new(
@@ -165,6 +166,7 @@ async fn start(
 async fn ask_decisions(plan: &UpdatePlan, options: &mut UpdateOptions, out: &Output) -> Result<(), Failure> {
     let is_open = |field: &str| plan.change.problems.iter().any(|problem| problem.field == field);
     for grant in plan.grants.iter().filter(|grant| is_open(&format!("grants.{}", grant.id))) {
+        out.message("The new version asks for a further permission:");
         let question = dialog::grant_question(&grant.reason, &grant.sentence);
         options.grants.insert(grant.id.clone(), dialog::ask_yes_or_no(&question, false, out).await?);
     }

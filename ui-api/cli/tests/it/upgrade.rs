@@ -1,6 +1,6 @@
 //! `hearth upgrade` and `hearth rollback` of an app with data: their plans, and how they report each ending.
 
-use hearth_backends::DataDir;
+use hearth_backends::volumes::DataDir;
 use hearth_cli::exit::Exit;
 
 use super::full_server::FullServer;

@@ -174,7 +174,8 @@ impl<'a> WritableApp<'a> {
             spec_hash(&(self.stored.uid(), self.stored.spec(), package_digest, plan.is_retry));
         if let Some(package) = package.cloned() {
             (plan.grants, plan.questions) = (package.grants, package.questions);
-            plan.change.notes.extend(package.notes);
+            let is_listed = |note: &String| plan.grants.iter().any(|grant| note.ends_with(&grant.sentence));
+            plan.change.notes.extend(package.notes.into_iter().filter(|note| !is_listed(note)));
             plan.change.problems.extend(package.problems);
         }
         Ok(plan)

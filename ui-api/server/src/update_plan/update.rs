@@ -169,6 +169,12 @@ impl Update<'_> {
         } else if self.held().is_some() && self.pulls_tags() && !self.is_edited() {
             notes.extend(self.installed.status.available.iter().filter_map(|it| it.message.clone()));
         }
+        if self.retried().is_some_and(|last| last.undo_until.is_some()) {
+            notes.push(
+                "It starts on the present data. Only a second rollback brings back what was kept aside."
+                    .into(),
+            );
+        }
         if self.stays_undone() {
             notes.push("The version that was undone stays held back.".into());
         }
