@@ -38,6 +38,11 @@ async fn expect(server: &FullServer, command: &str, exit: Exit, parts: &[&str]) 
     text
 }
 
+async fn state_dir(server: &FullServer) -> DataDir {
+    let uid = expect(server, "get app/notes -o jsonpath={.metadata.uid}", Exit::Done, &[]).await;
+    DataDir { instance: uid.trim().into(), path: "db".into() }
+}
+
 fn upgrade_to(server: &FullServer, image: &str) -> String {
     let file = server.folder.path().join("compose.yml");
     std::fs::write(&file, compose(image, "serve")).unwrap();
@@ -65,8 +70,7 @@ async fn finds_new_build_and_never_hides_failed_check() {
 #[tokio::test(flavor = "multi_thread")]
 async fn second_rollback_brings_newer_data_back() {
     let server = with_app(IMAGE).await;
-    let uid = expect(&server, "get app/notes -o jsonpath={.metadata.uid}", Exit::Done, &[]).await;
-    let state = DataDir { instance: uid.trim().into(), path: "db".into() };
+    let state = state_dir(&server).await;
     let has_note = || server.machine.read_data(&state).contains_key("note");
     expect(&server, &upgrade_to(&server, "example/notes:2"), Exit::Done, &["to version 2 succeeded"]).await;
     server.machine.write_data(&state, "note", "newer");
@@ -107,7 +111,7 @@ async fn failed_update_is_reported_until_it_is_skipped() {
 async fn plan_refuses_database_change_and_full_disk() {
     let server = with_app("postgres:16").await;
     expect(&server, &upgrade_to(&server, "postgres:17"), Exit::Rejected, &["add --migrate"]).await;
-    server.machine.set_disk_full(true);
+    server.machine.set_disk_full(&state_dir(&server).await, true);
     expect(&server, &upgrade_to(&server, "postgres:16.9"), Exit::Rejected, &["disk space"]).await;
     server.running.stop().await;
 }
