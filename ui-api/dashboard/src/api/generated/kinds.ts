@@ -21,6 +21,16 @@ export interface components {
                 } | null;
                 /** @description The compose file, inline. Exactly one of `compose` and `package` must be set. */
                 compose?: string | null;
+                /** @description Classes of the data directories. One that is not listed has the class that its package gives it, or else State. */
+                data?: {
+                    /**
+                     * @description How its content is treated.
+                     * @enum {string}
+                     */
+                    class: "State" | "Files" | "Cache";
+                    /** @description The directory as the compose file mounts it, such as `./config`. */
+                    path: string;
+                }[];
                 /**
                  * @description What happens to the data when the App is deleted.
                  * @default Retain
@@ -41,6 +51,11 @@ export interface components {
                 healthDeadlineSeconds?: number;
                 /** @description Further host names at which the app answers over HTTP. Your router or DNS server must lead them to this machine. */
                 hostNames?: string[];
+                /** @description Credentials for the registries of the images. */
+                imagePullSecrets?: {
+                    /** @description Name of the Secret. */
+                    name: string;
+                }[];
                 /**
                  * @description Name that replaces the slug in the app's URL. Hearth sets it to `<slug>-<machine>` if another device has
                  *     `<slug>.local` during the installation. If it is omitted, the stored one is kept.
@@ -163,6 +178,22 @@ export interface components {
                  * @enum {string}
                  */
                 state?: "Running" | "Stopped";
+                /** @description When new versions are installed. By default a person installs them. */
+                updates?: {
+                    /**
+                     * @description Whether a person or Hearth starts an update.
+                     * @default Manual
+                     * @enum {string}
+                     */
+                    policy?: "Manual" | "Auto";
+                    /** @description When automatic updates may start. Defaults to 03:00 until 05:00. */
+                    window?: {
+                        /** @description End of the period, such as `05:00`. */
+                        end: string;
+                        /** @description Start of the period, such as `03:00`. */
+                        start: string;
+                    } | null;
+                } | null;
                 /** @description Values for `${NAME}` variables in the compose file. */
                 values?: {
                     /** @description Name of the variable. */
@@ -189,6 +220,26 @@ export interface components {
             };
             /** @description Observed state of an App. */
             status?: {
+                /** @description A newer version that was found, unless `update` holds it back. */
+                available?: {
+                    /** @description Tags that name a newer image, with its digest. */
+                    images?: {
+                        /** @description Manifest digest, or the image ID if the image was never pushed. */
+                        digest: string;
+                        /** @description Image reference in the compose file. */
+                        reference: string;
+                        /** @description Name of the service. */
+                        service: string;
+                    }[];
+                    /** @description Why it is not installed automatically. */
+                    message?: string | null;
+                    /** @description Permissions that the app does not have yet, with one sentence for each. */
+                    newPermissions?: string[];
+                    /** @description Release notes. */
+                    notes?: string | null;
+                    /** @description Version of the package in the catalogue. */
+                    version?: string | null;
+                } | null;
                 /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
                 blockedBy?: {
                     /** @description Kind of the object, such as `Container`. */
@@ -218,6 +269,16 @@ export interface components {
                     status: string;
                     /** @description Type of the condition, such as `Ready`. */
                     type: string;
+                }[];
+                /** @description Class of each data directory, by the path of its Volume. */
+                data?: {
+                    /**
+                     * @description How its content is treated.
+                     * @enum {string}
+                     */
+                    class: "State" | "Files" | "Cache";
+                    /** @description The directory as the compose file mounts it, such as `./config`. */
+                    path: string;
                 }[];
                 /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
                 differences?: {
@@ -288,6 +349,10 @@ export interface components {
                  * @description Generation of the spec that this status refers to.
                  */
                 observedGeneration?: number | null;
+                /** @description The last value of each request annotation that was accepted. From then on `update` shows its progress. */
+                observedRequests?: {
+                    [key: string]: string;
+                };
                 /**
                  * Format: int32
                  * @description Port of this machine at which the app also answers over HTTP.
@@ -367,6 +432,90 @@ export interface components {
                  * @enum {string|null}
                  */
                 summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+                /** @description The update or rollback that is in progress, or else the last one. */
+                update?: {
+                    /**
+                     * Format: int64
+                     * @description How long people could not use the app, in seconds.
+                     */
+                    downtimeSeconds?: number | null;
+                    /**
+                     * Format: int32
+                     * @description How often the update to this version has failed.
+                     * @default 0
+                     */
+                    failures?: number;
+                    /**
+                     * Format: date-time
+                     * @description Time at which it ended.
+                     */
+                    finishedAt?: string | null;
+                    /** @description The Revision that ran before. */
+                    fromRevision: string;
+                    /** @description The package version, or the image tag, that ran before. */
+                    fromVersion?: string | null;
+                    /** @description Known dangers of this update. */
+                    hazards?: {
+                        /**
+                         * @description Whether Hearth can dump and restore the database if a person agrees.
+                         * @default false
+                         */
+                        canMigrate?: boolean;
+                        /** @description What would go wrong, and what to do. */
+                        message: string;
+                        /** @description Name of the service. */
+                        service: string;
+                    }[];
+                    /**
+                     * @description Whether a version that failed or was undone is held back until it changes or a retry is requested.
+                     * @default false
+                     */
+                    held?: boolean;
+                    /** @description The images of that version; empty if they could not be pulled. */
+                    heldImages?: {
+                        /** @description Manifest digest, or the image ID if the image was never pushed. */
+                        digest: string;
+                        /** @description Image reference in the compose file. */
+                        reference: string;
+                        /** @description Name of the service. */
+                        service: string;
+                    }[];
+                    /** @description Why it failed or was refused. */
+                    message?: string | null;
+                    /**
+                     * @description How far it is, or how it ended.
+                     * @enum {string}
+                     */
+                    phase: "Pulling" | "Checking" | "Stopping" | "Snapshotting" | "Migrating" | "Starting" | "Restoring" | "Succeeded" | "RolledBack" | "Aborted";
+                    /** @description The Snapshot with the data of `fromRevision`; absent if the app has no State. */
+                    snapshot?: string | null;
+                    /**
+                     * Format: date-time
+                     * @description Time at which it started.
+                     */
+                    startedAt: string;
+                    /** @description The Revision that it leads to; absent until its images are pulled. */
+                    toRevision?: string | null;
+                    /** @description The package version, or the image tag, that it leads to. */
+                    toVersion?: string | null;
+                    /**
+                     * @description What started it.
+                     * @enum {string}
+                     */
+                    trigger: "Manual" | "Auto" | "Rollback";
+                    /**
+                     * Format: date-time
+                     * @description Time until which that Snapshot is kept.
+                     */
+                    undoUntil?: string | null;
+                } | null;
+                /** @description The last search for a newer version, if it failed or one was requested. */
+                updateCheck?: {
+                    /** @description Why it is unknown whether there is a newer version. */
+                    error?: string | null;
+                    /** @description The last value of the annotation `hearth.dev/check-requested-at` that was carried out. */
+                    requestedAt?: string | null;
+                } | null;
                 /** @description URL of the app. */
                 url?: string | null;
                 /** @description Changes made to the compose file on import, and options that were ignored. */
@@ -925,6 +1074,26 @@ export interface components {
                      * @description Time at which the crash loop was detected.
                      */
                     since?: string | null;
+                } | null;
+                /** @description Database server that the image contains, if Hearth knows it. */
+                database?: {
+                    /** @description Default directory of the data in a container. */
+                    dataPath: string;
+                    /**
+                     * @description Database engine.
+                     * @enum {string}
+                     */
+                    engine: "PostgreSQL" | "MySQL" | "MariaDB" | "MongoDB";
+                    /**
+                     * Format: int32
+                     * @description First number of the version.
+                     */
+                    major: number;
+                    /**
+                     * Format: int32
+                     * @description Second number of the version, if it is known and can change the format of the data.
+                     */
+                    minor?: number | null;
                 } | null;
                 /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
                 differences?: {
@@ -1753,6 +1922,13 @@ export interface components {
                 pull?: "IfAbsent" | "Never";
                 /** @description Request to pull the tag again although the image is on this machine. Each new value does so once. */
                 pullRequestedAt?: string | null;
+                /** @description Credentials for the registry. The first Secret that has some for it is used. */
+                pullSecrets?: {
+                    /** @description Name of the Secret. */
+                    name: string;
+                    /** @description Namespace of the Secret. */
+                    namespace: string;
+                }[];
                 /** @description Image reference with a tag (`postgres:17`) or a digest (`postgres@sha256:...`). */
                 reference: string;
             };
@@ -1788,6 +1964,26 @@ export interface components {
                     /** @description Type of the condition, such as `Ready`. */
                     type: string;
                 }[];
+                /** @description Database server that the image contains, if Hearth knows it. */
+                database?: {
+                    /** @description Default directory of the data in a container. */
+                    dataPath: string;
+                    /**
+                     * @description Database engine.
+                     * @enum {string}
+                     */
+                    engine: "PostgreSQL" | "MySQL" | "MariaDB" | "MongoDB";
+                    /**
+                     * Format: int32
+                     * @description First number of the version.
+                     */
+                    major: number;
+                    /**
+                     * Format: int32
+                     * @description Second number of the version, if it is known and can change the format of the data.
+                     */
+                    minor?: number | null;
+                } | null;
                 /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
                 differences?: {
                     /** @description Desired value; absent if the field should not be set. */
@@ -2447,7 +2643,7 @@ export interface components {
                  * @description A status page.
                  * @enum {string|null}
                  */
-                splash?: "Starting" | "Stopped" | "Failed" | null;
+                splash?: "Starting" | "Updating" | "Stopped" | "Failed" | null;
                 /** @description Name of the app on status pages. */
                 title?: string | null;
                 /** @description Container to forward requests to. Required in mode `Upstream`. */
@@ -2781,6 +2977,195 @@ export interface components {
                  * @enum {string|null}
                  */
                 summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+            } | null;
+        };
+        Snapshot: {
+            /** @description Data of an App as it was before an update or a rollback. It is kept for 7 days. */
+            spec: {
+                /** @description Name of the App. */
+                app: string;
+                /** @description Directory that the data belongs to, as in the App's Volumes. */
+                instance: string;
+                /** @description Data directories, by the paths of their Volumes. */
+                paths: string[];
+                /**
+                 * @description Why it is taken.
+                 * @enum {string}
+                 */
+                reason: "BeforeUpdate" | "BeforeRollback";
+                /**
+                 * @description Name of a Snapshot to restore. The current data then moves into this Snapshot, and the data of the named one
+                 *     takes its place. A path that the named one lacks becomes empty.
+                 */
+                restoreFrom?: string | null;
+                /** @description Name of the Revision that the data belongs to. */
+                revision: string;
+            };
+            /** @description Observed state of a Snapshot. */
+            status?: {
+                /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
+                blockedBy?: {
+                    /** @description Kind of the object, such as `Container`. */
+                    kind: string;
+                    /** @description Name of the object. */
+                    name: string;
+                    /** @description Namespace of the object; absent for cluster-scoped kinds. */
+                    namespace?: string | null;
+                }[];
+                /**
+                 * Format: int64
+                 * @description Size on the disk, in bytes, including blocks that it shares with the app's data.
+                 */
+                bytes?: number | null;
+                /** @description Conditions of the object, by type. */
+                conditions?: {
+                    /**
+                     * Format: date-time
+                     * @description Time of the last change of `status`.
+                     */
+                    lastTransitionTime: string;
+                    /** @description Explanation for people; may be empty. */
+                    message: string;
+                    /**
+                     * Format: int64
+                     * @description Generation of the object that the condition describes.
+                     */
+                    observedGeneration?: number | null;
+                    /** @description Short name of the cause, in CamelCase. */
+                    reason: string;
+                    /** @description `True`, `False` or `Unknown`. */
+                    status: string;
+                    /** @description Type of the condition, such as `Ready`. */
+                    type: string;
+                }[];
+                /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
+                differences?: {
+                    /** @description Desired value; absent if the field should not be set. */
+                    desired?: string | null;
+                    /** @description Path of the field in the spec, such as `spec.env[TZ]`. */
+                    field: string;
+                    /** @description Observed value; absent if the field is not set. */
+                    observed?: string | null;
+                    /** @description Who set the desired value, if known. */
+                    setBy?: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When the difference was first observed.
+                     */
+                    since?: string | null;
+                    /**
+                     * @description What happens to the difference.
+                     * @enum {string}
+                     */
+                    state: "Pending" | "Applying" | "Drifted" | "Blocked";
+                    /**
+                     * Format: date-time
+                     * @description Time of the next attempt.
+                     */
+                    willRetryAt?: string | null;
+                }[];
+                /** @description Details of a change made outside Hearth; `differences` lists the changed fields. */
+                drift?: {
+                    /**
+                     * Format: int64
+                     * @description Number of changes so far: different changes if they are only reported, or those reverted within the last hour.
+                     */
+                    count: number;
+                    /**
+                     * @description ID of exactly this change. A request to revert or accept it must name it, so that it cannot apply to a later
+                     *     change.
+                     */
+                    id: string;
+                    /**
+                     * Format: date-time
+                     * @description Time at which exactly this change was detected, in microseconds.
+                     */
+                    since: string;
+                } | null;
+                /**
+                 * Format: date-time
+                 * @description Time after which it is deleted.
+                 */
+                expiresAt?: string | null;
+                /** @description Why it could not be taken. The app's data is unchanged, and there is no further attempt. */
+                failure?: string | null;
+                /** @description Explanation of the summary for people. */
+                message?: string | null;
+                /**
+                 * @description How a Snapshot is stored.
+                 * @enum {string|null}
+                 */
+                method?: "Reflink" | "Archive" | "Move" | null;
+                /**
+                 * Format: date-time
+                 * @description Time of the next attempt after a failure.
+                 */
+                nextTryAt?: string | null;
+                /**
+                 * Format: int64
+                 * @description Generation of the spec that this status refers to.
+                 */
+                observedGeneration?: number | null;
+                /** @description Progress of the running operation. */
+                progress?: {
+                    /**
+                     * Format: int64
+                     * @description Completed amount of the current step.
+                     */
+                    done?: number | null;
+                    /**
+                     * Format: int32
+                     * @description Number of the current step, starting at 1.
+                     */
+                    index: number;
+                    /**
+                     * Format: date-time
+                     * @description Time of the last progress.
+                     */
+                    lastAdvanceAt?: string | null;
+                    /**
+                     * Format: int64
+                     * @description Total amount of the current step, if known.
+                     */
+                    of?: number | null;
+                    /**
+                     * Format: date-time
+                     * @description Time at which the operation started.
+                     */
+                    startedAt?: string | null;
+                    /** @description Current step, such as `Pulling`. */
+                    step: string;
+                    /**
+                     * Format: int32
+                     * @description Total number of steps.
+                     */
+                    total: number;
+                    /**
+                     * @description Unit of `done` and `of`.
+                     * @enum {string|null}
+                     */
+                    unit?: "Bytes" | "Items" | null;
+                } | null;
+                /**
+                 * @description A stable code for the state of an object.
+                 * @enum {string|null}
+                 */
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                /**
+                 * @description State of an object in one word.
+                 * @enum {string|null}
+                 */
+                summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+                /**
+                 * Format: date-time
+                 * @description Time of the data. Set once the Snapshot is complete and `restoreFrom` is restored.
+                 */
+                takenAt?: string | null;
+                /**
+                 * @description Whether it is complete and on the disk. An archive was also read back after it was written.
+                 * @default false
+                 */
+                verified?: boolean;
             } | null;
         };
         Token: {
