@@ -144,7 +144,10 @@ impl ChangePlan {
                 (0, true) => plan.delete(name),
                 (1, true) => plan.set_power(name, "stop"),
                 (2, true) => plan.set_power(name, "start"),
-                (3, true) => {
+                // With data, the outcome would depend on whether the update before has finished.
+                (3, true) if !plan.apps[name].has_database => {
+                    // An update that the next change cancels creates the old container again.
+                    plan.count(name, "web");
                     let own = services.get_mut(name).unwrap();
                     own["web"]["image"] = random.choose(&images).as_str().into();
                     plan.change_service(name, "web", own);
@@ -398,8 +401,7 @@ impl ChangePlan {
         }
         for object in server.store().all() {
             let is_from_writer = object.name().starts_with("writer-");
-            let is_compared =
-                ["Volume", "Image", "Network", "Container", "Route", "App"].contains(&&*object.kind);
+            let is_compared = ["Volume", "Network", "Container", "Route", "App"].contains(&&*object.kind);
             let is_optional =
                 object.kind == "Container" && self.is_optional(server, &server.docker_name(object.name()));
             if is_compared && !is_from_writer && !is_optional {

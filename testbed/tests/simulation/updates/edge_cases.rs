@@ -48,8 +48,8 @@ fn old_manifest_does_not_run_on_migrated_data() {
 }
 
 #[test]
-fn older_store_does_not_run_old_code_on_migrated_data() {
-    for_each_seed(&[1], |seed| {
+fn long_older_store_does_not_run_old_code_on_migrated_data() {
+    for_each_seed(&[3, 4, 5, 6], |seed| {
         let (mut simulation, ledger) = installed(seed);
         let backup = simulation.fork(seed);
         leads_to(&mut simulation, &ledger, &manifest(NEW), NEW);

@@ -136,6 +136,9 @@ fn written_object(store: &Store, op: Op, target: &str) -> String {
             find("Volume", &|volume| volume.spec()["instance"] == instance && volume.spec()["path"] == path)
         }
         Op::SaveFiles | Op::RemoveFiles => find("App", &|app| app.uid() == target),
+        Op::CreateSnapshot | Op::RestoreSnapshot | Op::RemoveSnapshot => {
+            find("Snapshot", &|snapshot| snapshot.uid() == target)
+        }
         Op::WriteMountedFiles | Op::RemoveMountedFiles => find("Container", &|container| {
             container.name() == path && container.owners().any(|uid| uid == instance)
         }),
