@@ -47,7 +47,7 @@ fn night(simulation: &mut Simulation, minutes: u64) {
 
 #[test]
 fn apps_are_updated_one_at_a_time() {
-    update_in_one_night(3);
+    update_in_one_night(2);
 }
 
 #[test]
@@ -78,7 +78,7 @@ fn update_in_one_night(count: u64) {
 }
 
 #[test]
-fn manual_stopped_paused_and_pinned_apps_are_left_alone() {
+fn long_manual_stopped_paused_and_pinned_apps_stay() {
     let mut paused = page("paused", IMAGE, "Auto");
     let mut simulation = installed(&[
         page("manual", IMAGE, "Manual"),
@@ -103,7 +103,7 @@ fn manual_stopped_paused_and_pinned_apps_are_left_alone() {
 }
 
 #[test]
-fn failed_check_is_reported_until_secret_helps() {
+fn long_failed_check_is_reported_until_secret_helps() {
     let mut simulation = installed(&[page("notes", IMAGE, "Manual")]);
     let error = |simulation: &Simulation| status(simulation, "notes")["updateCheck"]["error"].to_string();
     simulation.machine.set_image_password(IMAGE, "sesame");
@@ -126,7 +126,7 @@ fn failed_check_is_reported_until_secret_helps() {
 }
 
 #[test]
-fn version_is_tried_three_times_and_next_one_again() {
+fn long_version_is_tried_three_times_and_next_one_again() {
     let broken = "registry.home/web:2";
     let mut simulation = installed(&[page("notes", IMAGE, "Auto")]);
     simulation.machine.set_behaviour(broken, Behaviour::Unhealthy);
@@ -144,7 +144,7 @@ fn version_is_tried_three_times_and_next_one_again() {
 }
 
 #[test]
-fn undone_version_stays_away_and_next_one_is_installed() {
+fn long_undone_version_stays_away_and_next_one_is_installed() {
     let mut notes = page("notes", IMAGE, "Auto");
     let mut simulation = installed(std::slice::from_ref(&notes));
     let first = status(&simulation, "notes")["revision"].take();

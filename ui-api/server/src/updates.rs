@@ -170,7 +170,7 @@ fn is_relevant(old: &Object, new: &Object) -> bool {
     old.uid() != new.uid()
         || old.metadata.generation != new.metadata.generation
         || old.metadata.annotations != new.metadata.annotations
-        || ["/revision", "/update/phase"]
+        || ["/observedGeneration", "/revision", "/update/phase"]
             .iter()
             .any(|field| old.status().pointer(field) != new.status().pointer(field))
 }
