@@ -74,6 +74,7 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::WriteShare, "the random households have no Shares"),
     (Op::RemoveShare, "the random households have no Shares"),
     (Op::Subscribe, "instead, streams are disconnected and events are lost or delayed"),
+    (Op::RestoreSnapshot, "called only when an update fails or is undone; `updates` tests that"),
     (Op::AdoptDataDir, "called only when a user decides whose data it is"),
     (Op::ListInstances, "called only when the server starts, and for users"),
     (Op::InspectAccount, "apps need no accounts; `people` tests these faults"),
