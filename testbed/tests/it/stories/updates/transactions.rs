@@ -11,7 +11,7 @@ use tokio::net::{TcpListener, TcpStream};
 
 use super::notebook::{Notebook, manifest};
 use crate::machine::TestEnvironment;
-use crate::test_server::{TestServer, on_real, on_real_in};
+use crate::test_server::{on_real, on_real_in};
 
 const UPGRADE: &[&str] = &["upgrade", "notebook", "--yes"];
 const ROLLBACK: &[&str] = &["rollback", "notebook", "--yes"];
