@@ -1,5 +1,6 @@
 //! A new major version of PostgreSQL is stopped before it starts, and migrated once a person agrees.
 
+use hearth_controllers::naming::child_name;
 use hearth_meta::labels::{MIGRATION_REQUESTED_AT, PULL_REQUESTED_AT, ROLLBACK};
 use serde_json::{Value, json};
 
@@ -40,10 +41,9 @@ async fn wait_for_update(server: &TestServer, phase: &str, part: &str) -> Value 
 async fn assert_runs(server: &TestServer, major: i32) {
     server.wait_until_ready("notes").await;
     assert_eq!(server.get("Container", "notes-db")["status"]["database"]["major"], major);
-    assert_eq!(
-        server.store().list(&hearth_engine::Query::of("Container").in_namespace("household")).items.len(),
-        1
-    );
+    for job in ["db@dump", "db@restore"] {
+        server.wait_until_deleted("Container", &child_name("notes", job)).await;
+    }
 }
 
 /// Over the network and with the password, as an app does.
@@ -113,10 +113,7 @@ fn long_real_postgres_migration_survives_kills_and_is_undone() {
             let path = server.data_path("notes", "db").join(file);
             server.wait_for(&format!("{file} exists"), async || path.exists().then_some(())).await;
             server.abort().await;
-            server
-                .machine
-                .remove(&server.docker_name(&hearth_controllers::naming::child_name("notes", job)))
-                .await;
+            server.machine.remove(&server.docker_name(&child_name("notes", job))).await;
             server.start().await;
         }
         let update = wait_for_update(server, "Succeeded", "").await;

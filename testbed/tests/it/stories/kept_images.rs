@@ -9,7 +9,7 @@ fn fake_earlier_images_stay_as_long_as_their_revision() {
     on_fake(async |server| {
         let (old, new) = (server.machine.image("web:1").await, server.machine.image("web:2").await);
         let mut app = web_app(server, "notes").await;
-        let mut versions = Vec::new();
+        let mut versions: Vec<(String, String)> = Vec::new();
         // The tag is pushed again twice, and then the app changes to another tag.
         for number in 0..4 {
             if number == 3 {
@@ -19,13 +19,18 @@ fn fake_earlier_images_stay_as_long_as_their_revision() {
                 app["metadata"]["annotations"][PULL_REQUESTED_AT] = number.to_string().into();
             }
             server.apply(&app).await;
-            let is_new = |id: &String| versions.iter().all(|(known, _)| known != id);
-            let find_new = async || Some(server.container("notes-web").await?.image_id).filter(is_new);
-            let id = server.wait_for("a new image runs", find_new).await;
-            server.wait_until_ready("notes").await;
-            versions.push((id, server.get("App", "notes")["status"]["revision"].take()));
+            let find_new = async || {
+                let status = server.get("App", "notes")["status"].take();
+                let is_done =
+                    status["summary"] == "Ready" && (number == 0 || status["update"]["phase"] == "Succeeded");
+                let revision = status["revision"].as_str()?.to_owned();
+                (is_done && versions.iter().all(|(_, known)| *known != revision)).then_some(revision)
+            };
+            let revision = server.wait_for("a new revision runs", find_new).await;
+            versions.push((server.container("notes-web").await.unwrap().image_id, revision));
         }
 
+        server.wait_until_idle().await;
         let images = server.machine.backends().images;
         let expect_removed = async |count: usize| {
             for (index, (id, _)) in versions.iter().enumerate() {
@@ -35,7 +40,7 @@ fn fake_earlier_images_stay_as_long_as_their_revision() {
             }
         };
         expect_removed(0).await;
-        server.cli(&["delete", &format!("revision/{}", versions[0].1.as_str().unwrap())]).await;
+        server.cli(&["delete", &format!("revision/{}", versions[0].1)]).await;
         expect_removed(1).await;
         server.cli(&["uninstall", "notes"]).await;
         expect_removed(4).await;
