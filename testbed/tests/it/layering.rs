@@ -116,7 +116,7 @@ const RESTRICTED: &[(&str, &[&str])] = &[
         "rustix",
         &["hearth-agent", "hearth-linux", "hearth-avahi", "hearth-engine", "hearth-server", "hearth-cli"],
     ),
-    ("rustls", &["hearth-server", "hearth-cli"]),
+    ("rustls", &["hearth-docker", "hearth-server", "hearth-cli"]),
     ("sqlx", &["hearth-engine"]),
     ("zbus", &["hearth-avahi"]),
     ("tokio-rustls", &["hearth-server", "hearth-cli"]),

@@ -10,7 +10,7 @@ use hearth_backends::containers::{LogOptions, NewContainer};
 use hearth_backends::{BackendEvent, Containers, Events, Images, Networks};
 use hearth_docker::Docker;
 
-use crate::fixture::Fixture;
+use crate::fixture::{Fixture, request};
 
 #[tokio::test]
 async fn backend_works_through_gate() {
@@ -37,6 +37,9 @@ async fn read_image(gate: &Fixture, reference: &str) -> String {
     gate.state().images.push(reference.into());
     docker.pull(reference, None, &|_| {}).await.unwrap();
     let id = Images::inspect(&docker, reference).await.unwrap().unwrap().id;
+    // The backend makes this call only for a registry that it cannot reach itself.
+    let remote = gate.send(request(&format!("GET /distribution/{reference}/json"), "")).await;
+    assert!(remote.contains(r#""digest":"sha256:"#), "{remote}");
     let archive = docker.read_directory(&id, "/bin").await.unwrap().unwrap();
     assert!(!archive.try_concat().await.unwrap().is_empty());
     Images::remove(&docker, &format!("{reference}-absent")).await.unwrap();
