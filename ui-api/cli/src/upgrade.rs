@@ -33,19 +33,19 @@ pub(crate) mod status_text;
 #[command(
     group = ArgGroup::new("of_one_app").multiple(true).requires("name").conflicts_with("all")
         .args(["compose", "package", "set", "catalog", "grant", "deny", "migrate", "show"]),
-    mut_arg("wait", |wait| wait.help("Also wait until the app is Ready if no image changes")),
-    after_help = "Examples:\n  hearth upgrade                       (list what is available)\n  hearth upgrade jellyfin\n  hearth upgrade --all --yes\n  hearth upgrade photos --compose docker-compose.yml --dry-run\n  hearth rollback photos               (undo the update)\n  hearth set app/photos updates.policy=Auto    (update it at night)"
+    mut_arg("wait", |wait| wait.help("Also wait until the app is Ready if no image changes").hide_short_help(true)),
+    after_help = "Examples:\n  hearth upgrade                       (list what is available)\n  hearth upgrade jellyfin\n  hearth upgrade photos --compose docker-compose.yml --dry-run\n  hearth rollback photos               (undo the update)\n  hearth set app/photos updates.policy=Auto    (update it at night)"
 )]
 pub(super) struct Upgrade {
     /// Name of the app.
     #[arg(value_name = "NAME", add = complete::names_of("app"))]
     name: Option<String>,
-    /// Install all available updates of the namespace, one after another.
+    /// Install all updates that need no decision, one after another.
     #[arg(long, conflicts_with_all = ["name", "no_wait"])]
     all: bool,
     #[command(flatten)]
     source: AppSource,
-    /// Take the catalogue's version even if it is not newer; replaces your changes of the compose file.
+    /// Take the catalogue's version even if it is not newer.
     #[arg(long, conflicts_with_all = ["compose", "package"])]
     catalog: bool,
     #[command(flatten)]
@@ -54,9 +54,9 @@ pub(super) struct Upgrade {
     #[arg(long)]
     migrate: bool,
     /// Print the manifest of the App.
-    #[arg(long)]
+    #[arg(long, hide_short_help = true)]
     show: bool,
-    /// Do not ask for confirmation. New permissions and --migrate still need their flags.
+    /// Do not ask for confirmation; implies neither --grant nor --migrate.
     #[arg(short, long)]
     yes: bool,
     /// Do not wait for the result.

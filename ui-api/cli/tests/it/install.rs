@@ -132,7 +132,7 @@ async fn upgrade_reads_package_again() {
     let spec = server.store.get(&key).unwrap().spec().clone();
     assert!(spec["package"].is_null() && spec["compose"].is_string(), "{spec}");
     // `--wait` also works without changes.
-    server.set_status("App", "vault", json!({ "summary": "Failed", "reason": "x" })).await;
+    server.set_status("App", "vault", json!({ "summary": "Failed", "reason": "JobFailed" })).await;
     let again = ["upgrade", "vault", "--compose", &file, "--yes", "--wait", "--timeout", "20s"];
     let output = server.run(&again).await;
     assert!(output.exit == Exit::Unhealthy && output.stderr.contains("no changes"), "{output:?}");
@@ -191,15 +191,13 @@ async fn upgrade_converts_file_and_keeps_passwords() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn upgrade_takes_version_of_catalogue() {
-    let server = FullServer::start().await;
-    succeed(&server, &["install", "vaultwarden", "--set", "SIGNUPS_ALLOWED=false", "-y", "--no-wait"]).await;
-    let spec = async || succeed(&server, &["export", "app/vaultwarden"]).await;
+    let server = TestServer::start().await;
+    server.run(&["install", "vaultwarden", "--set", "SIGNUPS_ALLOWED=false", "-y", "--no-wait"]).await;
+    let spec = async || server.run(&["export", "app/vaultwarden"]).await.stdout;
     let current = spec().await;
-    let file = server.folder.path().join("older.yaml").display().to_string();
-    std::fs::write(&file, current.replace("vaultwarden/server:", "vaultwarden/server:0.")).unwrap();
-    succeed(&server, &["apply", "-f", &file]).await;
+    let file = server.file("older.yaml", &current.replace("vaultwarden/server:", "vaultwarden/server:0."));
+    server.run(&["apply", "-f", &file]).await;
     assert_ne!(spec().await, current);
-    succeed(&server, &["upgrade", "vaultwarden", "--catalog", "-y", "--no-wait"]).await;
-    assert_eq!(spec().await, current);
-    server.running.stop().await;
+    let output = server.run(&["upgrade", "vaultwarden", "--catalog", "-y"]).await;
+    assert_eq!(spec().await, current, "{output:?}");
 }

@@ -2,26 +2,29 @@
 
 use hearth_backends::volumes::DataDir;
 use hearth_cli::exit::Exit;
+use hearth_fake::Behaviour;
+use serde_json::json;
 
 use super::full_server::FullServer;
 
 const IMAGE: &str = "example/notes:1";
 
-fn compose(image: &str, command: &str) -> String {
+fn compose(image: &str) -> String {
     format!(
-        "services: {{ web: {{ image: '{image}', command: [{command}], expose: [80], environment: [POSTGRES_PASSWORD=x], \
+        "services: {{ web: {{ image: '{image}', expose: [80], environment: [POSTGRES_PASSWORD=x], \
          volumes: ['./db:/var/lib/postgresql/data', './photos:/photos'], healthcheck: {{ test: [CMD, /ok], interval: 100ms }} }} }}"
     )
 }
 
-fn manifest(compose: &str) -> String {
-    let spec = serde_json::json!({ "compose": compose, "data": [{ "path": "./photos", "class": "Files" }] });
+fn manifest(compose: &str, deadline_seconds: u32) -> String {
+    let data = json!([{ "path": "./photos", "class": "Files" }]);
+    let spec = json!({ "compose": compose, "data": data, "healthDeadlineSeconds": deadline_seconds });
     format!("apiVersion: hearth.dev/v1\nkind: App\nmetadata: {{ name: notes }}\nspec: {spec}\n")
 }
 
 async fn with_app(image: &str) -> FullServer {
     let server = FullServer::start().await;
-    let output = server.apply(&manifest(&compose(image, "serve")), &["--wait"]).await;
+    let output = server.apply(&manifest(&compose(image), 120), &["--wait"]).await;
     assert_eq!(output.exit, Exit::Done, "{output:?}");
     server
 }
@@ -45,7 +48,7 @@ async fn state_dir(server: &FullServer) -> DataDir {
 
 fn upgrade_to(server: &FullServer, image: &str) -> String {
     let file = server.folder.path().join("compose.yml");
-    std::fs::write(&file, compose(image, "serve")).unwrap();
+    std::fs::write(&file, compose(image)).unwrap();
     format!("upgrade notes --yes --compose {}", file.display())
 }
 
@@ -84,6 +87,7 @@ async fn second_rollback_brings_newer_data_back() {
     assert!(!has_note());
     expect(&server, "rollback notes --yes", Exit::Done, &["rollback to version 2 succeeded"]).await;
     assert!(has_note());
+    assert!(!expect(&server, "export app/notes", Exit::Done, &[]).await.contains("hearth.dev/rollback"));
 
     for snapshot in expect(&server, "get snapshots -o name", Exit::Done, &[]).await.lines() {
         expect(&server, &format!("delete {snapshot} --yes"), Exit::Done, &[]).await;
@@ -95,7 +99,8 @@ async fn second_rollback_brings_newer_data_back() {
 #[tokio::test(flavor = "multi_thread")]
 async fn failed_update_is_reported_until_it_is_skipped() {
     let server = with_app(IMAGE).await;
-    let failing = manifest(&compose("example/notes:2", "sh, -c, 'exit 1'"));
+    server.machine.set_behaviour("example/notes:2", Behaviour::Unhealthy);
+    let failing = manifest(&compose("example/notes:2"), 1);
     let output = server.apply(&failing, &["--wait"]).await;
     assert!(output.exit == Exit::Unhealthy && output.stderr.contains("failed and was undone"), "{output:?}");
     expect(&server, "why app/notes", Exit::Done, &["Cause", "skip this version"]).await;

@@ -18,7 +18,7 @@ async fn update_has_only_the_rights_of_its_caller() {
     let mut spec = member.post(UPDATE, &json!({})).await.body["spec"].take();
     spec["permissions"]["capabilities"] = json!([{ "name": "NET_ADMIN" }]);
     let answer = member.post(UPDATE, &json!({ "spec": spec })).await;
-    assert!(answer.code.is_client_error() && answer.text.contains("admin"), "{}", answer.text);
+    assert!(answer.code == 403 && answer.text.contains("cannot grant"), "{}", answer.text);
 }
 
 #[tokio::test(flavor = "multi_thread")]
