@@ -19,6 +19,7 @@ use crate::seeds::{for_each_seed, is_long};
 use crate::settling::settled;
 use crate::shrink::{failure, shrink};
 use crate::simulation::{Simulation, quietly};
+use crate::update_history::{settle_on_declared_version, without_update_history};
 
 /// Maximum number of operations between two changes.
 const MAX_WAIT: usize = 250;
@@ -118,13 +119,14 @@ fn apply(simulation: &mut Simulation, spec: &ShopSpec) {
         if let Err(error) = simulation.join(reply) {
             panic!("a valid spec is rejected: {error}\n{:?}", spec.app());
         }
-        simulation.settle();
+        settle_on_declared_version(simulation);
     }
 }
 
 /// The part of the state that does not depend on earlier specs. Retained data, Revisions, and containers that
 /// need not run are left out.
-fn comparable(mut snapshot: Snapshot, spec: &ShopSpec) -> Snapshot {
+fn comparable(snapshot: Snapshot, spec: &ShopSpec) -> Snapshot {
+    let mut snapshot = without_update_history(snapshot);
     let uses = |volume: &str| {
         let services = spec.services.as_object().unwrap().values();
         let mut mounts = services.flat_map(|service| service["volumes"].as_array().into_iter().flatten());

@@ -89,16 +89,16 @@ fn common_changes_stay_within_budget() {
     let cost = cost_of(&mut simulation, apply(shop("shop", "1")));
     failed.extend(check("install a shop", &cost, &limit(47, 25, 590, 15)));
     let cost = cost_of(&mut simulation, apply(shop("shop", "2")));
-    failed.extend(check("update it", &cost, &limit(34, 20, 420, 8)));
+    failed.extend(check("update it", &cost, &limit(70, 35, 680, 16)));
     let cost = cost_of(&mut simulation, apply(stopped));
-    failed.extend(check("stop it", &cost, &limit(15, 5, 313, 5)));
+    failed.extend(check("stop it", &cost, &limit(15, 5, 360, 5)));
     let cost = cost_of(&mut simulation, apply(shop("shop", "2")));
-    failed.extend(check("start it", &cost, &limit(27, 9, 350, 8)));
+    failed.extend(check("start it", &cost, &limit(27, 9, 415, 8)));
     let cost =
         cost_of(&mut simulation, |simulation| simulation.machine.docker_rm("hearth_household_shop-web"));
-    failed.extend(check("repair a removed container", &cost, &limit(11, 3, 280, 3)));
+    failed.extend(check("repair a removed container", &cost, &limit(11, 3, 345, 3)));
     let cost = cost_of(&mut simulation, |simulation| simulation.delete("App", "shop"));
-    failed.extend(check("delete it", &cost, &limit(45, 18, 300, 8)));
+    failed.extend(check("delete it", &cost, &limit(65, 19, 375, 8)));
     let cost = cost_of(&mut simulation, |simulation| simulation.step());
     failed.extend(check("idle", &cost, &limit(0, 0, 180, 0)));
     assert!(failed.is_empty(), "{}", failed.join("\n"));

@@ -30,6 +30,7 @@ use crate::seeds::{for_each_seed, is_long};
 use crate::settling::settled;
 use crate::shrink::{failure, shrink};
 use crate::simulation::{Simulation, quietly};
+use crate::update_history::{settle_on_declared_version, without_update_history};
 
 /// Operations with faults in each run. An idle system has about 50 a minute.
 const OPERATIONS: u64 = 500;
@@ -131,7 +132,8 @@ pub(crate) fn reach_goal(simulation: &mut Simulation, goal: usize) {
 ///
 /// Retained data of deleted apps, the number of Revisions, and containers that need not run are left out:
 /// completed jobs and containers of a stopped app are not created again after they were pruned.
-pub(crate) fn comparable(mut snapshot: Snapshot, goal: usize) -> Snapshot {
+pub(crate) fn comparable(snapshot: Snapshot, goal: usize) -> Snapshot {
+    let mut snapshot = without_update_history(snapshot);
     let is_idle = |name: &str| name.ends_with("shop-migrate") || goal == STOPPED && name.contains("shop");
     let is_container = |name: &str| name.starts_with("containers ") || name.starts_with("Container ");
     let mounted_files = mounted_files::in_snapshot(&snapshot).into_iter().filter(|(name, _)| {
@@ -240,7 +242,7 @@ fn run_act(
 }
 
 fn check_final_state(simulation: &mut Simulation, expected: &Snapshot, goal: usize) {
-    simulation.settle();
+    settle_on_declared_version(simulation);
     let differences = differences(expected, &comparable(simulation.snapshot(), goal));
     assert!(
         differences.is_empty(),

@@ -26,6 +26,7 @@ use crate::seeds::for_each_seed;
 use crate::settling::settled;
 use crate::shrink::{failure, shrink};
 use crate::simulation::{Simulation, quietly};
+use crate::update_history::settle_on_declared_version;
 
 /// Operations with faults in each run.
 const OPERATIONS: u64 = 300;
@@ -305,7 +306,7 @@ fn run(base: &Simulation, expected: &[Snapshot], case: (u64, StoreState, usize),
     obstacles.remove(&simulation.machine);
     simulation.settle();
     reach_goal(&mut simulation, goal);
-    simulation.settle();
+    settle_on_declared_version(&mut simulation);
     let differences = differences(&expected[goal], &comparable(simulation.snapshot(), goal));
     assert!(differences.is_empty(), "{}\n{}", differences.join("\n"), simulation.describe_objects());
     for ListedDataDir { data_dir, marker, .. } in &data_before {

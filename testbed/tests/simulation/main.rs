@@ -46,5 +46,6 @@ mod settling;
 mod shares;
 mod shrink;
 mod simulation;
+mod update_history;
 mod updates;
 mod snapshots;

@@ -15,6 +15,7 @@ use crate::seeds::for_each_seed;
 use crate::settling::settled;
 use crate::shrink::{failure, shrink};
 use crate::simulation::{Simulation, quietly};
+use crate::update_history::settle_on_declared_version;
 
 /// Maximum number of operations between two actions.
 const MAX_WAIT: usize = 300;
@@ -116,7 +117,7 @@ fn run(base: &Simulation, seed: u64, history: &[UserAction]) {
     let approval = simulation.spawn(async move { store.accept("admin").await });
     simulation.join(approval).unwrap();
     simulation.engine().reconcile_all();
-    simulation.settle();
+    settle_on_declared_version(&mut simulation);
     assert_eq!(simulation.store().observe_only(), None, "the approval had no effect");
     check_final_state(&mut simulation, base, history);
 }

@@ -13,7 +13,7 @@ use crate::typed::ResourceExt;
 const PROBATION: SignedDuration = SignedDuration::from_secs(5);
 
 #[derive(Debug, PartialEq, Eq)]
-pub(super) enum Verdict {
+pub(super) enum Health {
     Healthy,
     Failed(String),
     /// It has to be judged again at this time at the latest.
@@ -43,7 +43,7 @@ pub(super) fn judge(
     rendering: &Rendering<'_>,
     children: &Children,
     since: Timestamp,
-) -> Verdict {
+) -> Health {
     let deadline = after(since, SignedDuration::from_secs(rendering.app().spec.health_deadline_seconds));
     // Many services exit again and again until another one answers.
     let crash_loop = if rendering.services().len() > 1 { deadline } else { after(since, PROBATION) };
@@ -58,14 +58,14 @@ pub(super) fn judge(
     for service in rendering.services().iter().filter(|it| !transaction.failing_before.contains(&it.name)) {
         let is_new = transaction.to.changed_services(&transaction.from).any(|name| *name == service.name);
         match judge_container(children.container(&rendering.container_name(&service.name)), is_new, &clock) {
-            Verdict::Healthy => {}
-            Verdict::Failed(message) => {
-                return Verdict::Failed(format!("Service {}: {message}", service.name));
+            Health::Healthy => {}
+            Health::Failed(message) => {
+                return Health::Failed(format!("Service {}: {message}", service.name));
             }
-            Verdict::Open(until) => open.push(until),
+            Health::Open(until) => open.push(until),
         }
     }
-    open.into_iter().min().map_or(Verdict::Healthy, Verdict::Open)
+    open.into_iter().min().map_or(Health::Healthy, Health::Open)
 }
 
 struct Deadlines {
@@ -78,26 +78,26 @@ struct Deadlines {
     last: Timestamp,
 }
 
-fn judge_container(container: Option<&Container>, is_new: bool, clock: &Deadlines) -> Verdict {
+fn judge_container(container: Option<&Container>, is_new: bool, clock: &Deadlines) -> Health {
     let unknown = ContainerStatus::default();
     let status = container.and_then(ResourceExt::current_status).unwrap_or(&unknown);
     let failed =
-        || Verdict::Failed(status.common.message.clone().unwrap_or_else(|| "It did not start".to_owned()));
-    let wait = |until, then| if clock.now < until { Verdict::Open(until) } else { then };
+        || Health::Failed(status.common.message.clone().unwrap_or_else(|| "It did not start".to_owned()));
+    let wait = |until, then| if clock.now < until { Health::Open(until) } else { then };
     let is_running = status.state.as_deref() == Some("running");
     let is_job = container.is_some_and(|container| container.spec.r#type == ContainerType::Job);
     match (status.common.summary, status.common.reason) {
         (Some(Summary::Ready), _) if is_new && is_running && status.health.is_none() => {
             let started_at = status.started_at.as_ref().map_or(clock.since, |time| time.0.max(clock.since));
-            wait(after(started_at, PROBATION), Verdict::Healthy)
+            wait(after(started_at, PROBATION), Health::Healthy)
         }
-        (Some(Summary::Ready), _) => Verdict::Healthy,
-        (_, Some(Reason::CrashLoopBackOff)) if has_recovered(status) => Verdict::Healthy,
+        (Some(Summary::Ready), _) => Health::Healthy,
+        (_, Some(Reason::CrashLoopBackOff)) if has_recovered(status) => Health::Healthy,
         (_, Some(Reason::CrashLoopBackOff)) => wait(clock.crash_loop, failed()),
         (_, Some(Reason::JobFailed | Reason::InvalidSpec | Reason::DataNotWritable)) => failed(),
         (Some(Summary::Failed | Summary::Degraded | Summary::NeedsYou), _) => wait(clock.own, failed()),
         // A job may run for days. A service that waits for it fails in its place.
-        _ if is_job && is_running => wait(clock.own, Verdict::Healthy),
+        _ if is_job && is_running => wait(clock.own, Health::Healthy),
         _ => wait(clock.last, failed()),
     }
 }

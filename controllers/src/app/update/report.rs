@@ -1,4 +1,4 @@
-//! What people are told about updates: the status and the events.
+//! The status and the events of updates.
 
 use hearth_engine::controller::StatusEvent;
 use hearth_engine::store::EventKind;

@@ -9,7 +9,7 @@ use hearth_meta::{Reason, Summary, Timestamp};
 
 use super::data::{FAILED, restored_paths, state_paths};
 use super::databases::{hazards, migrate};
-use super::health::{Verdict, final_deadline, is_suspended, judge};
+use super::health::{Health, final_deadline, is_suspended, judge};
 use super::images::{needed_images, resolve};
 use super::journal::Transaction;
 use super::machine::Stage;
@@ -283,9 +283,9 @@ fn start(transaction: &Transaction, target: &Rendering<'_>, observed: &AppObserv
         return if transaction.is_rollback() { Work::Done } else { Work::Pending(plan_source(observed)) };
     }
     match judge(transaction, target, children, since) {
-        Verdict::Healthy => Work::Done,
-        Verdict::Failed(message) => Work::Failed(message),
-        Verdict::Open(until) => wait_until(until, "Checking that the new version works", observed),
+        Health::Healthy => Work::Done,
+        Health::Failed(message) => Work::Failed(message),
+        Health::Open(until) => wait_until(until, "Checking that the new version works", observed),
     }
 }
 

@@ -1,0 +1,39 @@
+//! Tests that compare final states have to allow for what updates leave behind on purpose.
+
+use hearth_meta::labels::RETRY_REQUESTED_AT;
+use hearth_simulation::settle::key;
+use hearth_simulation::snapshot::Snapshot;
+use serde_json::json;
+
+use crate::simulation::Simulation;
+
+/// Settles with the version in the shop's spec, even if that is a downgrade or a fault has made it fail.
+pub(crate) fn settle_on_declared_version(simulation: &mut Simulation) {
+    simulation.settle();
+    let app = simulation.store().get(&key("App", "shop"));
+    let Some(app) = app.filter(|app| app.status()["update"]["held"] == true) else { return };
+    let annotations = json!({ RETRY_REQUESTED_AT: simulation.trace.operations.to_string() });
+    let metadata = json!({ "name": "shop", "namespace": "household", "annotations": annotations });
+    simulation.apply(
+        &json!({ "apiVersion": app.api_version, "kind": "App", "metadata": metadata, "spec": app.spec() }),
+    );
+    simulation.settle();
+}
+
+/// Leaves out the report of the shop's last update, and the snapshots and images that are kept for a rollback.
+pub(crate) fn without_update_history(mut state: Snapshot) -> Snapshot {
+    let Some(app) = state.get_mut("App household/shop") else { return state };
+    for (part, field) in [("metadata", "annotations"), ("status", "update"), ("status", "observedRequests")] {
+        if let Some(fields) = app[part].as_object_mut() {
+            fields.remove(field);
+        }
+    }
+    let mut kept_images = Vec::new();
+    state.retain(|name, object| {
+        let is_kept = name.starts_with("Image ") && object["status"]["usedBy"] == 0;
+        kept_images.extend(is_kept.then(|| object["status"]["imageId"].clone()));
+        !is_kept && !name.starts_with("Snapshot ")
+    });
+    state.retain(|name, image| !(name.starts_with("images ") && kept_images.contains(&image["id"])));
+    state
+}
