@@ -17,6 +17,8 @@ const LOG_LINES: usize = 20;
 pub(super) struct Excerpt {
     pub(super) title: String,
     pub(super) lines: Vec<String>,
+    /// If not, the only line says why.
+    pub(super) is_readable: bool,
 }
 
 /// The output of the last health check and the end of the log, if the container is failing.
@@ -43,12 +45,13 @@ pub(super) async fn read_excerpts(object: &Value, client: &Client) -> Vec<Excerp
 
 /// `None` without lines, for example if the caller may not read the log.
 fn excerpt(what: &str, target: &Target, lines: Result<Vec<String>, ClientError>) -> Option<Excerpt> {
+    let is_readable = lines.is_ok();
     let lines = match lines {
         Ok(lines) => lines.iter().map(|line| log_line(line, false)).collect(),
         Err(error) if error.is_forbidden() || error.is_not_found() => Vec::new(),
         Err(error) => vec![format!("({})", Failure::from(error).message)],
     };
-    (!lines.is_empty()).then(|| Excerpt { title: format!("{what} of {target}"), lines })
+    (!lines.is_empty()).then(|| Excerpt { title: format!("{what} of {target}"), lines, is_readable })
 }
 
 async fn health_output(target: &Target, client: &Client) -> Result<Vec<String>, ClientError> {

@@ -101,7 +101,7 @@ async fn keep_failing_output(target: &Target, client: &Client, output: &mut Vec<
         {
             let mut lines = Vec::new();
             for object in tree.objects() {
-                for excerpt in read_excerpts(object, client).await {
+                for excerpt in read_excerpts(object, client).await.into_iter().filter(|it| it.is_readable) {
                     lines.push(format!("{}:", excerpt.title));
                     lines.extend(excerpt.lines.iter().map(|line| format!("  {line}")));
                 }
@@ -156,6 +156,7 @@ async fn show_progress(
 fn step_of(app: &Value) -> String {
     let status = status_of(app);
     match (status.update.filter(|update| !update.phase.is_finished()), status.common.reason) {
+        _ if current_summary(app).is_none() => String::new(),
         (None, _) | (_, Some(Reason::Stopped)) => String::new(),
         (_, Some(Reason::ImagePullFailed | Reason::BackendUnavailable | Reason::DiskFull)) => {
             format!("waiting: {}", app["status"]["message"].as_str().unwrap_or_default())
