@@ -160,7 +160,8 @@ impl Update<'_> {
     fn notes(&self, plan: &UpdatePlan) -> Vec<String> {
         let known = compose_warnings(&self.installed.app);
         let mut notes = compose_warnings(self.target);
-        notes.retain(|warning| !known.contains(warning));
+        // Only the author of a compose file can act on its warnings.
+        notes.retain(|warning| self.options.spec.is_some() && !known.contains(warning));
         if let Some(package) = &self.target.spec.package {
             notes.push(format!("The server reads {} again; changes in it are not shown here.", package.path));
         }
