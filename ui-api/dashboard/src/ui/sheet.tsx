@@ -42,7 +42,7 @@ export function Sheet({ isOpen, onClose, title, subtitle, picture, isWide, foot,
     >
       <Modal.Overlay />
       <Modal.Content>
-        <header className="sheet-head">
+        <div className="sheet-head">
           {picture}
           <div>
             <Modal.Title>{title}</Modal.Title>
@@ -51,7 +51,7 @@ export function Sheet({ isOpen, onClose, title, subtitle, picture, isWide, foot,
           <Button look="more" onClick={onClose} aria-label={t.shell.close}>
             <X className="i" aria-hidden="true" />
           </Button>
-        </header>
+        </div>
         <div className="sheet-body">{children}</div>
         {foot && <footer className="sheet-foot">{foot}</footer>}
       </Modal.Content>

@@ -104,6 +104,7 @@ export const update = {
     newer: 'What is replaced',
     keptAside: 'Kept aside for 7 days',
     keptAsideHint: 'You can bring it back under Updates.',
+    dataAsBefore: 'As it was before the update',
     dataStays: 'Stays as it is',
     action: (name: string) => `Put back ${name}`,
     cannot: 'It cannot be put back',

@@ -21,6 +21,7 @@ export function RollbackSheet({ app, to, onClose }: { app: App; to?: string; onC
     queryKey: ['rollback', app.metadata.uid, to],
     queryFn: () => requestRollback(app, { to, dryRun: true }),
   });
+  const cancelsUpdate = Boolean(app.status?.update && !app.status.update.finishedAt);
   const plan = query.data;
   const action = useAction(() => requestRollback(app, { to, digest: plan?.digest }), onClose);
   const error = query.error ?? action.error ?? plan?.problems[0]?.message;
@@ -28,7 +29,7 @@ export function RollbackSheet({ app, to, onClose }: { app: App; to?: string; onC
   return (
     <Sheet isOpen onClose={onClose} title={texts.title(appName(app))}>
       {query.isPending && <Loading lines={4} />}
-      {plan?.problems.length === 0 && <RollbackFacts plan={plan} />}
+      {plan?.problems.length === 0 && <RollbackFacts plan={plan} cancelsUpdate={cancelsUpdate} />}
       {plan && <Notes notes={plan.notes} />}
       {error && <Failure title={texts.cannot} error={error} onRetry={() => void query.refetch().then(action.reset)} />}
       <div className="acts">
@@ -47,7 +48,7 @@ export function RollbackSheet({ app, to, onClose }: { app: App; to?: string; onC
   );
 }
 
-function RollbackFacts({ plan }: { plan: RollbackPlan }) {
+function RollbackFacts({ plan, cancelsUpdate }: { plan: RollbackPlan; cancelsUpdate: boolean }) {
   const label = t.update.plan.data;
   return (
     <Facts>
@@ -63,7 +64,7 @@ function RollbackFacts({ plan }: { plan: RollbackPlan }) {
           <UntouchedFact plan={plan} />
         </>
       ) : (
-        <Fact label={label}>{texts.dataStays}</Fact>
+        <Fact label={label}>{cancelsUpdate ? texts.dataAsBefore : texts.dataStays}</Fact>
       )}
     </Facts>
   );

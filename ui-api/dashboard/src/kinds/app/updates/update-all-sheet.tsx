@@ -48,7 +48,7 @@ export function UpdateAllSheet({ apps, onClose }: { apps: App[]; onClose: () => 
     <Sheet isOpen onClose={onClose} title={texts.title} subtitle={texts.safety}>
       <Facts>
         {rows.map(({ app, plan, obstacle }) => (
-          <Fact key={app.metadata.uid} label={appName(app)} note={obstacle ?? plan?.notes.join(' ')}>
+          <Fact key={app.metadata.uid} label={appName(app)} note={obstacle ?? app.status?.available?.message}>
             {obstacle ? <Mark name="need">{texts.leftOut}</Mark> : plan ? versionLines(plan)[0] : <Loading lines={1} />}
           </Fact>
         ))}
