@@ -127,8 +127,9 @@ test('an update that does not end is cancelled', LONG, async ({ ownHome }) => {
 });
 
 test('a database is converted only with consent', LONG, async ({ ownHome }) => {
+  const environment = { POSTGRES_PASSWORD: 'secret' };
   const diary = (major: number) =>
-    app('diary', '1', { db: service(`postgres:${major}`, './db:/var/lib/postgresql/data') });
+    app('diary', '1', { db: { ...service(`postgres:${major}`, './db:/var/lib/postgresql/data'), environment } });
   const { page, server } = await ownHome({ manifests: diary(16), ready: ['diary'] });
   const { main, sheet, press, confirm } = partsOf(page);
   await server.apply(diary(17));
