@@ -151,7 +151,7 @@ impl Folders for LinuxFolders {
     }
 
     async fn protect(&self, folder: &FolderRef) -> Result<(), BackendError> {
-        self.run(folder, |folders, folder| mounts::protect(folders.open_existing(folder, "")?.path())).await
+        self.run(folder, |folders, folder| mounts::protect(&folders.open_existing(folder, "")?)).await
     }
 
     async fn mount(&self, folder: &FolderRef, subfolder: &str) -> Result<(), BackendError> {

@@ -61,7 +61,7 @@ impl Mounts {
         create_root(&host_path(&path))?;
         let opened = reopen_on_host(source)?;
         // The open directory, because an app may have replaced its name by a link since.
-        let source = format!("/proc/{}/fd/{}", std::process::id(), opened.as_raw_fd());
+        let source = descriptor_path(&opened);
         // Private, so that removing it never unmounts anything at the source.
         run("mount", &["--no-canonicalize", "--bind", "--make-private", &source], &path)?;
         run("mount", &["-o", PROTECTED], &path)
@@ -99,17 +99,24 @@ fn reopen_on_host(directory: &Directory) -> Result<OwnedFd, BackendError> {
     Ok(opened)
 }
 
+fn descriptor_path(opened: &OwnedFd) -> String {
+    format!("/proc/{}/fd/{}", std::process::id(), opened.as_raw_fd())
+}
+
 pub(super) fn is_protected(path: &Path) -> bool {
     let flags = StatVfsMountFlags::NOSUID | StatVfsMountFlags::NODEV;
     rustix::fs::statvfs(host_path(path)).is_ok_and(|found| found.f_flag.contains(flags))
 }
 
 /// Only a mount has options, so any other directory is first mounted onto itself.
-pub(super) fn protect(path: &Path) -> Result<(), BackendError> {
+pub(super) fn protect(directory: &Directory) -> Result<(), BackendError> {
+    let (path, opened) = (directory.path(), reopen_on_host(directory)?);
     if is_protected(path) || run("mount", &["-o", PROTECTED], path).is_ok() {
         return Ok(());
     }
-    run("mount", &["--bind", &path.to_string_lossy()], path)?;
+    // By name, source and target could differ: the app of a folder above can swap a link in between.
+    let itself = format!("{}/.", descriptor_path(&opened));
+    run("mount", &["--no-canonicalize", "--bind", &itself], Path::new(&itself))?;
     run("mount", &["-o", PROTECTED], path)
 }
 
@@ -144,4 +151,20 @@ pub(super) fn mount_points() -> Result<Vec<PathBuf>, BackendError> {
 fn run(program: &str, arguments: &[&str], path: &Path) -> Result<(), BackendError> {
     let path = path.to_string_lossy();
     crate::program::run_in(&MOUNTS, &[&[program], arguments, &[&*path]].concat(), "")
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn does_not_protect_a_link_that_replaced_the_directory() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = folder.path().join("inner");
+        std::fs::create_dir(&path).unwrap();
+        let directory = Directory::open_root(&path).unwrap();
+        std::fs::remove_dir(&path).unwrap();
+        std::os::unix::fs::symlink(".", &path).unwrap();
+        assert!(matches!(protect(&directory), Err(BackendError::Conflict(_))));
+    }
 }
