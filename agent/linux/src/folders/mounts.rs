@@ -114,7 +114,7 @@ pub(super) fn protect(directory: &Directory) -> Result<(), BackendError> {
     if is_protected(path) || run("mount", &["-o", PROTECTED], path).is_ok() {
         return Ok(());
     }
-    // By name, source and target could differ: the app of a folder above can swap a link in between.
+    // Not by its name, which the app of a folder above can replace by a link.
     let itself = format!("{}/.", descriptor_path(&opened));
     run("mount", &["--no-canonicalize", "--bind", &itself], Path::new(&itself))?;
     run("mount", &["-o", PROTECTED], path)
