@@ -87,7 +87,10 @@ pub fn keep_orphans(kind: &str) -> String {
 /// Whether an annotation is a request by a person. Such annotations are recorded in the history, like the spec.
 pub fn is_user_request(annotation: &str) -> bool {
     let orphan_prefixes = ["remove-orphans-of-", "keep-orphans-of-"];
-    [PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT, PULL_REQUESTED_AT].contains(&annotation)
+    let updates =
+        [CHECK_REQUESTED_AT, PULL_REQUESTED_AT, RETRY_REQUESTED_AT, MIGRATION_REQUESTED_AT, ROLLBACK];
+    [PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT].contains(&annotation)
+        || updates.contains(&annotation)
         || annotation
             .strip_prefix(GROUP)
             .and_then(|rest| rest.strip_prefix('/'))

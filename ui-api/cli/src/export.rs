@@ -7,9 +7,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use hearth_kinds::{HOUSEHOLD, SYSTEM};
-use hearth_meta::labels::{
-    CHECK_REQUESTED_AT, DECLARED_IN, MIGRATION_REQUESTED_AT, RETRY_REQUESTED_AT, ROLLBACK, is_user_request,
-};
+use hearth_meta::labels::{DECLARED_IN, is_user_request};
 use hearth_meta::{KindInfo, Scope};
 use hearth_server::private_file;
 use hearth_server::support::redact::LAST_APPLIED;
@@ -223,14 +221,7 @@ fn is_declared(target: &Target, object: &Value, namespace: &str) -> bool {
 /// Removes one-time requests such as a pause, and the notes of other clients, from the annotations.
 pub(super) fn remove_requests(metadata: &mut Value) {
     if let Some(annotations) = metadata.get_mut("annotations").and_then(Value::as_object_mut) {
-        let omitted = [
-            DECLARED_IN,
-            LAST_APPLIED,
-            CHECK_REQUESTED_AT,
-            RETRY_REQUESTED_AT,
-            MIGRATION_REQUESTED_AT,
-            ROLLBACK,
-        ];
+        let omitted = [DECLARED_IN, LAST_APPLIED];
         annotations.retain(|name, _| !omitted.contains(&name.as_str()) && !is_user_request(name));
     }
     if let Some(fields) = metadata.as_object_mut() {

@@ -53,7 +53,7 @@ impl Updater {
 
     pub(crate) async fn run(self, stop: CancellationToken) {
         let mut searches = BTreeMap::new();
-        stop.run_until_cancelled(async {
+        stop.run_until_cancelled(Box::pin(async {
             loop {
                 let watch = self.store.watch(Query::of("App"), None).ok();
                 self.search_all(&mut searches).await;
@@ -63,7 +63,7 @@ impl Updater {
                     () = self.store.clock().sleep(TICK) => {}
                 }
             }
-        })
+        }))
         .await;
     }
 

@@ -1,5 +1,4 @@
 //! Twenty real apps with the policy `Auto` find a tag that was pushed again, and are updated in one night.
-#![expect(clippy::print_stdout, reason = "reports how long the updates took")]
 
 use std::time::{Duration, Instant};
 

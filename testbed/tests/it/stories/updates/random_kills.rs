@@ -1,5 +1,4 @@
 //! The server process is killed at random moments of updates, failing updates and rollbacks on real Docker.
-#![expect(clippy::print_stdout, reason = "reports in which phases the kills happened")]
 
 use std::collections::BTreeMap;
 use std::time::{Duration, Instant};

@@ -1,5 +1,4 @@
 //! Updates and rollbacks of an app with data, on real Docker with a real registry.
-#![expect(clippy::print_stdout, reason = "reports how long the page was away")]
 
 use std::sync::Arc;
 use std::sync::atomic::{AtomicBool, Ordering};
