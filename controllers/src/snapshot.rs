@@ -22,6 +22,7 @@ use hearth_engine::controller::{
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteOptions};
 use hearth_kinds::{App, Snapshot};
+use hearth_meta::labels::ROLLBACK;
 use hearth_meta::{ObjectRef, Progress, Reason, Time, Unit};
 
 use crate::errors::{step_error, unavailable};
@@ -40,7 +41,7 @@ pub struct SnapshotController {
 #[derive(Default)]
 pub struct SnapshotObservation {
     state: Option<SnapshotState>,
-    /// Whether an update or rollback of the App is running.
+    /// Whether an update or rollback of the App is running, or a rollback is requested.
     is_app_updating: bool,
     /// Whether it is for the data that this update or rollback began with.
     is_starting_point: bool,
@@ -92,6 +93,13 @@ impl SnapshotController {
     }
 }
 
+/// After a crash, the status may not show yet that the rollback has begun.
+fn awaits_rollback(app: &App) -> bool {
+    let request = app.metadata.annotations.as_ref().and_then(|annotations| annotations.get(ROLLBACK));
+    request.is_some()
+        && request != app.status.as_ref().and_then(|status| status.observed_requests.get(ROLLBACK))
+}
+
 #[async_trait]
 impl Controller for SnapshotController {
     type Kind = Snapshot;
@@ -116,8 +124,9 @@ impl Controller for SnapshotController {
                 snapshot.spec()["restoreFrom"].as_str().map(|name| Key::new("Snapshot", namespace, name)),
             )
         };
-        let apps =
-            Watch::new("App", of_app).if_changed(|old, new| old.status()["update"] != new.status()["update"]);
+        let apps = Watch::new("App", of_app).if_changed(|old, new| {
+            ["update", "observedRequests"].iter().any(|field| old.status()[field] != new.status()[field])
+        });
         Watches { owned: Vec::new(), related: vec![apps, Watch::new("Snapshot", source)] }
     }
 
@@ -155,7 +164,8 @@ impl Controller for SnapshotController {
         // The App learns that its data was restored only from the Snapshot of the restore.
         let is_restore = desired.object.spec.restore_from.is_some();
         needed_by.extend(update.filter(|_| is_restore || is_starting_point).map(|_| app_key.reference()));
-        Ok(SnapshotObservation { state, is_app_updating: update.is_some(), is_starting_point, needed_by })
+        let is_app_updating = update.is_some() || app.as_deref().is_some_and(awaits_rollback);
+        Ok(SnapshotObservation { state, is_app_updating, is_starting_point, needed_by })
     }
 
     fn diff(&self, desired: &Desired<Snapshot>, observed: &SnapshotObservation) -> Comparison {
