@@ -50,16 +50,6 @@ steps:
         mainService: web
         compose: |
           services:
-            web: { image: "postgres:16", environment: { POSTGRES_PASSWORD: secret }, volumes: ["./db:/var/lib/postgresql/data"] }
-  - settle
-  - apply:
-      apiVersion: hearth.dev/v1
-      kind: App
-      metadata: { name: blog }
-      spec:
-        mainService: web
-        compose: |
-          services:
             web: { image: "postgres:17", volumes: ["./db:/var/lib/postgresql/data"] }
             db: { image: mariadb, restart: always }
             proxy: { image: nginx, restart: always, cap_drop: [ALL] }

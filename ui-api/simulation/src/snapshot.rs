@@ -25,6 +25,8 @@ const VOLATILE_OBJECT_FIELDS: &[&str] = &[
     "exitCode",
     "recentDeaths",
     "downtimeSeconds",
+    // A failed search for updates is repeated after an hour, or after a restart.
+    "updateCheck",
     "hearth.dev/lineage",
 ];
 /// Replaces the UID of an object that no longer exists.

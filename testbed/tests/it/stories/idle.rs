@@ -20,6 +20,8 @@ async fn idle_server_writes_nothing(server: &TestServer) {
     server.cli(&["stop", "app/page"]).await;
     server.wait_until_ready("page").await;
     server.wait_until_served("trio").await;
+    // Searches for updates now. While the clock jumps, the search would time out and report that.
+    server.cli(&["upgrade"]).await;
     server.wait_until_idle().await;
 
     server.machine.start_recording().await;

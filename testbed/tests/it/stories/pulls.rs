@@ -58,6 +58,7 @@ async fn hanging_pulls_do_not_block_other_apps(server: &TestServer) {
 fn fake_stalled_update_fails_and_keeps_app_running() {
     on_fake(async |server| {
         server.install(&web_app(server, "page").await).await;
+        server.machine.move_tag(&server.machine.image("web:1").await, "web:2").await;
         server.machine.fake().unwrap().hang(Op::PullImage);
         let upgrade = server.try_cli(&["upgrade", "page", "--yes"]);
         let error = async || {
