@@ -1,6 +1,6 @@
 //! Requests for the manifests of one repository, with the sign-in that its registry asks for.
 //!
-//! Whatever is not a clear answer of a registry, such as a redirect, is [`BackendError::Unavailable`].
+//! An unclear answer of a registry, such as a redirect, is [`BackendError::Unavailable`].
 
 use std::fmt::Display;
 use std::net::Ipv4Addr;
