@@ -121,11 +121,7 @@ export const details = {
     paused: 'paused its repairs',
     resumed: 'resumed its repairs',
     requests: {
-      'hearth.dev/rollback': 'had it put back',
-      'hearth.dev/migration-requested-at': 'agreed to convert its database',
-      'hearth.dev/retry-requested-at': 'asked for an update',
       'hearth.dev/pull-requested-at': 'asked for an update',
-      'hearth.dev/check-requested-at': 'looked for a new version',
       'hearth.dev/retry-requested-at': 'tried an update again',
       'hearth.dev/migration-requested-at': 'allowed the conversion of a database',
       'hearth.dev/rollback': 'asked for an earlier version',
