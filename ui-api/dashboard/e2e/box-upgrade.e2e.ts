@@ -44,6 +44,8 @@ test('upgrade, downgrade, removal and purge keep all files', LONG, ({ launchOpti
     expect((await heartbeat(server)).version).not.toBe('2.0.0');
     await changeVersion(home, 'removed and installed again', async () => {
       await server.run('apt-get remove --yes hearth; ! docker container inspect hearth-server');
+      // Debian's runc takes over the containers that Hearth's has started.
+      await server.run(`test ! -L /usr/local/sbin/runc; docker exec ${containersOf('diary')} true`);
       await server.install(home.deb);
     });
     await purgeAndInstall(home);

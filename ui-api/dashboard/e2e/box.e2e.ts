@@ -15,6 +15,7 @@ import {
   withInstalledHome,
 } from './box-home';
 import { probeFromApp, probeFromServer } from './box-isolation';
+import { probeRunc } from './box-runc';
 import { expect, test } from './browser';
 import { DASHBOARD, eventually, expectSignInRequired } from './household';
 import { HAS_REAL_MACHINE } from './real-machine';
@@ -30,6 +31,7 @@ test('the package installs, isolates and heals', QUICK, ({ launchOptions }) =>
     const { server } = home;
     await test.step('an app is isolated', () => probeFromApp(server));
     await test.step('the server is isolated', () => probeFromServer(server));
+    await test.step('runc follows no link in /dev', () => probeRunc(server));
     await disturbAgent(home, 'agent restarted', 'systemctl restart hearth-agent');
     await disturbAgent(home, 'agent killed', `kill -KILL ${AGENT_PID}`);
     await heals(home, "app's container removed", () => server.run(`docker rm --force ${containersOf('diary')}`));
