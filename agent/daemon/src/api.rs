@@ -1,4 +1,4 @@
-//! The API on the agent's socket.
+//! The API on the agent's sockets.
 
 use std::sync::Arc;
 

@@ -82,6 +82,11 @@ impl Config {
         self.run_dir.join(hearth_agent_client::SOCKET_NAME)
     }
 
+    /// For what only root may do. It is not in the runtime directory, which the server's container mounts.
+    pub fn root_socket(&self) -> PathBuf {
+        self.agent_dir().join("root.sock")
+    }
+
     pub fn gate_socket(&self) -> PathBuf {
         self.run_dir.join("docker.sock")
     }

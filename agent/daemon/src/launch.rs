@@ -142,5 +142,5 @@ async fn ensure_server(
 
 /// Whether a server accepts requests.
 pub async fn is_server_ready(config: &Config) -> bool {
-    probe::status(&config.server_dir().join("hearth.sock"), "/readyz").await == Some(200)
+    probe::status_without_link(&config.server_dir().join("hearth.sock"), "/readyz").await == Some(200)
 }

@@ -1,8 +1,12 @@
 //! Asks an HTTP server on a UNIX socket whether it is alive.
 
+use std::fs::File;
+use std::os::fd::AsRawFd;
+use std::os::unix::fs::FileTypeExt;
 use std::path::Path;
 use std::time::Duration;
 
+use rustix::fs::{Mode, OFlags};
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::UnixStream;
 
@@ -19,4 +23,12 @@ pub(crate) async fn status(socket: &Path, path: &str) -> Option<u16> {
         str::from_utf8(&start).ok()?.strip_prefix("HTTP/1.1 ")?.parse().ok()
     };
     tokio::time::timeout(TIMEOUT, exchange).await.ok()?
+}
+
+/// Like [`status`], for a socket that the server could replace with a link to any other one of the machine.
+pub(crate) async fn status_without_link(socket: &Path, path: &str) -> Option<u16> {
+    let flags = OFlags::PATH | OFlags::NOFOLLOW | OFlags::CLOEXEC;
+    let file = File::from(rustix::fs::open(socket, flags, Mode::empty()).ok()?);
+    file.metadata().ok().filter(|found| found.file_type().is_socket())?;
+    status(Path::new(&format!("/proc/self/fd/{}", file.as_raw_fd())), path).await
 }

@@ -7,6 +7,7 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
+use crate::api::Peer;
 use crate::systemd::Notifier;
 use crate::{Agent, Backends, Config, api, gate, socket, upgrade};
 
@@ -45,7 +46,9 @@ async fn serve(config: Config) -> anyhow::Result<()> {
 
     tasks.spawn(agent.mirror.clone().run(stop.clone()));
     let listener = socket::bind(&config.agent_socket(), config.account.gid)?;
-    tasks.spawn(api::serve(api::router(agent.clone()), listener, stop.clone()));
+    tasks.spawn(api::serve(api::router(agent.clone()), listener, Peer::Server, stop.clone()));
+    let listener = socket::bind(&config.root_socket(), rustix::process::getegid().as_raw())?;
+    tasks.spawn(api::serve(api::router(agent.clone()), listener, Peer::Root, stop.clone()));
     let listener = socket::bind(&config.gate_socket(), config.account.gid)?;
     tasks.spawn(gate::serve(agent.clone(), listener, stop.clone()));
 

@@ -43,6 +43,7 @@ use hearth_backends::archive::Archive;
 use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, MountedFiles, Volumes};
 use rustix::fs::{FlockOperation, Mode};
 
+pub use deletion::remove_tree;
 use directory::Directory;
 use error::{ReadResultExt, WriteResultExt};
 use marker::Marker;

@@ -8,7 +8,7 @@ use std::time::Duration;
 use anyhow::anyhow;
 use clap::{Args, Subcommand};
 use hearth_agent::{Account, Config};
-use hearth_agent_client::{Client, SOCKET_NAME};
+use hearth_agent_client::Client;
 use hearth_server::serve::ServeOptions;
 
 use super::exit::{Exit, Failure, Outcome};
@@ -91,6 +91,11 @@ impl Agent {
             log: settings.log,
         })
     }
+
+    fn client(&self) -> Result<Client, Failure> {
+        let config = self.config().map_err(|error| Failure::new(Exit::Rejected, format!("{error:#}")))?;
+        Ok(Client::new(config.root_socket()))
+    }
 }
 
 async fn recovery_page(args: &Agent) -> Outcome {
@@ -111,15 +116,16 @@ pub(crate) fn serve(args: &Agent) -> ExitCode {
 }
 
 pub(crate) async fn run(args: Agent, out: &Output) -> Outcome {
-    let client = Client::new(args.run_dir.join(SOCKET_NAME));
-    match args.command {
+    match &args.command {
         Some(AgentCommand::RecoveryPage) => recovery_page(&args).await,
-        Some(AgentCommand::Status) => mirror::status(&client, out).await,
-        Some(AgentCommand::Adopt) => mirror::adopt(&client, out).await,
-        Some(AgentCommand::Approve(args)) => approve::approve(&args, &client, out).await,
-        Some(AgentCommand::Approver(args)) => approve::change_approver(&args, &client, out).await,
-        Some(AgentCommand::Prune) => mirror::prune(&client, out).await,
-        Some(AgentCommand::Upgrade(ref command)) => upgrade::run(&args, command, out)
+        Some(AgentCommand::Status) => mirror::status(&args.client()?, out).await,
+        Some(AgentCommand::Adopt) => mirror::adopt(&args.client()?, out).await,
+        Some(AgentCommand::Approve(command)) => approve::approve(command, &args.client()?, out).await,
+        Some(AgentCommand::Approver(command)) => {
+            approve::change_approver(command, &args.client()?, out).await
+        }
+        Some(AgentCommand::Prune) => mirror::prune(&args.client()?, out).await,
+        Some(AgentCommand::Upgrade(command)) => upgrade::run(&args, command, out)
             .await
             .map_err(|error| Failure::new(Exit::Rejected, format!("{error:#}"))),
         None => Err(Failure::usage("`hearth agent` cannot run inside another command")),

@@ -13,44 +13,38 @@ use tokio::sync::{OwnedSemaphorePermit, Semaphore};
 use tokio_util::sync::CancellationToken;
 use tower::ServiceExt;
 
-/// More than all controllers use together, and fewer than the agent has file descriptors.
+/// For each socket. More than all controllers use together, and fewer than the agent has file descriptors.
 const MAX_CONNECTIONS: u32 = 256;
 /// How long a stopping agent waits for open requests. The next agent completes what is cut off.
 const DRAIN_TIMEOUT: Duration = Duration::from_secs(10);
 const ACCEPT_RETRY: Duration = Duration::from_millis(100);
 
-/// The process that sent a request. Every request has it as an extension.
-#[derive(Clone, Copy, Debug)]
-pub struct Peer {
-    is_root: bool,
+/// Who can reach a socket. Every request has it as an extension.
+///
+/// The caller's credentials would not tell: root in an app's container has the same user ID as root, and a process ID
+/// can be reused before it is looked up.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Peer {
+    Server,
+    /// Root of the machine itself, on a socket that no container mounts.
+    Root,
 }
 
 impl Peer {
-    fn of(stream: &UnixStream) -> Self {
-        // Root in an app's container has the same user ID, and the server could pass it the socket's directory.
-        let namespace = |process: &str| std::fs::read_link(format!("/proc/{process}/ns/pid")).ok();
-        let root = stream.peer_cred().ok().filter(|peer| peer.uid() == 0);
-        let theirs = root.and_then(|peer| namespace(&peer.pid()?.to_string()));
-        Self { is_root: theirs.is_some() && theirs == namespace("self") }
-    }
-
-    /// Admits only root of the machine itself.
     pub fn require_root(self) -> Result<(), BackendError> {
         let refusal = || BackendError::Rejected("only root at the machine may do this; use sudo".into());
-        self.is_root.then_some(()).ok_or_else(refusal)
+        (self == Self::Root).then_some(()).ok_or_else(refusal)
     }
 }
 
 /// Serves until `stop`, then waits for open requests.
-pub async fn serve(router: Router, listener: UnixListener, stop: CancellationToken) {
+pub async fn serve(router: Router, listener: UnixListener, peer: Peer, stop: CancellationToken) {
     let slots = Arc::new(Semaphore::new(MAX_CONNECTIONS as usize));
     while let Some(accepted) = stop.run_until_cancelled(listener.accept()).await {
         match accepted {
             Ok((stream, _)) => {
-                // A server that holds every slot cannot lock root out.
-                let (peer, slot) = (Peer::of(&stream), slots.clone().try_acquire_owned().ok());
-                if slot.is_some() || peer.is_root {
-                    tokio::spawn(serve_connection(router.clone(), stream, peer, slot.map(Arc::new)));
+                if let Ok(slot) = slots.clone().try_acquire_owned() {
+                    tokio::spawn(serve_connection(router.clone(), stream, peer, Arc::new(slot)));
                 }
             }
             Err(error) => {
@@ -65,12 +59,7 @@ pub async fn serve(router: Router, listener: UnixListener, stop: CancellationTok
     }
 }
 
-async fn serve_connection(
-    router: Router,
-    stream: UnixStream,
-    peer: Peer,
-    slot: Option<Arc<OwnedSemaphorePermit>>,
-) {
+async fn serve_connection(router: Router, stream: UnixStream, peer: Peer, slot: Arc<OwnedSemaphorePermit>) {
     let service = hyper::service::service_fn(move |mut request: hyper::Request<Incoming>| {
         request.extensions_mut().insert(peer);
         let (router, slot) = (router.clone(), slot.clone());

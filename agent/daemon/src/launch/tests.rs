@@ -11,7 +11,7 @@ use hearth_docker::system::{ServerContainer, ServerState};
 use rustix::fs::{CWD, Mode};
 
 use super::images::{self, ImageIds, PROTOCOL_LABEL};
-use super::{container, directories, ensure_server, kubeconfig};
+use super::{container, directories, ensure_server, is_server_ready, kubeconfig};
 use crate::Config;
 
 const HOSTILE: &str =
@@ -26,6 +26,18 @@ fn prepared() -> (tempfile::TempDir, Config) {
 
 fn ids(server: &str) -> ImageIds {
     ImageIds { server: server.into(), caddy: String::new() }
+}
+
+#[tokio::test]
+async fn probe_of_server_follows_no_link() {
+    let (folder, config) = prepared();
+    let (other, own) = (folder.path().join("other.sock"), config.server_dir().join("hearth.sock"));
+    let listener = tokio::net::UnixListener::bind(&other).unwrap();
+    tokio::spawn(axum::serve(listener, axum::Router::new().fallback(async || "ok")).into_future());
+    symlink(&other, &own).unwrap();
+    assert!(!is_server_ready(&config).await);
+    fs::rename(other, own).unwrap();
+    assert!(is_server_ready(&config).await);
 }
 
 #[test]

@@ -1,7 +1,8 @@
 //! Copies the stores of agent and server, and puts the copies back. No process may have them open.
 //!
 //! The server controls its directory. So only fixed names directly in it are used, links are never followed, and root
-//! parses none of the files. Putting back only renames, which needs no free space.
+//! parses none of the files. Putting back only renames, which needs no free space. What is set aside may be a
+//! directory of any depth.
 
 use std::fs::{self, File};
 use std::io::{self, Read};
@@ -10,6 +11,7 @@ use std::path::Path;
 
 use anyhow::{Context, Result, ensure};
 use hearth_engine::private_file;
+use hearth_linux::volumes::remove_tree;
 use rustix::fs::{Mode, OFlags};
 
 use super::directory::{Directory, ensure_directory, if_exists, sync};
@@ -35,7 +37,7 @@ impl Directory {
     }
 
     pub(super) fn copy_stores(&self) -> Result<()> {
-        if_exists(fs::remove_dir_all(self.join(BEFORE)))?;
+        remove_tree(&self.join(BEFORE))?;
         for store in STORES {
             let (from, to) = (self.data_dir.join(store), self.join(BEFORE).join(store));
             ensure_directory(&to)?;
@@ -76,7 +78,7 @@ impl Directory {
         move_stores(&self.join(BEFORE), &self.data_dir)?;
         let aside = self.join(BEFORE).join(REPLACED);
         if aside.try_exists()? {
-            if_exists(fs::remove_dir_all(self.join(REPLACED)))?;
+            remove_tree(&self.join(REPLACED))?;
             fs::rename(aside, self.join(REPLACED))?;
         }
         Ok(())

@@ -2,6 +2,7 @@
 
 use std::cell::Cell;
 use std::fs::{self, File};
+use std::os::fd::OwnedFd;
 use std::os::unix::fs::symlink;
 use std::path::{Path, PathBuf};
 use std::time::Duration;
@@ -171,6 +172,27 @@ async fn root_can_retry_or_force_held_version() {
         super::retry(fixture.root.path(), force).unwrap();
     }
     fixture.expect_start(Mode::Current, "new").await;
+}
+
+#[tokio::test]
+async fn deep_directory_of_server_does_not_prevent_return() {
+    use rustix::fs::{Mode as FileMode, OFlags, mkdirat, openat};
+    use rustix::process::{Resource, getrlimit};
+
+    let fixture = Fixture::new("new").await;
+    // Deeper than the process can have open directories.
+    let depth = getrlimit(Resource::Nofile).current.unwrap_or(u64::MAX).min(25_000);
+    for levels in [depth, 0] {
+        fixture.expect_start(Mode::Trial, "new").await;
+        let mut parent: OwnedFd = File::open(fixture.path("server")).unwrap().into();
+        for _ in 0..levels {
+            mkdirat(&parent, "store.db-journal", FileMode::RWXU).unwrap();
+            parent = openat(&parent, "store.db-journal", OFlags::DIRECTORY, FileMode::empty()).unwrap();
+        }
+        fixture.record(&Decision::Failed("broken".into()));
+        fixture.expect_start(Mode::Current, "old").await;
+        super::retry(fixture.root.path(), false).unwrap();
+    }
 }
 
 #[tokio::test]

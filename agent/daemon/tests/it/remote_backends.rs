@@ -10,7 +10,9 @@ use std::time::Duration;
 
 use futures::{StreamExt, stream};
 use hearth_agent::{Agent, Backends, Config, api, socket};
+use hearth_agent_client::approvals::{APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange};
 use hearth_agent_client::calls::{CHANGE_PATH, Change, NewDataDir};
+use hearth_agent_client::mirror::messages::{ADOPT, PRUNE};
 use hearth_agent_client::{Client, MAX_BODY_BYTES, is_agent_away};
 use hearth_backends::archive::{Archive, empty_directory};
 use hearth_backends::contract::host::HostFixture;
@@ -20,6 +22,7 @@ use hearth_backends::{BackendError, FileSystems, Host, Volumes, contract};
 use hearth_engine::SystemClock;
 use hearth_fake::{Latency, Machine, Op};
 use hearth_kinds::permissions::Protocol;
+use serde_json::json;
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::UnixStream;
@@ -46,7 +49,7 @@ async fn serve(folder: &Path, volumes: Option<Arc<hearth_linux::LinuxVolumes>>) 
     let mut agent = Agent::open(config.clone(), backends.clone()).await.unwrap();
     Arc::get_mut(&mut agent).unwrap().backends = backends;
     let listener = socket::bind(&config.agent_socket(), config.account.gid).unwrap();
-    tokio::spawn(api::serve(api::router(agent), listener, CancellationToken::new()));
+    tokio::spawn(api::serve(api::router(agent), listener, api::Peer::Server, CancellationToken::new()));
     Served { client: Client::new(config.agent_socket()), machine }
 }
 
@@ -168,6 +171,20 @@ async fn refuses_other_protocol_and_oversized_body() {
         let mut response = String::new();
         send_change(folder.path(), headers, body).await.read_to_string(&mut response).await.unwrap();
         assert!(response.contains(expected), "{response}");
+    }
+}
+
+#[tokio::test]
+async fn socket_of_server_refuses_calls_for_root() {
+    let folder = TempDir::new().unwrap();
+    let Served { client, .. } = serve(folder.path(), None).await;
+    let approver = json!(ApproverChange { name: "anna".into(), password: None });
+    let approval = json!(Approval { grants: Vec::new(), password: None });
+    for (path, body) in
+        [(ADOPT, json!(())), (PRUNE, json!(())), (APPROVER_PATH, approver), (APPROVE_PATH, approval)]
+    {
+        let error = client.post::<_, ()>(path, &body).await.unwrap_err();
+        assert!(error.to_string().contains("only root"), "{path}: {error}");
     }
 }
 

@@ -5,6 +5,8 @@
 
 use std::ffi::{CStr, CString};
 use std::os::fd::OwnedFd;
+use std::os::unix::ffi::OsStrExt;
+use std::path::Path;
 
 use hearth_backends::BackendError;
 use rustix::fs::{AtFlags, FileType, Mode, OFlags, RenameFlags, ResolveFlags};
@@ -58,6 +60,18 @@ fn purge(parent: &Directory, prefix: &str) -> Result<(), BackendError> {
         }
     }
     Ok(())
+}
+
+/// Deletes a tree with untrusted content, if it exists. Its parents must be trusted.
+pub fn remove_tree(path: &Path) -> Result<(), BackendError> {
+    let name = path.file_name().and_then(|name| CString::new(name.as_bytes()).ok());
+    let (Some(parent), Some(name)) = (path.parent(), name) else {
+        return Err(BackendError::Rejected(format!("{} cannot be deleted", path.display())));
+    };
+    match Directory::open_root(parent) {
+        Err(Errno::NOENT) => Ok(()),
+        opened => delete(&opened.map_write_error("delete files in", parent)?, &name),
+    }
 }
 
 /// Deletes a file or a directory with its contents. Two processes may do so at once.

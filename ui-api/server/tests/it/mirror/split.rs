@@ -42,7 +42,7 @@ impl Host {
         let listener = socket::bind(&self.config.agent_socket(), self.config.account.gid).unwrap();
         let (stop, mut tasks) = (CancellationToken::new(), JoinSet::new());
         tasks.spawn(agent.mirror.clone().run(stop.clone()));
-        tasks.spawn(api::serve(api::router(agent.clone()), listener, stop.clone()));
+        tasks.spawn(api::serve(api::router(agent.clone()), listener, api::Peer::Server, stop.clone()));
         Process { store: agent.store.clone(), mirror: agent.mirror.clone(), stop, tasks }
     }
 
