@@ -6,7 +6,7 @@
 //! - **Never** takes or restores a Snapshot twice, since the data is newer by then, and never deletes one that a
 //!   running update or restore needs. A copy that has lost its object is kept until it expires.
 //! - **When a copy fails** `status.failure` says why, and the app can run again. A restore is retried until it
-//!   succeeds, unless its source is absent or damaged, or the disk is too small for a rollback on request.
+//!   succeeds, unless its source is absent or damaged, or a rollback on request fails before it has changed any data.
 
 use std::sync::Arc;
 
@@ -68,15 +68,25 @@ impl SnapshotController {
             taken_at: Time(desired.now),
         };
         loop {
-            match self.snapshots.create(&new).await.map_err(step_error)? {
-                Creation::Running(copied) => (cx.progress)(progress(&new, copied)),
-                Creation::Complete => return Ok(()),
-                Creation::NoSpace(estimate) => {
+            match self.snapshots.create(&new).await {
+                Ok(Creation::Running(copied)) => (cx.progress)(progress(&new, copied)),
+                Ok(Creation::Complete) => return Ok(()),
+                Ok(Creation::NoSpace(estimate)) => {
                     return Err(StepError::new(Reason::DiskFull, estimate.shortage().unwrap_or_default()));
                 }
-                Creation::SourceUnusable(why) => return Err(StepError::new(Reason::DataMissing, why)),
+                Ok(Creation::SourceUnusable(why)) => return Err(StepError::new(Reason::DataMissing, why)),
+                Err(error) => return Err(self.classify_failure(&new, step_error(error)).await),
             }
         }
+    }
+
+    /// A restore that has left nothing on the disk has changed no data. Only then may it be given up.
+    async fn classify_failure(&self, new: &NewSnapshot, error: StepError) -> StepError {
+        let is_refused_restore = new.restore_from.is_some() && error.reason == Reason::StepFailed;
+        if is_refused_restore && self.snapshots.inspect(&new.id).await == Ok(None) {
+            return StepError::new(Reason::DataNotWritable, error.message);
+        }
+        error
     }
 
     fn has_expired(&self, copy: &ObservedSnapshot) -> bool {

@@ -112,7 +112,7 @@ impl SnapshotStep {
         match (self, reason) {
             (Self::Copy, Reason::StepFailed | Reason::DiskFull)
             | (Self::Restore { .. }, Reason::DataMissing) => true,
-            (Self::Restore { .. }, Reason::DiskFull) => is_starting_point,
+            (Self::Restore { .. }, Reason::DiskFull | Reason::DataNotWritable) => is_starting_point,
             _ => false,
         }
     }

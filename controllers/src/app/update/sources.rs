@@ -177,7 +177,14 @@ fn still_granted(mut kept: Permissions, now: &Permissions) -> Permissions {
     };
     let folder = |kept: FolderGrant| {
         let mut grants = now.folders.iter().filter(|now| now.folder == kept.folder).peekable();
-        grants.peek()?;
+        if grants.peek().is_none() {
+            // Without the folder that replaced it, what people save there would be lost with the container.
+            return now
+                .folders
+                .iter()
+                .find(|now| (&now.service, &now.path) == (&kept.service, &kept.path))
+                .cloned();
+        }
         let is_read_only = grants.all(|now| now.access == FolderAccess::Read);
         Some(if is_read_only { FolderGrant { access: FolderAccess::Read, ..kept } } else { kept })
     };
@@ -191,5 +198,25 @@ fn still_granted(mut kept: Permissions, now: &Permissions) -> Permissions {
         capabilities: kept.capabilities,
         host_network: kept.host_network && now.host_network,
         apps: now.apps.clone(),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::still_granted;
+
+    #[test]
+    fn earlier_version_gets_folder_that_replaced_its_own() {
+        let grant = |folder: &str, path: &str| json!({ "folder": folder, "path": path, "access": "Write" });
+        let with = |folders: Value| serde_json::from_value(json!({ "folders": folders })).unwrap();
+        for (now, expected) in [
+            (json!([grant("pictures", "/upload")]), json!([grant("pictures", "/upload")])),
+            (json!([grant("photos", "/library")]), json!([grant("photos", "/upload")])),
+            (json!([grant("pictures", "/library")]), json!([])),
+        ] {
+            assert_eq!(still_granted(with(json!([grant("photos", "/upload")])), &with(now)), with(expected));
+        }
     }
 }

@@ -314,6 +314,11 @@ fn snapshot_name(desired: &Desired<App>, observed: &AppObservation, purpose: &st
     format!("{}-{}-{purpose}", dns_label(desired.name(), MAX_APP_NAME), observed.updates.journal.transactions)
 }
 
+/// The number in a [`snapshot_name`].
+pub(super) fn transaction_number(snapshot: &Snapshot) -> Option<u64> {
+    snapshot.name().rsplit('-').nth(1)?.parse().ok()
+}
+
 /// The Snapshot for the data that the transaction began with.
 fn own_snapshot(transaction: &Transaction, desired: &Desired<App>) -> Snapshot {
     new_snapshot(transaction.snapshot.as_deref().unwrap_or_default(), &transaction.from, desired)

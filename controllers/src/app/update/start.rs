@@ -10,7 +10,7 @@ use super::data::{snapshot_for_rollback, state_paths};
 use super::images::has_lost_image_for_good;
 use super::journal::{Journal, Transaction};
 use super::machine::{Cancellation, Event, Stage, advance};
-use super::stages::has_lost_snapshot;
+use super::stages::{has_lost_snapshot, transaction_number};
 use crate::app::observe::AppObservation;
 use crate::typed::ResourceExt;
 
@@ -39,11 +39,10 @@ pub(super) fn begin(desired: &Desired<App>, observed: &AppObservation) -> Option
     if let Some(Err(refusal)) = rollback.map(|request| aim_rollback(&mut transaction, &request, observed)) {
         return Some(advance(journal, transaction, Event::Failed(refusal), desired.now));
     }
-    Some(Journal {
-        transaction: Some(transaction),
-        transactions: journal.transactions + 1,
-        ..journal.clone()
-    })
+    // The journal may have been deleted. An old Snapshot with the same name would be taken for the new copy.
+    let used = observed.children.snapshots.iter().filter_map(|snapshot| transaction_number(snapshot));
+    let transactions = used.fold(journal.transactions, u64::max).saturating_add(1);
+    Some(Journal { transaction: Some(transaction), transactions, ..journal.clone() })
 }
 
 /// Sets the version and the data that a rollback returns to.
@@ -91,7 +90,10 @@ pub(super) fn cancellation(
     let requests = observed.updates.journal.open_requests(&desired.object);
     let new_rollback =
         requests.get(ROLLBACK).filter(|request| transaction.requests.get(ROLLBACK) != Some(request));
-    let is_possible = |request: &String| aim_rollback(&mut transaction.clone(), request, observed).is_ok();
+    let is_possible = |request: &String| {
+        aim_rollback(&mut transaction.clone(), request, observed).is_ok()
+            && (transaction.stage != Stage::Reverting || names_other_data(transaction, request, observed))
+    };
     let declared = observed.updates.declared.as_ref();
     let is_edited = declared.is_some_and(|declared| declared.version.source != transaction.declared.source);
     match transaction.stage {
@@ -106,4 +108,11 @@ pub(super) fn cancellation(
         Stage::Pulling if requests != transaction.requests => Some(Cancellation::Edited),
         _ => None,
     }
+}
+
+/// Whether a rollback says what to do without the transaction's own Snapshot. Any other would fail after the
+/// transaction was dropped, and so open the failed version, or restore older data that nobody asked for.
+fn names_other_data(transaction: &Transaction, request: &str, observed: &AppObservation) -> bool {
+    let RollbackRequest { target, keep_data } = RollbackRequest::parse(request);
+    keep_data || observed.children.snapshot(&target).is_some() && transaction.snapshot != Some(target)
 }

@@ -23,6 +23,9 @@ pub(in crate::app) struct Version {
     pub(in crate::app) revision: Option<String>,
     /// By service.
     pub(super) images: BTreeMap<String, ServiceImage>,
+    /// Services with data that earlier versions had, as they last ran. Their data is kept, and they may be added again.
+    #[serde(skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) removed: BTreeMap<String, ServiceImage>,
     /// By the path of the Volume.
     pub(super) data: BTreeMap<String, DataClass>,
     /// The jobs that have completed on its data. They do not run again when that data is restored.
@@ -66,10 +69,10 @@ impl Version {
         let has_more =
             |one: &Self, other: &Self| one.images.keys().any(|name| !other.images.contains_key(name));
         let is_changed = |(service, image): (&String, &ServiceImage)| {
-            other
-                .images
-                .get(service)
-                .map_or_else(|| other.has_state_of(image), |other| other.reference != image.reference)
+            other.images.get(service).map_or_else(
+                || other.has_state_of(image) || other.has_left_data_for(service, image),
+                |other| other.reference != image.reference,
+            )
         };
         self.package_version != other.package_version
             || self.images.iter().any(is_changed)
@@ -78,6 +81,17 @@ impl Version {
 
     fn has_state_of(&self, service: &ServiceImage) -> bool {
         service.writes.iter().any(|path| self.data.get(path) == Some(&DataClass::State))
+    }
+
+    /// Whether an added service would run another image on the data of a removed one.
+    fn has_left_data_for(&self, service: &str, image: &ServiceImage) -> bool {
+        self.removed.iter().any(|(name, removed)| {
+            if name == service {
+                removed.reference != image.reference
+            } else {
+                removed.writes.iter().any(|path| image.writes.contains(path))
+            }
+        })
     }
 
     /// A service that would return to an image which the data of `before` was updated from.
@@ -117,13 +131,17 @@ impl Version {
             && self.changed_services(other).all(|name| !other.images.contains_key(name))
     }
 
-    /// Services whose reference is unchanged keep their image.
+    /// Services whose reference is unchanged keep their image, even if they were removed in between.
     pub(super) fn with_digests_of(mut self, other: &Self) -> Self {
+        let mut known = other.removed.clone();
+        known.extend(other.images.clone());
         for (service, image) in &mut self.images {
-            if let Some(same) = other.images.get(service).filter(|other| other.reference == image.reference) {
-                (image.digest, image.volumes) = (same.digest.clone(), same.volumes.clone());
+            if let Some(same) = known.remove(service).filter(|known| known.reference == image.reference) {
+                (image.digest, image.volumes) = (same.digest, same.volumes);
             }
         }
+        known.retain(|_, image| !image.writes.is_empty() || !image.volumes.is_empty());
+        self.removed = known;
         self.outgrown.clone_from(&other.outgrown);
         self
     }

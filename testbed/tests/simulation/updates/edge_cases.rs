@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use hearth_backends::BackendError;
+use hearth_backends::{BackendError, Volumes};
+use hearth_fake::Op;
 use hearth_fake::manual_changes::Behaviour;
 use hearth_meta::labels;
 use hearth_simulation::random::Random;
@@ -74,6 +75,27 @@ fn long_added_service_that_destroys_data_is_rolled_back() {
 }
 
 #[test]
+fn service_added_again_with_other_image_is_rolled_back() {
+    let (mut simulation, ledger) = installed(SEED);
+    let with_tool = |version| {
+        let mut more = services(OLD);
+        more["tool"] = more["db"].clone();
+        more["tool"]["image"] = image("web", version).into();
+        more["tool"]["volumes"] = json!(["./tool:/data"]);
+        manifest_of(&more)
+    };
+    // With the same image these are ordinary edits.
+    for app in [with_tool(OLD), manifest(OLD), with_tool(OLD), manifest(OLD)] {
+        leads_to(&mut simulation, &ledger, &app, OLD);
+    }
+    assert_eq!(last_update(&simulation), Value::Null);
+    let data = ledger.read(&simulation.machine, "tool");
+    leads_to(&mut simulation, &ledger, &with_tool(BROKEN), OLD);
+    assert_eq!(ledger.read(&simulation.machine, "tool"), data);
+    assert_eq!(last_update(&simulation)["phase"], "RolledBack");
+}
+
+#[test]
 fn long_state_that_new_version_calls_cache_is_restored() {
     let (mut simulation, ledger) = installed(SEED);
     let mut app = manifest(BROKEN);
@@ -123,6 +145,20 @@ fn rollback_on_full_disk_leaves_app_running() {
 }
 
 #[test]
+fn rollback_that_cannot_write_leaves_app_running() {
+    let (mut simulation, ledger) = updated();
+    simulation.faults = Box::new(|operation| match operation {
+        Operation::Call(Op::RestoreSnapshot, _) => {
+            Fault::Error(BackendError::Rejected("it is a mount point".into()))
+        }
+        _ => Fault::None,
+    });
+    let undo = undo(&simulation);
+    leads_to(&mut simulation, &ledger, &undo, NEW);
+    assert!(last_update(&simulation)["message"].as_str().unwrap().contains("mount point"));
+}
+
+#[test]
 fn long_rollback_to_damaged_snapshot_leaves_app_running() {
     let (mut simulation, ledger) = updated();
     simulation.machine.damage_snapshots();
@@ -131,11 +167,39 @@ fn long_rollback_to_damaged_snapshot_leaves_app_running() {
 }
 
 #[test]
-fn long_failed_update_with_damaged_snapshot_stays_closed() {
+fn failed_update_with_damaged_snapshot_stays_closed() {
     let (mut simulation, ledger) = about_to_fail();
     simulation.machine.damage_snapshots();
     simulation.settle();
     assert_eq!(ledger.visit(&simulation.machine), Ok(None));
+
+    // A plain rollback needs the same Snapshot.
+    let undo = undo(&simulation);
+    simulation.apply(&undo);
+    simulation.settle();
+    assert_eq!(last_update(&simulation)["phase"], "Restoring");
+
+    simulation.checker = None;
+    let keep_data = request(&simulation, labels::ROLLBACK, &format!("{},keep-data", ledger.first_revision));
+    simulation.apply(&keep_data);
+    simulation.settle();
+    assert_eq!(super::ledger::stored(&simulation)["status"]["revision"], ledger.first_revision);
+    assert!(simulation.machine.http_get("ledger.local").container.is_some());
+}
+
+#[test]
+fn update_after_loss_of_journal_takes_new_snapshot() {
+    let (mut simulation, ledger) = updated();
+    let (machine, instance) = (simulation.machine.clone(), ledger.directory("").instance);
+    let delete_journal = async move {
+        let mut files = machine.load_files(&instance).await?.unwrap();
+        files.remove(".hearth/updates.json").unwrap();
+        machine.save_files(&instance, &files).await
+    };
+    simulation.run_task(delete_journal).unwrap().unwrap();
+    simulation.engine().reconcile_all();
+    expect_version(&mut simulation, &ledger, NEW).unwrap();
+    leads_to(&mut simulation, &ledger, &manifest(BROKEN), NEW);
 }
 
 #[test]

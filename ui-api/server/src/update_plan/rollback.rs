@@ -5,7 +5,7 @@ use hearth_engine::controller::spec_hash;
 use hearth_kinds::app::{DataClass, RollbackRequest, UpdatePhase, UpdateTrigger};
 use hearth_kinds::{Revision, Snapshot};
 use hearth_meta::labels::ROLLBACK;
-use hearth_meta::{Problem, Timestamp};
+use hearth_meta::{Problem, Reason, Timestamp};
 use kube::ResourceExt;
 
 use super::{InstalledApp, RollbackOptions, RollbackPlan, VersionChange, image_changes, references};
@@ -49,6 +49,11 @@ fn try_plan(
                        may not understand";
         change.problems.push(Problem::new("keepData", message));
     }
+    if !options.keep_data && needs_lost_snapshot(installed, named) {
+        let message = "the data from before the update cannot be restored; unless you choose another snapshot, that \
+                       version can only run on what the failed one has left";
+        change.problems.push(Problem::new("keepData", message));
+    }
     let is_current = target == current && snapshot.is_none();
     if installed.unfinished_update().is_some() {
         change.notes.push("The update in progress is cancelled, and its changes are undone.".into());
@@ -64,6 +69,15 @@ fn try_plan(
     change.requests.insert(ROLLBACK.to_owned(), request.annotation(&now.to_string()));
     let data_from = snapshot.and_then(|snapshot| snapshot.status.as_ref()?.taken_at.clone());
     Ok(RollbackPlan { change, revision, is_current, snapshot: snapshot_name, data_from })
+}
+
+/// Whether a failed update cannot restore its Snapshot, and no other one is named.
+fn needs_lost_snapshot(installed: &InstalledApp, named: Option<&Snapshot>) -> bool {
+    installed.status.common.reason == Some(Reason::DataMissing)
+        && installed.unfinished_update().is_some_and(|update| {
+            update.phase == UpdatePhase::Restoring
+                && named.is_none_or(|named| named.metadata.name == update.snapshot)
+        })
 }
 
 /// The Snapshot or Revision that undoes the last update or rollback. Older data is restored only by its name.
@@ -88,4 +102,40 @@ fn choices(installed: &InstalledApp) -> String {
     let snapshots = installed.snapshots.iter().filter(|it| it.is_usable()).map(ResourceExt::name_any);
     let names: Vec<String> = snapshots.chain(installed.revisions.iter().map(ResourceExt::name_any)).collect();
     format!("choose a snapshot or a revision: {}", names.join(", "))
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_kinds::revision::RevisionSpec;
+    use hearth_kinds::{App, AppSpec, Revision};
+    use hearth_meta::Timestamp;
+    use serde_json::json;
+
+    use super::{InstalledApp, RollbackOptions, plan};
+
+    #[test]
+    fn rollback_after_lost_snapshot_needs_keep_data() {
+        let update = json!({
+            "phase": "Restoring", "trigger": "Manual", "fromRevision": "notes-a", "snapshot": "notes-1-before",
+            "startedAt": "2026-01-01T00:00:00Z",
+        });
+        let spec = json!({ "app": "notes", "number": 1, "composeDigest": "" });
+        let revision = Revision::new("notes-a", serde_json::from_value::<RevisionSpec>(spec).unwrap());
+        for (reason, keep_data, problems) in
+            [("DataMissing", false, 1), ("DataMissing", true, 0), ("Applying", false, 0)]
+        {
+            let installed = InstalledApp {
+                app: App::new("notes", AppSpec::default()),
+                status: serde_json::from_value(json!({ "reason": reason, "update": update })).unwrap(),
+                revisions: vec![revision.clone()],
+                snapshots: Vec::new(),
+            };
+            let options = RollbackOptions { keep_data, ..RollbackOptions::default() };
+            assert_eq!(
+                plan(&installed, &options, Timestamp::UNIX_EPOCH).change.problems.len(),
+                problems,
+                "{reason}"
+            );
+        }
+    }
 }
