@@ -1,6 +1,6 @@
 //! `hearth agent`: runs the agent, or talks to it as root.
 
-use std::io::Write;
+use std::io::{ErrorKind, Write};
 use std::path::PathBuf;
 use std::process::ExitCode;
 use std::time::Duration;
@@ -94,7 +94,12 @@ impl Agent {
 
     fn client(&self) -> Result<Client, Failure> {
         let config = self.config().map_err(|error| Failure::new(Exit::Rejected, format!("{error:#}")))?;
-        Ok(Client::new(config.root_socket()))
+        match config.root_socket().try_exists() {
+            Err(error) if error.kind() == ErrorKind::PermissionDenied => {
+                Err(Failure::new(Exit::Rejected, "only root at the machine may do this; use sudo"))
+            }
+            _ => Ok(Client::new(config.root_socket())),
+        }
     }
 }
 

@@ -81,6 +81,9 @@ async function expectServerCannotApprove(server: Box): Promise<void> {
     const attempt = `echo of the server | runuser -u hearth -- hearth agent ${command} 2>&1 || true`;
     expect(await server.run(attempt)).toContain('only root at the machine');
   }
+  // On the server's socket, not even user ID 0 counts as root.
+  const request = `--json '{"name":"mallory","password":"of the server"}' http://agent/v1/approvals/approver`;
+  expect(await server.run(`curl -sS --unix-socket /run/hearth/agent.sock ${request}`)).toContain('only root');
 }
 
 function expectStatus(server: Box, object: string, status: string): Promise<void> {
