@@ -4,6 +4,7 @@ import { applyApp, containersOf, timed, withInstalledHome } from './box-home';
 import { expect, test } from './browser';
 import { eventually } from './household';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from './real-machine';
+import { run } from './server';
 
 const IN_NOTES = `docker exec ${containersOf('notes')} sh -ec`;
 const WRITE =
@@ -40,8 +41,30 @@ test('an app is updated and rolled back with its data', { tag: ['@real', '@box',
       await server.run('hearth rollback notes --yes');
       expect(await read()).toBe(before);
     });
+    await timed('a tag is pushed again, found and installed', () => followTag(server));
   }),
 );
+
+/** The server's container cannot reach a registry on the loopback address, so it asks Docker through the gate. */
+async function followTag(server: Box): Promise<void> {
+  const latest = '127.0.0.1:5000/wiki:latest';
+  const push = (version: number) =>
+    server.run(`docker tag ${WEB_IMAGE}:${version} ${latest}; docker push ${latest}; docker rmi ${latest}`);
+  const settings = { version: '0.1', storage: { inmemory: {} }, http: { addr: '127.0.0.1:5000' } };
+  await server.copy(await run('which', ['docker-registry']), '/root/registry');
+  await server.run(
+    `echo '${JSON.stringify(settings)}' >/root/registry.yml; systemd-run /root/registry serve /root/registry.yml`,
+  );
+  await eventually(() => push(1));
+  await applyApp(server, 'wiki', { image: latest });
+  await server.run('hearth wait app/wiki');
+  const pulled = await server.run(`docker inspect --format {{.Id}} ${latest}`);
+  await push(2);
+  await server.run(`docker tag ${pulled} ${latest}; hearth upgrade`);
+  expect(await server.run("hearth get app/wiki -o 'jsonpath={.status.available}'")).toContain('sha256:');
+  await server.run('hearth upgrade wiki --yes');
+  expect(await server.run(`docker exec ${containersOf('wiki')} sh -c 'echo $SAMPLE_VERSION'`)).toBe('2');
+}
 
 function expectPhase(server: Box, phase: string): Promise<void> {
   return eventually(async () =>
