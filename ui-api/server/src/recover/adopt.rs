@@ -138,9 +138,7 @@ impl Adoption<'_> {
         let own = inventory.instances.iter().filter(|instance| instance.name == app.uid);
         uids.extend(own.flat_map(|instance| instance.unrecorded_volumes()));
         self.store.reserve_uids(uids).await.map_err(|error| error.to_string())?;
-        let restored = restore(self.store, app.record, &self.options).await?;
-        self.store.reserve_uids(restored.missing).await.map_err(|error| error.to_string())?;
-        Ok(restored.problems)
+        Ok(restore(self.store, app.record, &self.options).await?.problems)
     }
 
     async fn adopt_lineage(&self, lineage: &str) -> Result<(), String> {

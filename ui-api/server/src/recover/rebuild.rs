@@ -172,7 +172,6 @@ async fn write_store(
                 report.apps.push(qualified_name);
                 report.objects += restored.objects;
                 report.missing.extend(restored.problems);
-                store.reserve_uids(restored.missing).await.context("writing the new store")?;
             }
             Err(reason) => {
                 report.missing.push(format!("App {qualified_name}: {reason}"));

@@ -13,26 +13,26 @@ pub struct Restored {
     pub objects: usize,
     /// What was not restored, with the reasons.
     pub problems: Vec<String>,
-    /// Objects that were not restored. Their uids are reserved for when they are created again.
-    pub missing: Vec<(Key, String)>,
 }
 
-/// Restores an app with its dependents. Objects that exist already with the same uid count as restored.
+/// Restores an app with its dependents. Objects that exist already with the same uid count as restored. The uid of
+/// a dependent that is not restored stays reserved for when it is created again.
 ///
 /// # Errors
 /// The reason, if the app itself cannot be restored. Then no dependent is.
 pub async fn restore(store: &Store, record: &Record, options: &WriteOptions) -> Result<Restored, String> {
     let namespace = record.app.metadata.namespace.clone().unwrap_or_default();
     create_namespace(store, &namespace, options).await?;
+    // As soon as the app exists, its controller may create the dependents. With new uids they would lose their data.
+    let absent = record.children.iter().filter(|part| store.by_uid(part.uid()).is_none());
+    let uids = absent.map(|part| (part.key(), part.uid().to_owned())).collect();
+    store.reserve_uids(uids).await.map_err(|error| error.to_string())?;
     restore_object(store, record.app.clone(), options).await?;
     let mut restored = Restored { objects: 1, ..Restored::default() };
     for part in &record.children {
         match restore_object(store, part.clone(), options).await {
             Ok(()) => restored.objects += 1,
-            Err(reason) => {
-                restored.problems.push(format!("{}: {reason}", part.key()));
-                restored.missing.push((part.key(), part.uid().to_owned()));
-            }
+            Err(reason) => restored.problems.push(format!("{}: {reason}", part.key())),
         }
     }
     for (name, key) in record.secrets() {
@@ -72,4 +72,44 @@ async fn create_namespace(store: &Store, name: &str, options: &WriteOptions) -> 
 pub fn has_secret(store: &Store, namespace: &str, name: &str, key: &str) -> bool {
     let secret = store.get(&Key::new("Secret", namespace, name));
     secret.is_some_and(|secret| secret.body.get("data").is_some_and(|data| data.get(key).is_some()))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::pin::pin;
+    use std::sync::Arc;
+
+    use hearth_engine::{OpenOptions, SystemClock};
+
+    use super::*;
+
+    #[tokio::test]
+    async fn dependent_created_during_restore_gets_recorded_uid() {
+        let (folder, options) = (tempfile::tempdir().unwrap(), WriteOptions::controller("test"));
+        let (kinds, clock) =
+            (hearth_kinds::all(&hearth_kinds::Settings::default()), Arc::new(SystemClock::start()));
+        let store = Store::open(OpenOptions { data_dir: folder.path().into(), kinds, clock }).await.unwrap();
+        let [app_uid, volume_uid] =
+            [1, 2].map(|number| format!("00000000-0000-4000-8000-00000000000{number}"));
+        let record = json!({
+            "apiVersion": "hearth.dev/v1", "kind": "App",
+            "metadata": { "name": "notes", "namespace": "household", "uid": app_uid },
+            "spec": { "compose": "services: { web: { image: notes } }" },
+            "parts": [{
+                "apiVersion": "hearth.dev/v1", "kind": "Volume", "metadata": { "name": "notes-data", "uid": volume_uid },
+                "spec": { "instance": app_uid, "path": "data" },
+            }],
+        });
+        let record = Record::parse(record.to_string().as_bytes()).unwrap();
+        let mut restoring = pin!(restore(&store, &record, &options));
+        while store.get(&record.app.key()).is_none() {
+            assert!(futures::poll!(&mut restoring).is_pending());
+            tokio::task::yield_now().await;
+        }
+
+        let mut volume = record.children[0].clone();
+        volume.metadata.uid = None;
+        assert_eq!(store.create(volume, &options).await.unwrap().uid(), volume_uid);
+        assert_eq!(restoring.await.unwrap().problems, Vec::<String>::new());
+    }
 }
