@@ -7,10 +7,10 @@
 //! Nothing waits for a fixed time: [`TestServer::wait_for`] polls a condition, and after a generous deadline it fails
 //! with the state of the server.
 
+use std::fs::File;
 use std::net::{Ipv4Addr, SocketAddr, TcpListener};
 use std::panic::{AssertUnwindSafe, resume_unwind};
 use std::path::Path;
-use std::sync::atomic::{AtomicU16, Ordering};
 use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
@@ -247,12 +247,15 @@ fn config(folder: &TempDir, prefix: &str, pool: &str) -> Config {
     }
 }
 
-/// A free port below the system's ephemeral range, from a range of this process: the proxy binds it much later.
+/// A port below the system's ephemeral range that no other test takes until this process ends: the proxy binds it much
+/// later.
 pub(crate) fn free_port() -> u16 {
-    static NEXT: AtomicU16 = AtomicU16::new(0);
-    let base = 20_000 + u16::try_from(std::process::id() % 1_500).unwrap() * 8;
-    let mut ports = std::iter::repeat_with(|| base + NEXT.fetch_add(1, Ordering::Relaxed) % 8);
-    ports.find(|port| TcpListener::bind((Ipv4Addr::UNSPECIFIED, *port)).is_ok()).unwrap()
+    let reserve = |port: &u16| {
+        let lock = File::create(std::env::temp_dir().join(format!("hearth-port-{port}.lock")));
+        lock.is_ok_and(|lock| lock.try_lock().map(|()| std::mem::forget(lock)).is_ok())
+    };
+    let is_free = |port: &u16| TcpListener::bind((Ipv4Addr::UNSPECIFIED, *port)).is_ok();
+    (20_000..32_000).filter(reserve).find(is_free).unwrap()
 }
 
 impl TestServer {

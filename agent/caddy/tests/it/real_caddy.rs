@@ -99,8 +99,13 @@ async fn fixture() -> Option<Fixture> {
     Some(fixture)
 }
 
+/// A port below the system's ephemeral range that no other test takes until this process ends.
 fn free_port() -> u16 {
-    TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port()
+    let reserve = |port: &u16| {
+        let lock = std::fs::File::create(std::env::temp_dir().join(format!("hearth-port-{port}.lock")));
+        lock.is_ok_and(|lock| lock.try_lock().map(|()| std::mem::forget(lock)).is_ok())
+    };
+    (14_000..15_000).filter(reserve).find(|port| TcpListener::bind(("0.0.0.0", *port)).is_ok()).unwrap()
 }
 
 impl Drop for Fixture {
@@ -123,14 +128,12 @@ impl Fixture {
                 .admin
                 .request(method.clone(), format!("http://x{path}"))
                 .header("Origin", "http://hearth");
-            let response = request.json(body).send().await.unwrap();
-            let status = response.status();
-            (status == StatusCode::OK).then_some(()).ok_or(response.text().await.unwrap())
+            request.json(body).send().await?.error_for_status()
         });
         result.await.unwrap();
     }
 
-    /// Retries for a second, since the previous admin server may still respond after a reload.
+    /// Retries for a second: after a reload, the previous server may still respond or close the connection.
     async fn retry<T, E, F: Future<Output = Result<T, E>>>(&self, request: impl Fn() -> F) -> Result<T, E> {
         for _ in 0..20 {
             if let Ok(response) = request().await {
@@ -241,8 +244,10 @@ async fn configured_admin_api_rejects_other_origins() {
             let request = fixture.admin.get("http://x/config/");
             let request =
                 origin.into_iter().fold(request, |request, origin| request.header("Origin", origin));
-            let status = request.send().await.unwrap().status();
-            (status == StatusCode::FORBIDDEN).then_some(()).ok_or(status)
+            match request.send().await {
+                Ok(response) if response.status() == StatusCode::FORBIDDEN => Ok(()),
+                other => Err(other),
+            }
         });
         result.await.unwrap();
     }

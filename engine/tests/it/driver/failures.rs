@@ -168,7 +168,8 @@ async fn due_key_is_reconciled_while_other_worker_hangs() {
         engine.yield_often().await;
         engine.test.clock.advance(Duration::from_millis(900));
     }
-    assert_eq!(engine.backend.color("late").as_deref(), Some("red"));
+    let is_painted = |engine: &TestEngine| engine.backend.color("late").as_deref() == Some("red");
+    engine.wait_for("the other lamp", is_painted).await;
 }
 
 #[tokio::test]

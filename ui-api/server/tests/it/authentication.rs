@@ -48,16 +48,11 @@ async fn clients_can_parse_version() {
 async fn stopping_server_ends_watches() {
     let server = TestServer::start().await;
     let address = server.api.address();
-    let client = server.client.clone();
-    let watching = tokio::spawn(async move {
-        let request = axum::http::Request::get("/apis/hearth.dev/v1/apps?watch=true&timeoutSeconds=600");
-        client.request_text(request.body(Vec::new()).unwrap()).await
-    });
-    tokio::time::sleep(std::time::Duration::from_millis(300)).await;
+    let watching = server.open_watch("/apis/hearth.dev/v1/apps?watch=true&timeoutSeconds=600").await;
     let begun = std::time::Instant::now();
     server.api.stop().await;
     assert!(begun.elapsed() < std::time::Duration::from_secs(5), "{:?}", begun.elapsed());
-    watching.await.unwrap().unwrap();
+    watching.await.unwrap();
     assert!(tokio::net::TcpStream::connect(address).await.is_err());
     drop(server.folder);
 }

@@ -173,7 +173,8 @@ async fn request_fails_if_token_is_revoked_before_its_end() {
     assert_eq!(code_of(&mut finished).await, 201);
     let body = body.replace("photos", "late");
     let mut parked = begun(&socket, &token, &body).await;
-    tokio::time::sleep(Duration::from_millis(200)).await;
+    // Nothing shows when the server has authenticated the request.
+    tokio::time::sleep(Duration::from_secs(1)).await;
     server.send(axum::http::Method::DELETE, "/apis/hearth.dev/v1/tokens/anna", &[], "").await;
     let refused = code_of(&mut parked).await;
     assert_eq!(refused, 503, "it may be sent again, with a token that is still good");
@@ -192,9 +193,14 @@ async fn incomplete_body_has_its_own_error() {
     cut.shutdown().await.unwrap();
     assert_eq!(code_of(&mut cut).await, 400);
     let mut late = begun(&socket, &token, &body).await;
-    tokio::time::sleep(Duration::from_millis(200)).await;
-    clock.advance(Duration::from_secs(61));
-    assert_eq!(code_of(&mut late).await, 408);
+    // The server may not have begun to wait for the body yet.
+    let code = loop {
+        match tokio::time::timeout(Duration::from_millis(200), code_of(&mut late)).await {
+            Ok(code) => break code,
+            Err(_) => clock.advance(Duration::from_secs(61)),
+        }
+    };
+    assert_eq!(code, 408);
     assert_eq!(server.get(&format!("{OWN}/photos")).await.code, axum::http::StatusCode::NOT_FOUND);
 }
 
@@ -257,9 +263,9 @@ async fn closes_stalled_but_not_slow_socket_connection() {
     let token = token_of("reader");
     let mut stalled = open(&socket, super::test_server::APPS, Some(&token)).await;
     let mut slow = open(&socket, super::test_server::APPS, Some(&token)).await;
-    let (mut came, mut piece) = (0, vec![0; size / 10]);
-    for _ in 0..8 {
-        tokio::time::sleep(WRITE_TIMEOUT / 2).await;
+    let (mut came, mut piece) = (0, vec![0; size / 50]);
+    for _ in 0..40 {
+        tokio::time::sleep(WRITE_TIMEOUT / 10).await;
         slow.read_exact(&mut piece).await.unwrap();
         came += piece.len();
     }

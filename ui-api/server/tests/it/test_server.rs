@@ -16,6 +16,7 @@ use kube::config::{KubeConfigOptions, Kubeconfig};
 use serde_json::{Value, json};
 use sha2::{Digest, Sha256};
 use tempfile::TempDir;
+use tokio::task::JoinHandle;
 
 pub(crate) const APPS: &str = "/apis/hearth.dev/v1/namespaces/household/apps";
 
@@ -181,6 +182,13 @@ impl ApiClient {
     pub(crate) async fn merge(&self, path: &str, body: &Value) -> Answer {
         self.send(Method::PATCH, path, &[("content-type", "application/merge-patch+json")], body.to_string())
             .await
+    }
+
+    /// Returns once the server has accepted a watch. The task ends with the watch.
+    pub(crate) async fn open_watch(&self, path: &str) -> JoinHandle<()> {
+        let response = self.client.send(Request::get(path).body(Body::empty()).unwrap()).await.unwrap();
+        assert_eq!(response.status(), StatusCode::OK);
+        tokio::spawn(async move { drop(response.into_body().collect().await.unwrap()) })
     }
 
     /// Reads a watch until its timeout.

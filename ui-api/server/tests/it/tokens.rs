@@ -27,8 +27,7 @@ async fn watch_ends_with_its_token() {
     ];
     for (what, method, body) in changes {
         let (server, anna) = with_anna().await;
-        let watching =
-            tokio::spawn(async move { anna.get(&format!("{OWN}?watch=true&timeoutSeconds=600")).await });
+        let watching = anna.open_watch(&format!("{OWN}?watch=true&timeoutSeconds=600")).await;
         tokio::time::sleep(Duration::from_millis(300)).await;
         assert!(!watching.is_finished(), "{what}");
         let began = Instant::now();

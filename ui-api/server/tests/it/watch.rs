@@ -17,7 +17,7 @@ async fn watch_continues_from_version_of_list() {
     let version = server.get(APPS).await.body["metadata"]["resourceVersion"].as_str().unwrap().to_owned();
     server.create_app("one").await;
     server.merge(&format!("{APPS}/one"), &json!({ "spec": { "state": "Stopped" } })).await;
-    let path = format!("{APPS}?watch=true&resourceVersion={version}&timeoutSeconds=1");
+    let path = format!("{APPS}?watch=true&resourceVersion={version}&timeoutSeconds=4");
     let (lines, _) = tokio::join!(server.watch(&path), async {
         tokio::time::sleep(Duration::from_millis(300)).await;
         server.create_app("two").await;

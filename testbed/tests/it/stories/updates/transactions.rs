@@ -84,15 +84,16 @@ fn real_unhealthy_version_is_rolled_back_with_its_data() {
         };
         server.wait_for("the new version has destroyed the data", is_waiting).await;
         assert!(!notebook.path("notes/pages").exists());
+        server.wait_until_idle().await;
         assert_eq!(server.get_page("notebook").await.status, 503);
 
-        server.wait_until_idle().await;
         let deadline = server.get("App", "notebook")["spec"]["healthDeadlineSeconds"].as_u64().unwrap();
         server.advance_clock(Duration::from_secs(deadline));
         notebook.expect(server, 1, &old).await;
         println!("the page was away for the health deadline and at most {:.1?}", began.elapsed());
-        assert!(server.get_page("notebook").await.body.starts_with("Hello from my notes"));
         assert_eq!(notebook.wait_for_phase(server, "RolledBack").await["held"], true);
+        server.wait_until_idle().await;
+        assert!(server.get_page("notebook").await.body.starts_with("Hello from my notes"));
     });
 }
 
