@@ -116,7 +116,7 @@ stop_own() {
     if runs "$pidfile" "$2"; then
         pid=$(cat "$pidfile")
         kill "$pid"
-        # shellcheck disable=SC2329 # called by until_true
+        # shellcheck disable=SC2317,SC2329 # called by until_true
         is_gone() { ! is_alive "$pid"; }
         until_true "$3" is_gone || kill -9 "$pid"
         note "$2 stopped"

@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The tools that the checks and tests use, each at the version of tools.txt.
+# The tools that the checks and tests use, from Debian or at the version of tools.txt.
 
 # What cannot be tried on this machine, each with its reason; printed at the end.
 NOT_TRIED=()
@@ -18,17 +18,26 @@ ensure_build_tools() {
 ensure_test_tools() {
     step "test tools"
     ensure_tool typos
+    ensure_shellcheck
     ensure_browser
     { has mkfs.btrfs && has mkfs.xfs; } || [ "$1" != long ] || install_debian btrfs-progs xfsprogs
     if [ "$(uname -m)" = x86_64 ]; then
-        ensure_tool shellcheck
         ensure_tool docker-compose
         export HEARTH_COMPOSE_PROGRAM=$RUN_DIR/bin/docker-compose
         ensure_tool kubectl
         ensure_old_kubectl
         ensure_clients "$1"
     else
-        NOT_TRIED+=("shellcheck, Docker Compose and kubectl: none to fetch for $(uname -m)")
+        NOT_TRIED+=("Docker Compose and kubectl: none to fetch for $(uname -m)")
+    fi
+}
+
+ensure_shellcheck() {
+    has shellcheck && return 0
+    if has apt-get && [ "$(id -u)" = 0 ]; then
+        install_debian shellcheck
+    else
+        NOT_TRIED+=("the check of the scripts: install shellcheck")
     fi
 }
 
