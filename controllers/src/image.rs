@@ -241,6 +241,7 @@ fn report(
             Some(image) => image.exposed_ports.iter().copied().map(i32::from).collect(),
             None => before.exposed_ports.clone(),
         },
+        has_health_check: image.map_or(before.has_health_check, |image| image.has_health_check),
         database: image.and_then(|image| find_database(&desired.object.spec.reference, image)),
         used_by: Some(observed.container_count),
         pulled_at: pulled_at(&before, observed, desired, outcome),

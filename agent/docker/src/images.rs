@@ -171,6 +171,7 @@ fn observed_from(reference: &Reference<'_>, response: ImageInspect) -> ObservedI
     let digest = requested.or_else(|| own.next()).map(str::to_owned);
     let config = response.config.unwrap_or_default();
     let exposed_ports = tcp_ports(config.exposed_ports.as_deref());
+    let health_check = config.healthcheck.as_ref().and_then(health_check_from);
     let mut volumes = config.volumes.unwrap_or_default();
     volumes.sort();
     ObservedImage {
@@ -179,6 +180,7 @@ fn observed_from(reference: &Reference<'_>, response: ImageInspect) -> ObservedI
         size_bytes: response.size.unwrap_or_default(),
         volumes,
         exposed_ports,
+        has_health_check: health_check.is_some_and(|check| check.is_enabled()),
         command: config.cmd.unwrap_or_default(),
         env: env_from(config.env.as_deref()),
     }

@@ -187,6 +187,7 @@ impl Images for Machine {
                 size_bytes: image.size_bytes,
                 volumes: image.defaults.volumes.clone(),
                 exposed_ports: image.defaults.exposed_ports.clone(),
+                has_health_check: image.defaults.health_check.as_ref().is_some_and(HealthCheck::is_enabled),
                 command: image.defaults.command.clone(),
                 env: image.defaults.env.clone(),
             }))

@@ -81,6 +81,8 @@ pub struct ObservedImage {
     pub volumes: Vec<String>,
     /// Exposed TCP ports, sorted.
     pub exposed_ports: Vec<u16>,
+    /// `false` also if it disables the health check of its base image.
+    pub has_health_check: bool,
     pub command: Vec<String>,
     pub env: BTreeMap<String, String>,
 }

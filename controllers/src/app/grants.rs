@@ -60,6 +60,8 @@ pub(super) fn apply(rendering: &Rendering<'_>, service: &Service, spec: &mut Con
         }
         connect_across_networks(rendering, service, spec);
     }
+    let publishes_ports = !spec.ports.is_empty() && !spec.host_network;
+    spec.ports_closed = publishes_ports && rendering.closed_services.contains(&service.name);
 }
 
 fn use_host_network(spec: &mut ContainerSpec, main_port: Option<i32>) {

@@ -81,6 +81,7 @@ impl Source {
             hashes,
             subnet,
             granted_hosts: &[],
+            closed_services: &[],
             main_image: None,
             image_mounts: BTreeMap::new(),
         };
@@ -97,7 +98,8 @@ impl AppObservation {
     }
 
     pub(super) fn render<'a>(&'a self, source: &'a Source) -> Rendering<'a> {
-        Rendering { granted_hosts: &self.granted_hosts, ..source.rendering(&self.children) }
+        let (granted_hosts, closed_services) = (&self.granted_hosts, &self.updates.closed_services);
+        Rendering { granted_hosts, closed_services, ..source.rendering(&self.children) }
     }
 
     /// The source that runs once a pending update has succeeded.

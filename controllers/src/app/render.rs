@@ -37,6 +37,8 @@ pub(super) struct Rendering<'a> {
     pub(super) subnet: Option<Subnet>,
     /// The hosts of other apps that this one may call.
     pub(super) granted_hosts: &'a [String],
+    /// The services whose granted ports are not published yet.
+    pub(super) closed_services: &'a [String],
     /// The Image of the main service, if it exists.
     pub(super) main_image: Option<&'a Image>,
     pub(super) image_mounts: ImageMounts,
@@ -242,11 +244,12 @@ pub(super) fn child_metadata(app: &Desired<App>, name: &str) -> ObjectMeta {
 }
 
 /// The fields that belong to a version of the app. Stopping and starting it creates no new revision, and neither
-/// does another subnet.
+/// do closed ports or another subnet.
 pub(super) fn versioned_spec(container: &Object) -> serde_json::Value {
     let mut spec = container.spec().clone();
     if let Some(fields) = spec.as_object_mut() {
         fields.remove("power");
+        fields.remove("portsClosed");
         let networks = fields.get_mut("networks").and_then(|networks| networks.as_array_mut());
         for network in networks.into_iter().flatten().filter_map(|network| network.as_object_mut()) {
             network.remove("address");

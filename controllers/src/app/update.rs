@@ -24,6 +24,7 @@ pub(super) mod images;
 pub(super) mod journal;
 pub(super) mod machine;
 pub(super) mod observe;
+mod ports;
 pub(super) mod report;
 pub(super) mod sources;
 mod stages;

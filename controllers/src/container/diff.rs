@@ -29,6 +29,7 @@ pub(super) fn job_hash(spec: &ContainerSpec) -> String {
         drift_policy: DriftPolicy::Enforce,
         health_deadline_seconds: 0,
         networks: Vec::new(),
+        ports_closed: false,
         ..spec.clone()
     };
     spec_hash(&relevant)

@@ -76,6 +76,10 @@ impl ContainerController {
             self.add_ports(&mut grants, desired).await?;
             grants.problems.extend(self.find_taken_port(&grants.ports, desired, container).await?);
         }
+        if desired.object.spec.ports_closed {
+            // They were checked all the same, so that an update fails if its ports could not be opened.
+            grants.ports.clear();
+        }
         Ok(grants)
     }
 

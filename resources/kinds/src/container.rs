@@ -117,6 +117,9 @@ pub struct ContainerSpec {
     /// Ports to publish on the host. With `hostNetwork`, the ports that must be free before it starts.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub ports: Vec<PublishedPort>,
+    /// Whether the ports are only reserved, not published. An App sets it while its update may still be rolled back.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ports_closed: bool,
     /// Labels, in addition to those that Hearth sets.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub labels: Vec<Label>,
@@ -301,6 +304,10 @@ impl HealthCheck {
             retries: default_retries(),
             start_period_seconds: 0,
         }
+    }
+
+    pub fn is_enabled(&self) -> bool {
+        self.test.first().is_none_or(|kind| kind != "NONE")
     }
 }
 

@@ -82,6 +82,9 @@ pub struct ImageStatus {
     /// TCP ports that the image exposes.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exposed_ports: Vec<i32>,
+    /// Whether the image has a health check of its own.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub has_health_check: bool,
     /// Database server that the image contains, if Hearth knows it.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub database: Option<ImageDatabase>,

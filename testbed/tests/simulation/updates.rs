@@ -48,7 +48,8 @@ fn expect_version(
         simulation.settle_for(quiet)?;
         let update = ledger::last_update(simulation);
         let is_finished = update.is_null() || update["finishedAt"].is_string();
-        if is_finished && ledger.visit(&simulation.machine) == Ok(Some(version)) {
+        let has_port = ledger::is_port_open(&simulation.machine, |_| true);
+        if is_finished && has_port && ledger.visit(&simulation.machine) == Ok(Some(version)) {
             return Ok(());
         }
     }

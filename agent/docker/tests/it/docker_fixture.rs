@@ -13,7 +13,7 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use async_trait::async_trait;
 use bollard::auth::DockerCredentials;
-use bollard::models::{ContainerConfig, ContainerCreateBody};
+use bollard::models::{ContainerConfig, ContainerCreateBody, HealthConfig};
 use bollard::query_parameters::{
     CommitContainerOptionsBuilder, CreateContainerOptionsBuilder, CreateImageOptionsBuilder,
     PushImageOptionsBuilder, RemoveContainerOptionsBuilder, UploadToContainerOptionsBuilder,
@@ -106,6 +106,16 @@ impl DockerFixture {
         let (name, tag) = self.base.rsplit_once(':').unwrap();
         let options = CreateImageOptionsBuilder::default().from_image(name).tag(tag).build();
         self.raw.create_image(Some(options), None, None).try_collect::<Vec<_>>().await.unwrap();
+    }
+
+    /// An image whose Dockerfile has this `HEALTHCHECK`. The caller removes it.
+    pub(crate) async fn image_with_health_test(&self, test: &[&str]) -> String {
+        let reference = format!("{}/checked-{}:1", self.prefix, self.next());
+        let test = Some(test.iter().map(|&word| word.to_owned()).collect());
+        let healthcheck = Some(HealthConfig { test, ..HealthConfig::default() });
+        self.build_image(&reference, None, ContainerConfig { healthcheck, ..ContainerConfig::default() })
+            .await;
+        reference
     }
 
     /// Creates an image from the base image with another file and other defaults.

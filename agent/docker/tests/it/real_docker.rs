@@ -6,7 +6,7 @@ mod slow_registry;
 use std::panic::{AssertUnwindSafe, resume_unwind};
 
 use futures::FutureExt;
-use hearth_backends::contract::{self, TestContext};
+use hearth_backends::contract::{self, ContainerFixture, TestContext};
 
 use crate::docker_fixture::DockerFixture;
 
@@ -37,3 +37,17 @@ macro_rules! tests {
     };
 }
 hearth_backends::container_contract_tests!(tests);
+
+#[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+async fn reports_whether_image_has_a_health_check() {
+    with_docker(async |fixture, _| {
+        let images = fixture.images();
+        for (test, expected) in [(&["CMD", "true"][..], true), (&["NONE"], false), (&[], false)] {
+            let reference = fixture.image_with_health_test(test).await;
+            let image = images.inspect(&reference).await;
+            images.remove(&reference).await.unwrap();
+            assert_eq!(image.unwrap().unwrap().has_health_check, expected, "{test:?}");
+        }
+    })
+    .await;
+}

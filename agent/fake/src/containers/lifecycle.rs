@@ -314,7 +314,7 @@ fn start_health_checks(container: &mut Container, now: &Moment) {
 }
 
 fn enabled_check(check: &HealthCheck) -> Option<&HealthCheck> {
-    (check.test.first().map(String::as_str) != Some("NONE")).then_some(check)
+    check.is_enabled().then_some(check)
 }
 
 fn interval_of(check: &HealthCheck) -> Duration {

@@ -49,7 +49,11 @@ pub(in crate::app) fn needed_images(observed: &AppObservation) -> Vec<Object> {
 }
 
 /// The service with a reference to its pinned image, if its tag names another one on this machine.
-fn exact_service(rendering: &Rendering<'_>, service: &Service, children: &Children) -> Option<Service> {
+pub(super) fn exact_service(
+    rendering: &Rendering<'_>,
+    service: &Service,
+    children: &Children,
+) -> Option<Service> {
     let digest = rendering.version.pinned_image(&service.name)?.digest.as_ref()?;
     let tagged = children.image(&rendering.image_name(service))?.status.as_ref()?;
     // An image that was never pushed is known only by its id.

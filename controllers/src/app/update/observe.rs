@@ -12,6 +12,7 @@ use hearth_meta::{Problem, Timestamp};
 use super::health::is_suspended;
 use super::journal::Journal;
 use super::machine::Stage;
+use super::ports::closed_services;
 use super::sources::Sources;
 use super::version::Version;
 use crate::app::AppController;
@@ -32,6 +33,8 @@ pub(in crate::app) struct UpdateObservation {
     pub(super) fallback: Option<Source>,
     /// Why a kept source cannot run.
     pub(super) problem: Option<String>,
+    /// The services whose granted ports stay closed until the commit.
+    pub(in crate::app) closed_services: Vec<String>,
     pub(super) notes: StageNotes,
 }
 
@@ -103,6 +106,7 @@ impl AppController {
             self.begin_journal(desired, saved, observed);
         }
         self.choose_source(desired, observed);
+        observed.updates.closed_services = closed_services(observed);
         if let Some(source) = observed.source.as_ref().filter(|source| source.is_kept) {
             add_completed_jobs(&mut observed.files, Some(saved), source, &observed.children);
             observed.files_saved = has_same_source(saved, &observed.files);

@@ -1,10 +1,13 @@
 //! Ways around the transaction, and transactions that lack something.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
+use hearth_backends::containers::ImageDefaults;
 use hearth_backends::{BackendError, Volumes};
 use hearth_fake::Op;
 use hearth_fake::manual_changes::Behaviour;
+use hearth_kinds::container::HealthCheck;
 use hearth_meta::labels;
 use hearth_simulation::random::Random;
 use hearth_simulation::{Fault, Operation};
@@ -101,6 +104,38 @@ fn long_state_that_new_version_calls_cache_is_restored() {
     let mut app = manifest(BROKEN);
     app["spec"]["data"].as_array_mut().unwrap().push(json!({ "path": "./rows", "class": "Cache" }));
     leads_to(&mut simulation, &ledger, &app, OLD);
+}
+
+/// Opening the port replaces the container, and only a health check shows that no migration runs any more.
+#[test]
+fn port_waits_for_commit_only_with_a_health_check() {
+    for image_has_check in [true, false] {
+        let (mut simulation, ledger) = installed(SEED);
+        let check = HealthCheck { test: vec!["CMD".into(), "check".into()], ..HealthCheck::disabled() };
+        let defaults = ImageDefaults {
+            command: vec!["run".into()],
+            health_check: image_has_check.then_some(check),
+            ..ImageDefaults::default()
+        };
+        simulation.machine.add_image(&image("web", NEW), defaults, BTreeMap::new()).unwrap();
+        let mut new = services(NEW);
+        new["web"].as_object_mut().unwrap().remove("healthcheck");
+        leads_to(&mut simulation, &ledger, &manifest_of(&new), NEW);
+        let starts = if image_has_check { "122" } else { "12" };
+        assert_eq!(ledger.read(&simulation.machine, "config")["starts"], starts);
+    }
+}
+
+#[test]
+fn service_is_not_replaced_while_another_may_migrate() {
+    let (mut unchecked, mut unawaited) = (services(NEW), services(NEW));
+    unchecked["worker"] = json!({ "image": image("web", NEW) });
+    unawaited["web"]["depends_on"] = json!({});
+    for new in [unchecked, unawaited] {
+        let (mut simulation, ledger) = installed(SEED);
+        leads_to(&mut simulation, &ledger, &manifest_of(&new), NEW);
+        assert_eq!(ledger.read(&simulation.machine, "config")["starts"], "12");
+    }
 }
 
 #[test]

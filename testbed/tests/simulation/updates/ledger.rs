@@ -5,6 +5,7 @@
 
 use std::collections::BTreeMap;
 
+use hearth_backends::containers::Health;
 use hearth_backends::volumes::DataDir;
 use hearth_fake::manual_changes::Behaviour;
 use hearth_fake::{Machine, Op};
@@ -50,7 +51,11 @@ pub(super) fn services(version: char) -> Value {
 
 pub(super) fn manifest_of(services: &Value) -> Value {
     let data = json!([{ "path": "./photos", "class": "Files" }]);
-    with(app("ledger", services), &json!({ "data": data, "healthDeadlineSeconds": 60 }))
+    let permissions = json!({ "ports": [{ "name": "ssh", "hostPort": 2222, "containerPort": 22 }] });
+    with(
+        app("ledger", services),
+        &json!({ "data": data, "permissions": permissions, "healthDeadlineSeconds": 60 }),
+    )
 }
 
 pub(super) fn manifest(version: char) -> Value {
@@ -115,6 +120,9 @@ impl Ledger {
                 return Ok(());
             }
             check_stopped_while_copied(observation)?;
+            if is_port_open(observation.machine, |health| health == Some(Health::Unhealthy)) {
+                return Err("an unhealthy version has the granted port".to_owned());
+            }
             ledger.visit(observation.machine).map(drop)
         }));
     }
@@ -168,6 +176,12 @@ impl Ledger {
         }
         Ok(())
     }
+}
+
+/// Whether a running container of such health publishes the granted port.
+pub(super) fn is_port_open(machine: &Machine, has_health: impl Fn(Option<Health>) -> bool) -> bool {
+    let mut running = all_containers(machine).into_iter().filter(|container| container.state.running);
+    running.any(|it| it.name.contains("ledger") && !it.ports.is_empty() && has_health(it.state.health))
 }
 
 fn check_stopped_while_copied(observation: &Observation<'_>) -> Result<(), String> {

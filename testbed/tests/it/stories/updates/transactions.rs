@@ -5,12 +5,13 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::time::{Duration, Instant};
 
 use hearth_cli::exit::Exit;
+use serde_json::json;
 use tempfile::TempDir;
 use tokio::net::{TcpListener, TcpStream};
 
 use super::notebook::{Notebook, manifest};
 use crate::machine::TestEnvironment;
-use crate::test_server::{on_real, on_real_in};
+use crate::test_server::{free_port, on_real, on_real_in};
 
 const UPGRADE: &[&str] = &["upgrade", "notebook", "--yes"];
 const ROLLBACK: &[&str] = &["rollback", "notebook", "--yes"];
@@ -94,6 +95,37 @@ fn real_unhealthy_version_is_rolled_back_with_its_data() {
         assert_eq!(notebook.wait_for_phase(server, "RolledBack").await["held"], true);
         server.wait_until_idle().await;
         assert!(server.get_page("notebook").await.body.starts_with("Hello from my notes"));
+    });
+}
+
+#[test]
+fn real_granted_port_opens_only_for_a_healthy_version() {
+    on_real(async |server| {
+        let port = free_port();
+        let with_port = async |tag| {
+            let mut app = manifest("notebook", &server.machine.image(tag).await);
+            app["spec"]["permissions"] =
+                json!({ "ports": [{ "name": "sync", "hostPort": port, "containerPort": 8080 }] });
+            app
+        };
+        let client = reqwest::Client::builder().no_proxy().timeout(Duration::from_secs(5)).build().unwrap();
+        let visit = async || client.get(format!("http://127.0.0.1:{port}/")).send().await?.text().await;
+        let serves = async |version: &str| visit().await.ok().filter(|page| page.contains(version));
+        server.apply(&with_port("web:1").await).await;
+        let notebook = Notebook::fill(server, "notebook").await;
+        server.wait_for("the old version has the port", async || serves("SAMPLE_VERSION=1").await).await;
+
+        notebook.write("photos/hang", "");
+        server.apply(&with_port("web:2").await).await;
+        let has_started = async || notebook.path("photos/destroyed").exists().then_some(());
+        server.wait_for("the new version runs", has_started).await;
+        assert!(TcpStream::connect(("127.0.0.1", port)).await.is_err());
+
+        std::fs::remove_file(notebook.path("photos/hang")).unwrap();
+        let real = server.machine.real().unwrap();
+        real.exec(&server.docker_name("notebook-web"), &["rm", "/tmp/sick"]).await;
+        notebook.wait_for_phase(server, "Succeeded").await;
+        server.wait_for("the new version has the port", async || serves("SAMPLE_VERSION=2").await).await;
     });
 }
 

@@ -908,6 +908,8 @@ export interface components {
                      */
                     protocol?: "TCP" | "UDP";
                 }[];
+                /** @description Whether the ports are only reserved, not published. An App sets it while its update may still be rolled back. */
+                portsClosed?: boolean;
                 /**
                  * @description Whether the container should run.
                  * @default Running
@@ -2032,6 +2034,8 @@ export interface components {
                 } | null;
                 /** @description TCP ports that the image exposes. */
                 exposedPorts?: number[];
+                /** @description Whether the image has a health check of its own. */
+                hasHealthCheck?: boolean;
                 /** @description Docker's ID of the image. */
                 imageId?: string | null;
                 /** @description Explanation of the summary for people. */
