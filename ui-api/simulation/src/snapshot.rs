@@ -103,6 +103,9 @@ impl Simulation {
             // Sorted by UID on the machine. The order has no effect, because no two routes have a host in
             // common.
             routes.sort_by_key(|route| (route == "CatchAll", route.to_string()));
+            // Sorted by subnet, and apps that are created together get their subnets in any order.
+            let callers = routes.iter_mut().filter_map(|it| it.pointer_mut("/RefuseApps/2")?.as_array_mut());
+            callers.for_each(|callers| callers.sort_by_key(Value::to_string));
         }
         let mut snapshot = Snapshot::new();
         for (part, value) in machine.as_object().into_iter().flatten() {

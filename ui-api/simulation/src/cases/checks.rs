@@ -11,7 +11,7 @@ use crate::crash::{Change, crash_everywhere};
 use crate::random::Random;
 use crate::settle::SHORT_QUIET_PERIOD;
 use crate::snapshot::{Snapshot, differences};
-use crate::{Simulation, SimulationError};
+use crate::{ErrorKind, Simulation, SimulationError};
 
 pub(super) const NO_EDITS: &str = "the case applies, patches and deletes nothing";
 
@@ -53,6 +53,12 @@ pub(super) fn check_crashes(
     simulation: &mut Simulation,
     change: &Change,
 ) -> Result<CheckResult, SimulationError> {
+    let mut before = simulation.fork(simulation.seed)?;
+    before.start()?;
+    if before.settle().is_err_and(|error| error.kind == ErrorKind::NotSettled) {
+        // There is no steady state to compare with, as when the edit ends a crash loop.
+        return Ok(CheckResult::Skipped("the system never settles before the last edit".into()));
+    }
     Ok(match crash_everywhere(simulation, change)? {
         0 => CheckResult::Skipped("the last edit changes nothing".into()),
         count => CheckResult::Passed(format!("{count} crashes")),
