@@ -16,7 +16,8 @@ use crate::app::render::Rendering;
 pub(super) fn closed_services(observed: &AppObservation) -> Vec<String> {
     let transaction = observed.updates.journal.transaction.as_ref();
     let revertible = transaction.filter(|it| it.stage == Stage::Starting && it.snapshot.is_some());
-    let (Some(transaction), Some(rendering)) = (revertible, observed.rendering()) else { return Vec::new() };
+    let Some(transaction) = revertible else { return Vec::new() };
+    let Some(rendering) = observed.rendering() else { return Vec::new() };
     let is_checked = |service: &Service| has_health_check(&rendering, service, &observed.children);
     let is_new = |name: &String| transaction.to.changed_services(&transaction.from).any(|new| new == name);
     let may_outlast_commit = |service: &Service| match service.job {
