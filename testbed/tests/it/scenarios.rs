@@ -32,7 +32,7 @@ async fn matches_record(name: &str) {
     hearth_test(&file, &["--check", "idempotent"]).await;
 }
 
-/// A test for each case file.
+/// Two tests for each case file.
 macro_rules! scenarios {
     ($($name:ident),+ $(,)?) => {
         const NAMES: &[&str] = &[$(stringify!($name)),+];
@@ -42,22 +42,17 @@ macro_rules! scenarios {
                 matches_record(stringify!($name)).await;
             }
         )+
+
+        mod long_same_result_after_restart_and_crashes {$(
+            #[tokio::test]
+            async fn $name() {
+                super::hearth_test(concat!(stringify!($name), ".yaml"), super::CHECK_CRASHES).await;
+            }
+        )+}
     };
 }
 
 scenarios!(data, docker, drift, families, files, health, holds, images, install, names, people, server);
-
-#[tokio::test]
-async fn long_install_same_result_after_restart_and_crashes() {
-    hearth_test("install.yaml", CHECK_CRASHES).await;
-}
-
-#[tokio::test]
-async fn long_scenarios_have_same_result_after_restart_and_crashes() {
-    for name in NAMES {
-        hearth_test(&format!("{name}.yaml"), CHECK_CRASHES).await;
-    }
-}
 
 /// Failures that random tests have found, see `tests/simulation/case_file.rs`.
 #[tokio::test]

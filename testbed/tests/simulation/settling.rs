@@ -74,8 +74,8 @@ fn resync_and_restart_change_nothing_in_settled_system() {
     });
 }
 
-/// It takes about a second and 10 800 operations. CPU time, so that a busy machine causes no failure.
-const MAX_TIME_FOR_50_APPS: Duration = Duration::from_secs(8);
+/// A debug build takes 10 200 operations and 8 s of CPU time, or 13 s on a busy machine.
+const MAX_TIME_FOR_50_APPS: Duration = Duration::from_secs(20);
 const MAX_OPERATIONS_FOR_50_APPS: u64 = 12_000;
 
 #[test]

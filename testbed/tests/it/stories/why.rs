@@ -4,9 +4,8 @@ use std::time::Duration;
 
 use hearth_backends::BackendError;
 use hearth_backends::volumes::DataDir;
-use hearth_engine::controller::DEFAULT_STEP_TIMEOUT;
 use hearth_fake::{Backend, Behaviour, Machine, Op};
-use hearth_meta::Reason;
+use hearth_meta::{Reason, Timestamp};
 use serde_json::{Value, json};
 
 use super::grants::{folder_at, granted_app, port};
@@ -280,26 +279,18 @@ async fn pull_times_out(server: &TestServer) -> RootCause {
     let (_, image) = pull_hangs(server).await;
     let name = image.trim_start_matches("image");
     // The delay between attempts grows, until the state lasts long enough to be read.
-    for attempt in 1..=PULL_ATTEMPTS {
-        wait_for_image_reason(server, name, Reason::Pulling).await;
-        server.advance_clock(DEFAULT_STEP_TIMEOUT);
-        wait_for_image_reason(server, name, Reason::Stalled).await;
-        if attempt < PULL_ATTEMPTS {
-            server.advance_clock(Duration::from_secs(300));
+    let stays_stalled = async || {
+        let status = server.get("Image", name)["status"].take();
+        let next_try = status["nextTryAt"].as_str().and_then(|time| time.parse::<Timestamp>().ok());
+        let is_far = next_try.is_some_and(|time| time > server.now() + Duration::from_secs(60));
+        if status["reason"] == Reason::Stalled.as_str() && is_far {
+            return Some(());
         }
-    }
+        server.advance_clock(Duration::from_secs(10));
+        None
+    };
+    server.wait_for("the pull has stalled several times", stays_stalled).await;
     ("app/page", image)
-}
-
-/// After this many attempts, the next one is more than half a minute away.
-const PULL_ATTEMPTS: u32 = 7;
-
-async fn wait_for_image_reason(server: &TestServer, image: &str, reason: Reason) {
-    server
-        .wait_for(&format!("the Image has the reason {reason}"), async || {
-            (server.find("Image", image)?.status()["reason"] == reason.as_str()).then_some(())
-        })
-        .await;
 }
 
 async fn docker_is_unavailable(server: &TestServer) -> RootCause {

@@ -2,6 +2,9 @@
 
 use std::time::{Duration, Instant};
 
+use hearth_engine::Clock;
+use hearth_meta::Timestamp;
+
 use super::TestServer;
 
 /// Far more than any condition needs on a busy machine.
@@ -87,6 +90,11 @@ impl TestServer {
     /// Moves the clock ahead without waiting for what becomes due.
     pub(crate) fn advance_clock(&self, time: Duration) {
         self.clock.advance(time);
+    }
+
+    /// The time on the server's clock.
+    pub(crate) fn now(&self) -> Timestamp {
+        self.clock.now()
     }
 
     /// Moves the clock ahead minute by minute, and each time waits for what becomes due.
