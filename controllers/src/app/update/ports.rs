@@ -2,7 +2,7 @@
 //!
 //! What arrives through a port before the commit is lost if the data is put back. But Docker opens a port only by
 //! replacing its container, which must not interrupt a migration, neither its own nor that of a service that uses it.
-//! So ports are closed only if the commit is known to come after all migrations.
+//! So ports are closed only if every new image has a health check and a service waits for every job.
 
 use hearth_charts::admit::{Health, Service, ServiceCondition};
 
