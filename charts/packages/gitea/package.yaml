@@ -2,7 +2,9 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: gitea }
 spec:
-  version: 1.27.2
+  version: 1.27.2-2
+  releaseNotes: >-
+    Visitors can no longer register, unless you allow it. Existing accounts and their passwords stay as they are.
   title: Gitea
   summary: Your own place for code and its history
   description: |
@@ -19,10 +21,19 @@ spec:
   permissions:
     ports:
       - { name: ssh, containerPort: 2222, protocol: TCP, hostPort: 2222, need: Recommended, reason: Git can use SSH keys instead of passwords }
+  questions:
+    - name: DISABLE_REGISTRATION
+      title: Only the administrator creates accounts
+      help: Otherwise everybody who can open Gitea may register.
+      type: Boolean
+      default: "true"
   secrets:
+    - { name: ADMIN_PASSWORD, bytes: 9 }
     - { name: SECRET_KEY, bytes: 32 }
   firstSignIn:
-    note: Choose Register. The first account becomes the administrator; anybody in your network can register too.
+    user: admin
+    password: ADMIN_PASSWORD
+    note: Create an account for each person under Site Administration.
   data:
     - { path: ./data, class: State }
     - { path: ./config, class: State }

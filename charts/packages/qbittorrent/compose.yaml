@@ -35,6 +35,9 @@ configs:
   first-settings:
     content: |
       settings=/config/qBittorrent/qBittorrent.conf
+      # The file of the image names /downloads, which cannot be written unless a folder was granted there.
+      grep -q ' /downloads[ /]' /proc/self/mounts ||
+        sed -i -E 's#Path=/downloads(/|$$)#Path=/media/downloads\1#' "$$settings"
       if ! grep -q Password_PBKDF2 "$$settings"; then
         python3 >> "$$settings" <<'END'
       import base64, hashlib, os

@@ -2,7 +2,10 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: qbittorrent }
 spec:
-  version: 5.2.3
+  version: 5.2.3-2
+  releaseNotes: >-
+    Downloads are saved in the downloads folder of the media. Torrents that show an error need "Set location" once,
+    with /media/downloads.
   title: qBittorrent
   summary: Downloads large files through BitTorrent
   description: |

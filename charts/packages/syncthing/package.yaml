@@ -2,7 +2,10 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: syncthing }
 spec:
-  version: 2.1.3
+  version: 2.1.3-2
+  releaseNotes: >-
+    Syncthing can be allowed to use the shared folders for media, photos and documents. Its own folders stay where
+    they are.
   title: Syncthing
   summary: The same folders on all your computers and phones
   description: |
@@ -21,6 +24,10 @@ spec:
     ports:
       - { name: sync-tcp, containerPort: 22000, protocol: TCP, hostPort: 22000, reason: Your devices copy files to and from the server }
       - { name: sync-udp, containerPort: 22000, protocol: UDP, hostPort: 22000, need: Recommended, reason: Your devices can connect from outside }
+    folders:
+      - { folder: media, path: /media, access: Write, need: Optional, reason: "Copies films and music, in /media" }
+      - { folder: photos, path: /mnt/photos, access: Write, need: Optional, reason: "Copies photos, in /mnt/photos" }
+      - { folder: documents, path: /mnt/documents, access: Write, need: Optional, reason: "Copies documents, in /mnt/documents" }
     hostNetwork: { need: Recommended, reason: Your devices find the server at home and copy at full speed }
   secrets:
     - { name: ADMIN_PASSWORD, bytes: 9 }
