@@ -5,18 +5,42 @@ BARE_PACKAGES=systemd,systemd-sysv,dbus,procps,iproute2
 # What Hearth's package depends on, and the clients that tests use.
 BOX_PACKAGES='docker.io avahi-daemon samba samba-vfs-modules zstd acl ca-certificates libnss-mdns smbclient curl'
 
-BARE_IMAGE=hearth/box-bare:$(cat "$TESTBED"/images/box/* - <<<"$BARE_PACKAGES" | sha256sum | cut -c 1-12)
-BOX_IMAGE=hearth/box:$(sha256sum <<<"$BARE_IMAGE $BOX_PACKAGES" | cut -c 1-12)
+# Debian's testing release moves, so no version is pinned. These need no newer library than Debian 13 has.
+NEWEST_DOCKER_PACKAGES='docker.io docker-cli containerd runc tini tini-static'
+NEWEST_DOCKER_RELEASE=forky
+# The image store that is the default from Docker 29 on.
+NEWEST_DOCKER_SETTINGS='{"features": {"containerd-snapshotter": true}}'
+
+# choose_platform NAME: sets what the functions below make, and BARE_IMAGE and BOX_IMAGE.
+choose_platform() {
+    PLATFORM=$1
+    case $PLATFORM in
+    debian-12) RELEASE=bookworm BARE_RECIPE=$BARE_PACKAGES SERVER_PACKAGES=$BOX_PACKAGES ;;
+    debian-13 | docker-28)
+        RELEASE=trixie BARE_RECIPE="$BARE_PACKAGES,mount trixie" SERVER_PACKAGES="$BOX_PACKAGES docker-cli"
+        ;;
+    *) fail "unknown platform $PLATFORM; the platforms are debian-12, debian-13 and docker-28" ;;
+    esac
+    BARE_IMAGE=hearth/box-bare:$(cat "$TESTBED"/images/box/* - <<<"$BARE_RECIPE" | checksum)
+    DEBIAN_IMAGE=hearth/box:$(checksum <<<"$BARE_IMAGE $SERVER_PACKAGES")
+    BOX_IMAGE=$DEBIAN_IMAGE
+    [ "$PLATFORM" != docker-28 ] || BOX_IMAGE=hearth/box:$(newest_docker_recipe | checksum)
+}
+
+checksum() { sha256sum | cut -c 1-12; }
 
 has_image() { docker image inspect "$1" >/dev/null 2>&1; }
 
+# ensure_box_images [PLATFORM]
 ensure_box_images() (
+    choose_platform "${1:-debian-12}"
     ! has_image "$BOX_IMAGE" || ! has_image "$BARE_IMAGE" || return 0
-    exec 9>/run/lock/hearth-box-image
+    exec 9>"/run/lock/hearth-box-image-$RELEASE"
     flock 9
     has mmdebstrap || unpack_only mmdebstrap
-    has_image "$BARE_IMAGE" || quietly box-bare-image make_bare_image
-    has_image "$BOX_IMAGE" || quietly box-image make_box_image
+    has_image "$BARE_IMAGE" || quietly "box-bare-image-$RELEASE" make_bare_image
+    has_image "$DEBIAN_IMAGE" || quietly "box-image-$RELEASE" make_debian_image
+    has_image "$BOX_IMAGE" || quietly "box-image-$PLATFORM" make_newest_docker_image
 )
 
 # shellcheck disable=SC2016 # mmdebstrap expands $1 in its hooks
@@ -27,23 +51,43 @@ make_bare_image() (
     sources=$(debian_sources)
     [ -n "$sources" ] || { update_debian && sources=$(debian_sources); }
     # The package lists stay, so that nothing has to download them again.
-    unshare --mount mmdebstrap --variant=apt --include="$BARE_PACKAGES" --skip=cleanup/apt/lists \
-        --aptopt="$(apt-config dump | grep -iE '^Acquire::(https?::Proxy|Languages )')" --aptopt='Acquire::Retries "3"' \
-        --dpkgopt=force-unsafe-io \
+    unshare --mount mmdebstrap --variant=apt --include="${BARE_RECIPE% *}" --skip=cleanup/apt/lists \
+        --aptopt="$(apt-config dump | grep -iE '^Acquire::(https?::Proxy|Languages |Check-(Valid-Until|Date) )')" \
+        --aptopt='Acquire::Retries "3"' --dpkgopt=force-unsafe-io \
         --customize-hook="copy-in '$TESTBED/images/box' /opt" --customize-hook='chroot "$1" /opt/box/configure' \
-        "$(sed -n 's/^VERSION_CODENAME=//p' /etc/os-release)" "$archive" - <<<"$sources" &&
+        "$RELEASE" "$archive" - <<<"$sources" &&
         docker import --change 'ENV container=docker DEBIAN_FRONTEND=noninteractive' --change 'CMD ["/opt/box/init"]' \
             "$archive" "$BARE_IMAGE"
 )
 
+# This machine's mirrors, with the release of the box.
 debian_sources() {
     # shellcheck disable=SC2016 # fields of apt
-    apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) main' 'Origin: Debian' 'Identifier: Packages' | sort -u
+    apt-get indextargets --format 'deb $(REPO_URI) $(RELEASE) main' 'Origin: Debian' 'Identifier: Packages' |
+        sed -E "s/^(deb [^ ]+) [a-z]+/\1 $RELEASE/" | sort -u
 }
 
-make_box_image() {
-    DOCKER_BUILDKIT=0 docker build --force-rm --network host --tag "$BOX_IMAGE" - <<DOCKERFILE
+build_image() { DOCKER_BUILDKIT=0 docker build --force-rm --network host --tag "$1" -; }
+
+make_debian_image() {
+    build_image "$DEBIAN_IMAGE" <<DOCKERFILE
 FROM $BARE_IMAGE
-RUN apt-get update && apt-get install --yes --no-install-recommends $BOX_PACKAGES && rm /var/cache/apt/archives/*.deb
+RUN apt-get update && apt-get install --yes --no-install-recommends $SERVER_PACKAGES && rm /var/cache/apt/archives/*.deb
+DOCKERFILE
+}
+
+make_newest_docker_image() { newest_docker_recipe | build_image "$BOX_IMAGE"; }
+
+# The testing release has package lists of its own, so that apt in the box installs nothing else from it.
+newest_docker_recipe() {
+    cat <<DOCKERFILE
+FROM $DEBIAN_IMAGE
+RUN mkdir -p /tmp/newest/lists/partial && cd /tmp/newest && \\
+    cat /etc/apt/sources.list /etc/apt/sources.list.d/*.list 2>/dev/null | \\
+        sed -n 's/ $RELEASE main\$/ $NEWEST_DOCKER_RELEASE main/p' >sources.list && \\
+    set -- -o Dir::State::lists=\$PWD/lists -o Dir::Etc::sourcelist=\$PWD/sources.list -o Dir::Etc::sourceparts=- && \\
+    apt-get "\$@" --error-on=any update && apt-get "\$@" download $NEWEST_DOCKER_PACKAGES && \\
+    dpkg --install --auto-deconfigure *.deb && rm -r /tmp/newest && \\
+    mkdir -p /etc/docker && echo '$NEWEST_DOCKER_SETTINGS' >/etc/docker/daemon.json
 DOCKERFILE
 }
