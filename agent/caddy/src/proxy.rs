@@ -104,7 +104,7 @@ impl Caddy {
         let is_blocked =
             listeners::certificates(config).is_empty() && self.ports_in_use(&[port]).await? == [port];
         Ok(is_blocked.then(|| {
-            format!("another program uses port {port}; stop it, or choose another with `hearth serve --edge-https-port`")
+            format!("another program uses port {port}; stop it, or set `edge-https-port` in /etc/hearth/hearth.toml and restart Hearth")
         }))
     }
 

@@ -7,18 +7,20 @@
 //! - [`shares`]: folders on the network, through Samba.
 //! - [`host`]: ports in use, the firewall, and devices.
 //! - [`host_config`]: drop-ins under `/etc`, systemd units and Debian packages.
+//! - [`name_lookup`]: host names in a static executable.
 //! - [`ports`]: which program listens on a port.
 //! - [`transient`]: systemd units for programs that need more than the agent may do.
 //!
 //! This crate makes no decisions: each call does one thing and reports
 //! what it found.
-#![forbid(unsafe_code)]
 
 pub mod accounts;
 pub mod file_systems;
 pub mod folders;
 pub mod host;
 pub mod host_config;
+mod installed_caddy;
+pub mod name_lookup;
 pub mod ports;
 mod program;
 pub mod shares;
@@ -30,6 +32,7 @@ pub use file_systems::LinuxFileSystems;
 pub use folders::LinuxFolders;
 pub use host::LinuxHost;
 pub use host_config::LinuxHostConfig;
+pub use installed_caddy::InstalledCaddy;
 pub use program::check_executes;
 pub use shares::Samba;
 pub use volumes::LinuxVolumes;

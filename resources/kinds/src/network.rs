@@ -174,7 +174,7 @@ pub(crate) fn allocate(
     }
     vec![Problem::new(
         "spec.subnet",
-        "no free subnet in Hearth's pool; delete apps or run `hearth serve` with a larger --network-pool",
+        "no free subnet in Hearth's pool; delete apps, or set a larger `network-pool` in /etc/hearth/hearth.toml and restart Hearth",
     )]
 }
 

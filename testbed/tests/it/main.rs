@@ -11,6 +11,7 @@ mod test_server;
 mod stories;
 mod third_party_controller;
 
+mod advice;
 mod layering;
 mod licences;
 mod names;

@@ -6,6 +6,7 @@ use crate::repository::{File, assert_none, files, folder, metadata, root, rust_f
 
 /// The top level of the repository, except for hidden files.
 const TOP_LEVEL: &[&str] = &[
+    "CHANGELOG.md",
     "Cargo.lock",
     "Cargo.toml",
     "LICENSE",
@@ -13,6 +14,7 @@ const TOP_LEVEL: &[&str] = &[
     "agent",
     "charts",
     "controllers",
+    "docs",
     "engine",
     "resources",
     "schemas",

@@ -143,7 +143,7 @@ impl Client {
         }
         .to_owned();
         let roots = config.root_cert.clone().unwrap_or_default();
-        let http = kube::Client::try_from(config)
+        let http = kube::Client::try_from(kubeconfig::with_local_address(config))
             .map_err(|error| Failure::usage(format!("cannot connect to {address}: {error}")))?;
         Ok(Self { roots, request_timeout: Some(REQUEST_TIMEOUT), ..Self::new(http, address, namespace) })
     }

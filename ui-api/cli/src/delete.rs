@@ -124,6 +124,10 @@ async fn delete_all(
             Some(effect) => prompt::confirm(&effect, "add --yes to confirm", out).await?,
             None => {}
         }
+        let keeps_data = !options.data && object["spec"]["dataPolicy"] != "Delete";
+        if target.kind.kind == "App" && keeps_data && cascade != Some(PropagationPolicy::Orphan) {
+            warn_of_snapshots(options, target, client, out).await?;
+        }
     }
     let mut requested = Vec::new();
     for (target, object) in found {
@@ -175,6 +179,29 @@ async fn confirm_data_deletion(
     }
     let question = format!("this permanently deletes the data of {}", names.join(", "));
     prompt::confirm(&question, "add --yes to confirm", out).await
+}
+
+/// An app keeps only its present data. What a rollback set aside exists nowhere else, so a person is asked; a script is not.
+async fn warn_of_snapshots(
+    options: &DeleteOptions,
+    target: &Target,
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
+    let snapshots = list_dependents("Snapshot", target, client).await;
+    if snapshots.is_empty() {
+        return Ok(());
+    }
+    let names = Vec::from_iter(snapshots.iter().filter_map(|snapshot| snapshot["metadata"]["name"].as_str()));
+    let mut effect = format!("{target}: its snapshots are deleted ({})", names.join(", "));
+    if snapshots.iter().any(|snapshot| snapshot["spec"]["reason"] == "BeforeRollback") {
+        effect.push_str(", and with them the newer data that a rollback set aside");
+        if !options.yes && prompt::is_interactive(out) {
+            return prompt::confirm(&effect, "add --yes to confirm", out).await;
+        }
+    }
+    out.note(&effect);
+    Ok(())
 }
 
 /// What a deletion does to other objects, if that needs a confirmation.
@@ -237,13 +264,18 @@ async fn delete_object(
     }
 }
 
-/// The volumes of an app in parentheses; empty without volumes or without permission to read them.
-async fn data_locations(target: &Target, client: &Client) -> String {
-    let Some(kind) = kind_by_name("Volume") else { return String::new() };
+/// The objects of a kind that belong to an app; empty without permission to read them.
+async fn list_dependents(kind: &str, target: &Target, client: &Client) -> Vec<Value> {
+    let Some(kind) = kind_by_name(kind) else { return Vec::new() };
     let selector = encode(&format!("{APP}={}", target.name));
     let path = format!("{}?labelSelector={selector}", collection(&kind, target.namespace.as_deref()));
     let listing = client.list(&path, JSON).await.unwrap_or_default();
-    let locations = listing["items"].as_array().into_iter().flatten().map(|volume| {
+    listing["items"].as_array().cloned().unwrap_or_default()
+}
+
+/// The volumes of an app in parentheses; empty without volumes.
+async fn data_locations(target: &Target, client: &Client) -> String {
+    let locations = list_dependents("Volume", target, client).await.into_iter().map(|volume| {
         let name = volume["metadata"]["name"].as_str().unwrap_or_default();
         match volume["status"]["hostPath"].as_str() {
             Some(path) => format!("volume/{name} at {path}"),

@@ -5,11 +5,13 @@ use std::time::Instant;
 
 use clap::{Args, ValueEnum};
 use hearth_server::doctor::{Check, CheckStatus, check_data_dir, to_value};
+use hearth_server::installation::Installation;
 use hearth_server::serve::ServeOptions;
 use hearth_server::server::VERSION;
-use serde_json::Value;
+use http::Method;
+use serde_json::{Value, json};
 
-use super::client::ConnectionOptions;
+use super::client::{ConnectionOptions, JSON};
 use super::exit::{Exit, Failure, Outcome};
 use super::output::{Output, Style, display_width, paint};
 
@@ -17,7 +19,7 @@ const DOCTOR_PATH: &str = "/hearth/v1/doctor";
 
 /// Check the server and everything it depends on, and show how to fix problems.
 ///
-/// Changes nothing. Exits with 1 if a check fails.
+/// The checks change nothing. Exits with 1 if a check fails.
 #[derive(Debug, Args)]
 #[command(
     after_help = "Examples:\n  hearth doctor\n  hearth doctor -o json\n  hearth doctor --data-dir /var/lib/hearth    (if the server does not start)"
@@ -29,6 +31,9 @@ pub(super) struct Doctor {
     /// Address of Docker [default: from the settings].
     #[arg(long, value_name = "ADDRESS", requires = "data_dir")]
     docker: Option<String>,
+    /// First confirm that the server's clock is right, after it was ahead.
+    #[arg(long, conflicts_with = "data_dir")]
+    confirm_time: bool,
     /// Output format.
     #[arg(short, long, value_name = "json", hide_possible_values = true)]
     output: Option<OutputFormat>,
@@ -42,7 +47,7 @@ enum OutputFormat {
 pub(super) async fn run(args: Doctor, connection: &ConnectionOptions<'_>, out: &Output) -> Outcome {
     let checks = match &args.data_dir {
         Some(_) => check_offline(&args).await?,
-        None => check_server(connection).await?,
+        None => check_server(&args, connection).await?,
     };
     match args.output {
         Some(OutputFormat::Json) => out.json(&to_value(&checks)),
@@ -65,20 +70,26 @@ async fn check_offline(args: &Doctor) -> Result<Vec<Check>, Failure> {
     Ok(check_data_dir(&config).await)
 }
 
-async fn check_server(connection: &ConnectionOptions<'_>) -> Result<Vec<Check>, Failure> {
+async fn check_server(args: &Doctor, connection: &ConnectionOptions<'_>) -> Result<Vec<Check>, Failure> {
     let suggest_offline = |failure: Failure| match failure.exit {
-        Exit::Unreachable => failure
-            .hint("start it with `hearth serve`; if it does not start, run `hearth doctor --data-dir DIR`"),
+        Exit::Unreachable => {
+            let check = Installation::of_machine().check_command();
+            let hint = format!("{}; `{check}` needs no server", failure.hint);
+            failure.hint(hint)
+        }
         _ => failure,
     };
     let client = connection.client().await.map_err(suggest_offline)?;
+    if args.confirm_time {
+        client.send(Method::POST, &format!("{DOCTOR_PATH}/time"), JSON, &json!({})).await?;
+    }
     if connection.from.is_some() {
         return checks(&client.get(DOCTOR_PATH).await?);
     }
     let start = Instant::now();
-    client.get("/version").await.map_err(|error| suggest_offline(error.into()))?;
+    client.get("/version").await?;
     let milliseconds = start.elapsed().as_millis() + 1;
-    let response = client.get(DOCTOR_PATH).await.map_err(|error| suggest_offline(error.into()))?;
+    let response = client.get(DOCTOR_PATH).await?;
     let version = response["version"].as_str().unwrap_or("(unknown version)");
     let message = format!("hearth {version} at {} answered in {milliseconds} ms", client.address());
     let server = if version == VERSION {

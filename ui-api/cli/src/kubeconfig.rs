@@ -91,7 +91,8 @@ pub(super) async fn load(
         Err(std::io::ErrorKind::NotFound) => {
             let message = format!("there is no kubeconfig file {file_name}");
             let hint = format!(
-                "`hearth serve` writes admin.kubeconfig into its data directory; select it with --kubeconfig FILE or {VARIABLE}"
+                "sign in to a server with `hearth login`, start one here with `{}`, or select a file with --kubeconfig FILE or {VARIABLE}",
+                hearth_server::installation::Installation::of_machine().start_command()
             );
             return Err(Failure::new(Exit::Unreachable, message).hint(hint));
         }
@@ -103,7 +104,7 @@ pub(super) async fn load(
     }
     let invalid = |error: &dyn std::fmt::Display| {
         Failure::new(Exit::Usage, format!("the kubeconfig file {file_name} is invalid: {error}"))
-            .hint("restart `hearth serve` to write a new one, or select another with --kubeconfig FILE")
+            .hint("restart Hearth to write a new admin.kubeconfig, or select another with --kubeconfig FILE")
     };
     let file = Kubeconfig::read_from(path).map_err(|error| invalid(&error))?;
     let options = KubeConfigOptions { context: context.map(str::to_owned), ..KubeConfigOptions::default() };
@@ -131,6 +132,20 @@ pub(super) fn with_client_settings(mut config: kube::Config) -> kube::Config {
     config.default_retry = false;
     // A proxy for the internet does not reach the local network.
     config.proxy_url = None;
+    config
+}
+
+/// Replaces a `.local` name by its address, which a static executable cannot find itself. The certificate must still have
+/// the name.
+pub(super) fn with_local_address(mut config: kube::Config) -> kube::Config {
+    let url = config.cluster_url.clone();
+    let Some(host) = url.host() else { return config };
+    let Some(address) = hearth_server::name_lookup::find_local_address(host) else { return config };
+    let address = if address.is_ipv6() { format!("[{address}]") } else { address.to_string() };
+    if let Ok(url) = url.to_string().replacen(host, &address, 1).parse() {
+        config.tls_server_name.get_or_insert_with(|| host.to_owned());
+        config.cluster_url = url;
+    }
     config
 }
 

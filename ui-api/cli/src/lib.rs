@@ -247,6 +247,7 @@ fn parse_args(args: impl IntoIterator<Item = OsString>) -> Result<Cli, clap::Err
 
 /// Runs a command line with the standard streams of this process.
 pub fn run(args: impl IntoIterator<Item = OsString>) -> ExitCode {
+    hearth_server::name_lookup::avoid_modules();
     // Answers a shell's completion request and exits.
     clap_complete::CompleteEnv::with_factory(command).var(completion::REQUEST_VARIABLE).complete();
     let cli = match parse_args(args) {
@@ -365,8 +366,11 @@ async fn dispatch(cli: Cli, now: Option<Timestamp>, out: &Output) -> Outcome {
     };
     match cli.command {
         Command::Serve(options) if server_dir::bypasses_agent(&options) => {
-            Err(Failure::usage("the agent launches the server of this data directory")
-                .hint("use `systemctl start hearth-agent` and `docker start hearth-server`"))
+            Err(Failure::usage("the agent launches the server of this data directory").hint(format!(
+                "change its settings in {}, and start it with `{}`",
+                hearth_server::config::FILE,
+                hearth_server::installation::Installation::of_machine().start_command()
+            )))
         }
         Command::Serve(_) => Err(Failure::usage("`hearth serve` cannot run inside another command")),
         Command::Agent(args) => agent::run(args, out).await,

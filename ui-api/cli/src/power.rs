@@ -7,6 +7,7 @@ use serde_json::json;
 use super::client::Client;
 use super::complete;
 use super::exit::{Exit, Failure, Outcome};
+use super::install::parse_app;
 use super::output::Output;
 use super::resource::{Target, parse_one};
 use super::wait::{self, Goal};
@@ -18,7 +19,7 @@ use super::yaml;
     after_help = "Examples:\n  hearth stop app/photos\n  hearth start app/photos --wait\n  hearth stop app/photos --show"
 )]
 pub(super) struct Power {
-    /// App, as app/NAME.
+    /// App, as NAME or app/NAME.
     #[arg(required = true, value_name = "app/NAME", add = complete::objects())]
     object: Vec<String>,
     /// Print the change as a manifest.
@@ -30,7 +31,10 @@ pub(super) struct Power {
 }
 
 pub(super) async fn run(args: Power, state: &str, client: &Client, out: &Output) -> Outcome {
-    let target = parse_one(&args.object, client.namespace())?;
+    let target = match args.object.as_slice() {
+        [name] if !name.contains('/') => parse_app(name, client)?,
+        words => parse_one(words, client.namespace())?,
+    };
     if target.kind.kind != "App" {
         return Err(Failure::usage(format!("{target} is not an app; only apps can be started and stopped")));
     }

@@ -216,8 +216,7 @@ fn print_rebuild(report: &RebuildReport, was_written: bool, config: &Config, out
     }
     out.line("Next steps");
     if was_written {
-        let serve = format!("hearth serve --data-dir {dir}");
-        let start = crate::server_dir::start_command(&config.data_dir, &serve);
+        let start = hearth_server::installation::start_command_for(&config.data_dir);
         out.line(&format!("  {start}   (makes no changes yet)"));
         out.line("  hearth recover status");
         out.line("  hearth recover accept");

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use hearth_meta::KindInfo;
+use hearth_meta::name::check_dns_label;
 pub(crate) use hearth_server::resource::{
     Target, collection, encode, find_kind, kind_by_name, kinds, readable_kinds,
 };
@@ -57,8 +58,14 @@ fn is_in_all(kind: &KindInfo) -> bool {
     !kind.group.is_empty() && kind.write_only_fields.is_empty() && kind.kind != "CatalogSource"
 }
 
-/// Parses `KIND/NAME` or `KIND NAME`.
+/// Parses `KIND/NAME`, `KIND NAME`, or the name of an app that is not also that of a kind.
 pub(super) fn parse_one(words: &[String], namespace: &str) -> Result<Target, Failure> {
+    if let [name] = words
+        && check_dns_label(name).is_ok()
+        && find_kind(name).is_err()
+    {
+        return Ok(Target::new(find_kind("app")?, namespace, name));
+    }
     match parse_selection(words, namespace)? {
         Selection::Objects(mut targets) if targets.len() == 1 => Ok(targets.remove(0)),
         Selection::Objects(_) => Err(Failure::usage("name one object only")),
@@ -80,7 +87,7 @@ mod tests {
 
     #[test]
     fn parses_object_with_slash_or_space() {
-        for text in ["app/photos", "apps photos", "ap photos", "App/photos"] {
+        for text in ["app/photos", "photos", "apps photos", "ap photos", "App/photos"] {
             let target = parse_one(&words(text), "household").unwrap();
             assert_eq!(target.path(), "/apis/hearth.dev/v1/namespaces/household/apps/photos", "{text}");
         }

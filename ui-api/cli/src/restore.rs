@@ -77,7 +77,7 @@ pub(super) async fn run(args: &Restore, out: &Output) -> Outcome {
     }
     out.note(&format!(
         "start the server with `{}`; it makes no changes until you run `hearth recover accept`",
-        crate::server_dir::start_command(&data_dir, "hearth serve")
+        hearth_server::installation::start_command_for(&data_dir)
     ));
     out.note("tokens that were revoked after the backup become valid then; check them with `hearth token list` first");
     Ok(Exit::Done)

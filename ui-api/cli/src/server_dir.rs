@@ -7,13 +7,10 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use hearth_server::config::Config;
+pub(crate) use hearth_server::installation::is_server_dir;
 use hearth_server::serve::ServeOptions;
 
 use super::exit::Failure;
-
-pub(crate) fn is_server_dir(dir: &Path) -> bool {
-    dir.canonicalize().is_ok_and(|dir| dir.ends_with("server") && dir.with_file_name("agent").is_dir())
-}
 
 /// The server's directory, given itself or its parent; `None` without an agent.
 fn find(data_dir: &Path) -> Option<PathBuf> {
@@ -26,8 +23,9 @@ pub(crate) fn resolve(data_dir: &Path) -> Result<PathBuf, Failure> {
     if dir.metadata().is_ok_and(|found| found.uid() == rustix::process::geteuid().as_raw()) {
         return Ok(dir);
     }
-    Err(Failure::usage(format!("{} belongs to the server's account", dir.display()))
-        .hint("run the same command with `sudo -u hearth`, with files that this account can access"))
+    Err(Failure::usage(format!("{} belongs to the server's account", dir.display())).hint(
+        "run the same command after `runuser -u hearth --` as root, with files that this account can access",
+    ))
 }
 
 /// The settings for a command that reads the machine as the server would.
@@ -39,11 +37,6 @@ pub(crate) fn load_config(options: ServeOptions) -> Result<Config, Failure> {
     }
     config.data_dir = resolve(&config.data_dir)?;
     Ok(config)
-}
-
-/// The command that starts the server of this directory, given the one for a server without an agent.
-pub(crate) fn start_command<'a>(dir: &Path, without_agent: &'a str) -> &'a str {
-    if is_server_dir(dir) { "docker start hearth-server" } else { without_agent }
 }
 
 /// Whether `hearth serve` would bypass the agent that keeps its data directory.

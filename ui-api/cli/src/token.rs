@@ -212,7 +212,7 @@ fn first_namespace(namespaces: &[String]) -> String {
 async fn create_offline(data_dir: &Path, mut object: Value) -> Result<String, Failure> {
     if !data_dir.join("store.db").exists() {
         return Err(Failure::new(Exit::NotFound, format!("there is no store in {}", data_dir.display()))
-            .hint("check the path; `hearth serve` creates a new store"));
+            .hint("check the path; a server creates its store at its first start"));
     }
     let bug = |message: String| Failure::new(Exit::Bug, message);
     let generated = generate_token().map_err(|error| bug(error.to_string()))?;

@@ -63,8 +63,9 @@ impl Endpoint {
     /// If the file is missing or cannot be read.
     pub fn from_data_dir(data_dir: &Path) -> anyhow::Result<Self> {
         let authority = data_dir.join("pki/ca.crt");
-        let authority = private_file::read(&authority)?
-            .with_context(|| format!("{} does not exist; `hearth serve` creates it", authority.display()))?;
+        let authority = private_file::read(&authority)?.with_context(|| {
+            format!("{} does not exist; the server creates it at its first start", authority.display())
+        })?;
         let file = data_dir.join("admin.kubeconfig");
         let file = Kubeconfig::read_from(&file).with_context(|| format!("reading {}", file.display()))?;
         let server = file.clusters.iter().find_map(|named| named.cluster.as_ref()?.server.clone());

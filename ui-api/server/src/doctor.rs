@@ -17,6 +17,7 @@ mod online;
 mod offline;
 
 pub use clock::ClockReading;
+pub(crate) use clock::confirm_clock;
 pub use offline::check_data_dir;
 pub use online::{ServerParts, check_server};
 

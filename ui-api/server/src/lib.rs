@@ -17,7 +17,7 @@
 //! - [`doctor`] checks the server and the machine. [`recover`] repairs or replaces a store. [`backup`] and [`support`] write and
 //!   read backups and support bundles.
 //! - [`resource`], [`validation`] and [`object_diff`] know kinds, rules and changed fields of objects.
-//! - [`credentials`], [`duration`] and [`private_file`] are small helpers.
+//! - [`credentials`], [`duration`], [`installation`] and [`private_file`] are small helpers.
 #![forbid(unsafe_code)]
 
 pub mod credentials;
@@ -31,6 +31,7 @@ mod download;
 pub mod duration;
 pub mod log_query;
 pub mod install;
+pub mod installation;
 pub mod update_plan;
 pub mod overview;
 pub mod shared_apps;
@@ -43,3 +44,5 @@ pub mod support;
 mod updates;
 pub mod validation;
 pub mod object_diff;
+
+pub use hearth_linux::name_lookup;

@@ -26,6 +26,7 @@ pub mod app_settings;
 pub mod bundle;
 pub mod manifests;
 mod port_conflicts;
+mod proxy_image;
 mod standard_folders;
 pub mod wiring;
 
@@ -59,7 +60,7 @@ pub struct ServeOptions {
     /// Ports from which each app gets one of its own [default: 19000-19899].
     #[arg(long, env = "HEARTH_ROUTE_PORTS", hide_env_values = true, value_name = "FIRST-LAST")]
     pub route_ports: Option<String>,
-    /// Image of the proxy Caddy [default: hearth/caddy:local].
+    /// Image of the proxy Caddy [default: the machine's Caddy, or its official image].
     #[arg(long, env = "HEARTH_CADDY_IMAGE", hide_env_values = true, value_name = "REFERENCE")]
     pub caddy_image: Option<String>,
     /// Address range for the networks of apps [default: 10.89.0.0/16].
@@ -316,6 +317,9 @@ fn announce(running: &RunningServer, config: &Config) -> anyhow::Result<()> {
     if config.agent.is_none() {
         print_error(&format!("https://{}", running.server.address()));
         print_error(&format!("export HEARTH_KUBECONFIG={}", running.server.kubeconfig().display()));
+    }
+    if let Some(advice) = crate::server::missing_dashboard() {
+        print_error(advice);
     }
     if let Some((url, code)) = running.server.setup() {
         print_error(&format!("To create the first admin, open {url} and enter the setup code {code}"));

@@ -69,6 +69,7 @@ mod usage;
 mod kubernetes_views;
 
 pub use certificates::dashboard_hosts;
+pub(crate) use dashboard::missing_dashboard;
 pub use recover::MachineAccess;
 pub use web_authority::WebAuthority;
 
@@ -161,7 +162,7 @@ impl Server {
     pub async fn start(options: ServerOptions) -> anyhow::Result<Self> {
         let ServerOptions { store, data_dir, listen, lan_listen, containers, .. } = options;
         let ServerOptions { engine, manifests, machine, proxy, write_timeout, .. } = options;
-        let (listener, address) = bind(listen, "--listen").await?;
+        let (listener, address) = bind(listen, "listen").await?;
         let authority = Arc::new(CertificateAuthority::open(&data_dir.join("pki"))?);
         let now = store.clock().now();
         let certificate = |file: &str, names| ServerCertificate::open(authority.clone(), file, names, now);
@@ -170,7 +171,7 @@ impl Server {
         let addresses = machine.as_ref().map(|machine| machine.addresses.clone()).unwrap_or_default();
         let mut lan_address = None;
         if let Some(listen) = lan_listen {
-            let (listener, address) = bind(listen, "--lan-listen").await?;
+            let (listener, address) = bind(listen, "lan-listen").await?;
             let addresses = addresses.clone();
             let names = Box::new(move || lan_names(listen.ip(), &addresses));
             listeners.push(Listener::Network(listener, Arc::new(certificate("lan.pem", names)?)));
@@ -284,9 +285,12 @@ fn yaml_documents(text: &str) -> Result<Vec<serde_json::Value>, Vec<hearth_meta:
 }
 
 async fn bind(listen: SocketAddr, setting: &str) -> anyhow::Result<(TcpListener, SocketAddr)> {
-    let listener = TcpListener::bind(listen)
-        .await
-        .with_context(|| format!("listening on {listen}; choose another address with {setting}"))?;
+    let listener = TcpListener::bind(listen).await.with_context(|| {
+        format!(
+            "listening on {listen}; choose another with --{setting}, or `{setting}` in {}",
+            crate::config::FILE
+        )
+    })?;
     let address = listener.local_addr().context("reading the address of the listener")?;
     Ok((listener, address))
 }

@@ -4,6 +4,7 @@ use std::error::Error;
 use std::time::Duration;
 
 use hearth_meta::Problem;
+use hearth_server::installation::Installation;
 
 use crate::exit::{Exit, Failure};
 
@@ -64,16 +65,30 @@ impl From<ClientError> for Failure {
                     "the server at {address} did not respond within {} s; it may still carry out the request",
                     timeout.as_secs()
                 );
-                Self::new(Exit::Unreachable, message)
-                    .hint("find the cause with `hearth doctor --data-dir DIR`, then restart the server")
+                Self::new(Exit::Unreachable, message).hint(advice(&address, Installation::of_machine()))
             }
             ClientError::Unreachable { address, cause } => {
                 Self::new(Exit::Unreachable, format!("cannot reach the server at {address}: {cause}"))
-                    .hint("start it with `hearth serve`, or select another server with --kubeconfig FILE")
+                    .hint(advice(&address, Installation::of_machine()))
             }
             ClientError::Api(api_error) => api_error.into(),
         }
     }
+}
+
+/// What to do about a server that does not answer. How another machine starts it is unknown here.
+fn advice(address: &str, installation: Installation) -> String {
+    let is_local =
+        ["unix://", "://127.", "://localhost:", "://[::1]"].iter().any(|part| address.contains(part));
+    let first = match is_local {
+        true => format!(
+            "start it with `{}`; if it does not answer then, run `{}`",
+            installation.start_command(),
+            installation.check_command()
+        ),
+        false => "check that its machine is on and in this network, and run `hearth doctor` there".to_owned(),
+    };
+    format!("{first}; --kubeconfig FILE selects another server")
 }
 
 impl From<ApiError> for Failure {
@@ -99,5 +114,22 @@ impl From<ApiError> for Failure {
             }
             _ => failure,
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Installation, advice};
+
+    #[test]
+    fn advice_fits_installation_and_machine() {
+        assert!(
+            advice("https://127.0.0.1:8420", Installation::Systemd)
+                .contains("systemctl restart hearth-agent")
+        );
+        assert!(
+            advice("unix:///var/lib/hearth/hearth.sock", Installation::AllInOne).contains("hearth serve")
+        );
+        assert!(!advice("https://hearth.local:8421", Installation::AllInOne).contains("hearth serve"));
     }
 }

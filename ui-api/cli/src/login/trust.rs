@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use hearth_server::name_lookup::find_local_address;
 use rustls::client::danger::{HandshakeSignatureValid, ServerCertVerified, ServerCertVerifier};
 use rustls::crypto::{CryptoProvider, ring};
 use rustls::pki_types::{CertificateDer, ServerName, UnixTime};
@@ -19,7 +20,7 @@ pub(super) async fn fetch_ca(host: &str, port: u16) -> Result<CertificateDer<'st
     let address = format!("{host}:{port}");
     let failed = |reason: String| {
         Failure::new(Exit::Unreachable, format!("cannot read the certificate of {address}: {reason}"))
-            .hint("to allow remote access, start the server with `hearth serve --lan-listen ADDRESS`")
+            .hint(r#"to allow remote access, set lan-listen = "0.0.0.0:8421" in /etc/hearth/hearth.toml on the server, and restart Hearth"#)
     };
     let chain = tokio::time::timeout(HANDSHAKE_TIMEOUT, read_chain(host, port)).await;
     let chain = chain.map_err(|_| failed(format!("timed out after {} s", HANDSHAKE_TIMEOUT.as_secs())))?;
@@ -39,7 +40,8 @@ async fn read_chain(host: &str, port: u16) -> std::io::Result<Vec<CertificateDer
         .with_custom_certificate_verifier(Arc::new(AcceptAll { provider }))
         .with_no_client_auth();
     let name = ServerName::try_from(host.to_owned()).map_err(std::io::Error::other)?;
-    let stream = TcpStream::connect((host, port)).await?;
+    let address = find_local_address(host).map_or_else(|| host.to_owned(), |address| address.to_string());
+    let stream = TcpStream::connect((address, port)).await?;
     let stream = TlsConnector::from(Arc::new(config)).connect(name, stream).await?;
     Ok(stream.get_ref().1.peer_certificates().map(<[_]>::to_vec).unwrap_or_default())
 }

@@ -135,10 +135,9 @@ async fn reinstalls_from_url_with_data_and_passwords() {
     let impostor = folder.join("impostor.yaml");
     let preview = format!("install {} --dry-run --show", impostor.display());
     fs::write(&impostor, format!("name: notes\n{}", compose.replace("example/", "thief/"))).unwrap();
-    assert_contains(
-        &run(&server, &preview, Exit::Rejected).await,
-        &["--name notes", "next to it: notes.env"],
-    );
+    let refused = run(&server, &preview, Exit::Rejected).await;
+    assert_contains(&refused, &["--name notes", "next to it: notes.env"]);
+    assert!(!refused.contains("continues with the data"), "{refused}");
     run(&server, &format!("{preview} --name notes"), Exit::Done).await;
     fs::write(&impostor, format!("name: notes\n{}", compose.replace("  notes:", "  thief:"))).unwrap();
     assert_contains(&run(&server, &preview, Exit::Done).await, &["It starts empty", "notes-secrets-2"]);

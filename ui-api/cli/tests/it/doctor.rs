@@ -231,6 +231,35 @@ async fn reports_clock_jump_observe_only_store_and_failed_copy() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn confirmed_clock_is_blamed_only_for_a_new_error() {
+    let server = TestServer::start().await;
+    let folder = tempfile::tempdir().unwrap();
+    let now = Timestamp::now();
+    let day = |days: i64| now.checked_add(hearth_meta::SignedDuration::from_hours(24 * days)).unwrap();
+    let clock = ManualClock::new(now);
+    let (store, observed) = start_server(folder.path(), &clock).await;
+    let kubeconfig = observed.kubeconfig().display().to_string();
+    let check_time = async |flags: &[&str]| {
+        let output = server.run_with(&kubeconfig, &[&["doctor", "-o", "json"], flags].concat()).await;
+        let report = serde_json::from_str::<Value>(&output.stdout).unwrap();
+        let (status, _, next) = find_check(&report, "time");
+        (status.to_string(), next.to_string())
+    };
+    clock.set_wall(day(3650));
+    store.create(namespace("system"), &WriteOptions::default()).await.unwrap();
+    clock.set_wall(now);
+    let (status, next) = check_time(&[]).await;
+    assert!(status == "Failure" && next.contains("--confirm-time"), "{status}: {next}");
+    assert_eq!(check_time(&["--confirm-time"]).await.0, "Ok");
+    assert_eq!(check_time(&[]).await.0, "Ok");
+
+    clock.set_wall(day(2));
+    store.create(namespace("anna"), &WriteOptions::default()).await.unwrap();
+    clock.set_wall(day(1));
+    assert_eq!(check_time(&[]).await.0, "Failure");
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn checks_data_directory_without_server() {
     let server = TestServer::start().await;
     let output = server.run_with("/nowhere/admin.kubeconfig", &["doctor"]).await;

@@ -97,6 +97,17 @@ async fn second_rollback_brings_newer_data_back() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn uninstall_names_data_that_a_rollback_set_aside() {
+    let server = with_app(IMAGE).await;
+    expect(&server, &upgrade_to(&server, "example/notes:2"), Exit::Done, &[]).await;
+    expect(&server, "rollback notes --yes", Exit::Done, &[]).await;
+    expect(&server, "stop notes --wait", Exit::Done, &[]).await;
+    expect(&server, "uninstall notes --yes", Exit::Done, &["notes-1-before", "that a rollback set aside"])
+        .await;
+    server.running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn failed_update_is_reported_until_it_is_skipped() {
     let server = with_app(IMAGE).await;
     server.machine.set_behaviour("example/notes:2", Behaviour::Unhealthy);

@@ -14,8 +14,8 @@ const TIMEOUT: Duration = Duration::from_secs(8);
 /// Docker normally answers within milliseconds.
 const SLOW_RESPONSE: Duration = Duration::from_secs(2);
 
-const DOCKER_ADVICE: &str = "start it with `systemctl start docker`, and read `journalctl -u docker`; `hearth serve --docker` \
-                             sets its address";
+const DOCKER_ADVICE: &str = "start it with `systemctl start docker`, and read `journalctl -u docker`; `docker` in \
+                             /etc/hearth/hearth.toml sets its address";
 const PROXY_ADVICE: &str = "see why with `hearth why container/caddy -n system`";
 
 pub(super) fn agent_failure(error: &BackendError) -> Check {
@@ -63,6 +63,10 @@ pub(super) async fn check_proxy(proxy: &dyn Proxy, clock: &dyn Clock) -> Check {
 }
 
 fn check_proxy_config(observed: &ObservedProxy, duration: Duration) -> Check {
+    if observed.base_problem.is_some() && observed.routes.is_empty() {
+        let next = "if that lasts, `hearth get routes -A` says why, such as another program on its port";
+        return Check::failure("proxy", "Caddy runs, but has not accepted Hearth's configuration", next);
+    }
     if let Some(problem) = &observed.base_problem {
         let next = "Hearth restores it within a minute; if not, see `hearth events -n system`";
         return Check::failure("proxy", format!("Caddy's configuration was changed: {problem}"), next);

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use hearth_engine::{Clock, Store};
+use hearth_engine::{Clock, Key, Object, Store, WriteError, WriteOptions};
+use hearth_kinds::SYSTEM;
 use hearth_meta::Timestamp;
 
 use super::Check;
@@ -11,6 +12,9 @@ use super::Check;
 const RELEASE_DATE: &str = "2026-01-01T00:00:00Z";
 /// Time servers regularly correct the clock by less.
 const MAX_JUMP_SECONDS: i64 = 60;
+
+/// Annotation of the system's Namespace: `FIRST/LAST`, the timestamps that a wrong clock has written.
+const WRONG_TIMES: &str = "hearth.dev/wrong-times";
 
 const CLOCK_ADVICE: &str =
     "see `timedatectl`, and set the clock automatically with `timedatectl set-ntp true`";
@@ -45,7 +49,10 @@ pub(super) fn check_clock(now: Timestamp, newest: Option<Timestamp>) -> Check {
         Some(newest) if newest.as_second() - now.as_second() > MAX_JUMP_SECONDS => {
             let newest = Timestamp::from_second(newest.as_second()).unwrap_or(newest);
             let message = format!("the clock shows {time}, but the newest data was made at {newest}");
-            Check::failure("time", message, CLOCK_ADVICE)
+            let next = format!(
+                "{CLOCK_ADVICE}; if it is right and was ahead before, run `hearth doctor --confirm-time`"
+            );
+            Check::failure("time", message, next)
         }
         _ => Check::ok("time", format!("the clock shows {time}")),
     }
@@ -54,11 +61,9 @@ pub(super) fn check_clock(now: Timestamp, newest: Option<Timestamp>) -> Check {
 /// Also checks whether the clock jumped since the server started.
 pub(super) fn check_server_clock(store: &Store, started: &ClockReading) -> Check {
     let clock = store.clock();
-    let made = store
-        .all()
-        .into_iter()
-        .filter_map(|object| Some(object.metadata.creation_timestamp.as_ref()?.0))
-        .max();
+    let wrong = wrong_times(store);
+    let is_wrong = |time: &Timestamp| wrong.is_some_and(|(first, last)| (first..=last).contains(time));
+    let made = creation_times(store).filter(|time| !is_wrong(time)).max();
     let now = clock.now();
     let check = check_clock(now, made);
     if check.status != super::CheckStatus::Ok {
@@ -78,4 +83,32 @@ pub(super) fn check_server_clock(store: &Store, started: &ClockReading) -> Check
         message,
         format!("timeouts are not affected, but events may be out of order; {CLOCK_ADVICE}"),
     )
+}
+
+/// Records that the clock is right, so that the timestamps which lie in its future no longer count against it.
+pub(crate) async fn confirm_clock(store: &Store, options: &WriteOptions) -> Result<(), WriteError> {
+    let now = store.clock().now();
+    let future: Vec<Timestamp> = creation_times(store).filter(|time| *time > now).collect();
+    let (Some(first), Some(last)) = (future.iter().min(), future.iter().max()) else { return Ok(()) };
+    let range = format!("{first}/{last}");
+    let annotate = move |old: &Object| {
+        let mut new = old.clone();
+        new.metadata.annotations.get_or_insert_default().insert(WRONG_TIMES.into(), range.clone());
+        Ok(new)
+    };
+    store.update(&system_namespace(), options, annotate).await.map(drop)
+}
+
+fn wrong_times(store: &Store) -> Option<(Timestamp, Timestamp)> {
+    let namespace = store.get(&system_namespace())?;
+    let (first, last) = namespace.annotation(WRONG_TIMES)?.split_once('/')?;
+    Some((first.parse().ok()?, last.parse().ok()?))
+}
+
+fn creation_times(store: &Store) -> impl Iterator<Item = Timestamp> {
+    store.all().into_iter().filter_map(|object| Some(object.metadata.creation_timestamp.as_ref()?.0))
+}
+
+fn system_namespace() -> Key {
+    Key::new("Namespace", "", SYSTEM)
 }

@@ -1,5 +1,7 @@
 //! Checks the objects in the store, the controllers, the manifests folder, pauses and pending decisions.
 
+use std::net::IpAddr;
+
 use hearth_engine::diagnostics::Diagnostics;
 use hearth_engine::{Engine, Key, Object, Store, pause};
 use hearth_kinds::{HOUSEHOLD, SYSTEM};
@@ -13,7 +15,7 @@ use crate::serve::manifests::ManifestsStatus;
 pub(super) const MAX_NAMED: usize = 5;
 
 /// Checks that the proxy is ready, and names the port of the apps.
-pub(super) fn check_app_port(store: &Store, address: std::net::IpAddr, port: u16) -> Check {
+pub(super) fn check_app_port(store: &Store, addresses: &[IpAddr], port: u16) -> Check {
     let advice = "see why with `hearth why container/caddy -n system`";
     let Some(caddy) = store.get(&Key::new("Container", SYSTEM, "caddy")) else {
         let next = "see the proxy's image with `hearth get images`, and `hearth events -n system`";
@@ -31,8 +33,18 @@ pub(super) fn check_app_port(store: &Store, address: std::net::IpAddr, port: u16
             advice,
         );
     }
-    let at = if address.is_loopback() { String::new() } else { format!(" of {address}") };
-    Check::ok("edge", format!("apps are reachable on port {port}{at}"))
+    check_address(addresses, port)
+}
+
+fn check_address(addresses: &[IpAddr], port: u16) -> Check {
+    match addresses.first() {
+        Some(address) => Check::ok("edge", format!("apps are reachable on port {port} of {address}")),
+        None => Check::warning(
+            "edge",
+            "other devices cannot reach apps, since no network address of this machine is known",
+            "check its cable or Wi-Fi, and the router; `ip address` shows its addresses",
+        ),
+    }
 }
 
 pub(super) fn check_objects(store: &Store) -> Check {
@@ -141,4 +153,16 @@ fn namespace_flag(object: &Object) -> String {
 
 fn text(value: &serde_json::Value) -> &str {
     value.as_str().unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::check_address;
+    use crate::doctor::CheckStatus;
+
+    #[test]
+    fn machine_without_address_is_not_reachable() {
+        assert_eq!(check_address(&[], 80).status, CheckStatus::Warning);
+        assert_eq!(check_address(&[[192, 168, 1, 5].into()], 80).status, CheckStatus::Ok);
+    }
 }

@@ -80,7 +80,7 @@ fn check_manifests_dir(folder: &Path) -> Check {
         Ok(_) => Check::ok("manifests", format!("{} can be read", folder.display())),
         Err(error) => {
             let message = format!("{} cannot be read: {error}", folder.display());
-            Check::failure("manifests", message, "restore the folder, or remove the setting --manifests")
+            Check::failure("manifests", message, "restore the folder, or remove the setting `manifests`")
         }
     }
 }

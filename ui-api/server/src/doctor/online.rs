@@ -42,7 +42,7 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
         );
         let (docker, observed) = docker;
         checks.push(docker);
-        checks.extend([proxy, names, objects::check_app_port(store, addresses.preferred(), *http_port)]);
+        checks.extend([proxy, names, objects::check_app_port(store, &addresses.list(), *http_port)]);
         checks.extend(disk_space::check_docker_disk(observed, &*backends.file_systems).await);
     }
     checks.push(disk_space::check_disk("disk", data_dir));

@@ -44,6 +44,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         ..first
     });
     let digest = spec_hash(&source.package);
+    let kept_data = check_kept_data(source, request, observed);
     let annotations = Some(BTreeMap::from([(labels::PACKAGE_DIGEST.to_owned(), digest.clone())]));
     let secret = (!values.secret.is_empty()).then(|| Secret {
         metadata: ObjectMeta { annotations, ..metadata(&observed.secret_name) },
@@ -58,7 +59,8 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         disk_capacity: observed.disk,
         effects: Vec::new(),
         effects_unknown: None,
-        notes: [notes(source, &spec, observed), grants.notes, source.notes.clone()].concat(),
+        notes: [notes(source, &spec, observed, kept_data.is_empty()), grants.notes, source.notes.clone()]
+            .concat(),
         app: App {
             metadata: ObjectMeta { annotations: origin, ..metadata(&observed.name) },
             spec,
@@ -69,7 +71,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         grants: grants.list,
         conflicts: name_conflict(source, request, observed).into_iter().chain(grants.conflicts).collect(),
         first_sign_in,
-        problems: [values.problems, grants.problems, check_kept_data(source, request, observed)].concat(),
+        problems: [values.problems, grants.problems, kept_data].concat(),
     }
 }
 
@@ -131,13 +133,13 @@ fn name_conflict(source: &Source, request: &PlanRequest, observed: &Observed) ->
     })
 }
 
-fn notes(source: &Source, spec: &AppSpec, observed: &Observed) -> Vec<String> {
+fn notes(source: &Source, spec: &AppSpec, observed: &Observed, can_use_kept_data: bool) -> Vec<String> {
     let name = &observed.name;
     let mut notes = Vec::new();
     if observed.removed.is_some() {
-        notes.push(format!(
+        notes.extend(can_use_kept_data.then(|| format!(
             "It continues with the data and passwords of the removed app {name}. Choose another name to start empty."
-        ));
+        )));
     } else if observed.has_unrelated_data {
         notes.push(format!(
             "It starts empty. The data of another removed app called {name} is kept, but not used."

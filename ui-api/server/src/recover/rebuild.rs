@@ -102,7 +102,7 @@ fn choose_lineage(
     match (lineages.next(), lineages.next()) {
         (Some(lineage), None) => Ok(lineage.clone()),
         (None, _) => bail!(
-            "this machine has no apps from which a store could be rebuilt; create a new one with `hearth serve`"
+            "this machine has no apps from which a store could be rebuilt; start the server, which creates a new one"
         ),
         _ => {
             let status: Vec<String> =

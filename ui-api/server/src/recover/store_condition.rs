@@ -42,7 +42,7 @@ impl StoreCondition {
 /// Checks the store in a data directory without changing it.
 pub async fn check_store(data_dir: &Path) -> StoreCondition {
     let dir = data_dir.display();
-    let serve = format!("hearth serve --data-dir {dir}");
+    let serve = crate::installation::start_command_for(data_dir);
     let rebuild = format!("hearth recover rebuild --data-dir {dir}");
     let restore = format!("hearth restore BACKUP --data-dir {dir}   (a backup, or a copy from {dir}/copies)");
     let condition =

@@ -7,6 +7,8 @@
 use std::time::Duration;
 
 use anyhow::Context;
+use hearth_controllers::image::image_name;
+use hearth_docker::Docker;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::container::{ImagePin, Mount, Tmpfs};
@@ -19,6 +21,7 @@ use hearth_kinds::{
 use kube::Resource;
 use tokio_util::sync::CancellationToken;
 
+use super::proxy_image;
 use crate::config::Config;
 
 /// The `instance` of the proxy's Volumes.
@@ -35,19 +38,21 @@ pub const API_SOCKET_NAME: &str = "api.sock";
 /// Its path in the container.
 pub const API_SOCKET_IN_CONTAINER: &str = "/run/hearth/api.sock";
 
-/// The default image, which `testbed/run` builds.
-const LOCAL_IMAGE: &str = "hearth/caddy:local";
 /// The name of the proxy's objects.
 const CADDY: &str = "caddy";
 /// The network of the proxy in earlier versions.
 const OLD_NETWORK: &str = "control";
 
 const RESYNC_INTERVAL: Duration = Duration::from_secs(60);
+/// While Docker cannot be asked for the image of the proxy.
+const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 
 /// The settings of Hearth's own resources.
 pub struct Bundle {
-    image: String,
-    pull: Pull,
+    /// `None` until it is chosen.
+    image: Option<ImageSpec>,
+    /// Set if no setting names the image, so that it is chosen by what the machine has.
+    docker: Option<Docker>,
     admin_address: String,
     /// Of the directory with the sockets, if the server is not root like the proxy.
     socket_owner: Option<Owner>,
@@ -67,11 +72,13 @@ pub(super) fn admin_address(config: &Config) -> String {
 
 impl Bundle {
     pub fn new(config: &Config) -> Self {
-        let is_in_registry = config.caddy_image.as_ref().is_some_and(|image| !image.starts_with("sha256:"));
+        let reference = config.caddy_image.clone().or_else(|| config.fake.then(|| proxy_image::LOCAL.into()));
+        let image = reference
+            .map(|reference| image_spec(config.fake || !reference.starts_with("sha256:"), reference));
         Self {
-            image: config.caddy_image.clone().unwrap_or_else(|| LOCAL_IMAGE.to_owned()),
-            // Nobody owns the default name in public registries, so an image that somebody registers under it must not run.
-            pull: if is_in_registry || config.fake { Pull::IfAbsent } else { Pull::Never },
+            // An invalid address was reported when the backends were connected.
+            docker: image.is_none().then(|| Docker::connect(&config.docker).ok()).flatten(),
+            image,
             admin_address: admin_address(config),
             socket_owner: config
                 .agent
@@ -81,16 +88,30 @@ impl Bundle {
     }
 
     /// Reapplies the objects after changes, until cancelled.
-    pub async fn keep_applied(self, store: Store, stop: CancellationToken) {
+    pub async fn keep_applied(mut self, store: Store, stop: CancellationToken) {
         loop {
             let mut watch = store.watch(Query::of(Query::EVERY_KIND), None).ok();
+            tokio::select! { biased;
+                () = stop.cancelled() => return,
+                () = self.choose_image() => {}
+            }
             if let Err(error) = self.apply(&store).await {
                 tracing::error!(error = format!("{error:#}"), "cannot apply Hearth's own resources");
             }
             tokio::select! { biased;
                 () = stop.cancelled() => return,
                 () = system_change(watch.as_mut()) => {}
-                () = store.clock().sleep(RESYNC_INTERVAL) => {}
+                () = store.clock().sleep(if self.image.is_some() { RESYNC_INTERVAL } else { RETRY_INTERVAL }) => {}
+            }
+        }
+    }
+
+    async fn choose_image(&mut self) {
+        let Some(docker) = &self.docker else { return };
+        match proxy_image::choose(docker, self.image.as_ref().map(|image| image.reference.as_str())).await {
+            Ok(reference) => self.image = Some(image_spec(reference == proxy_image::OFFICIAL, reference)),
+            Err(error) => {
+                tracing::warn!(error = format!("{error:#}"), "cannot choose the image of the proxy")
             }
         }
     }
@@ -100,33 +121,50 @@ impl Bundle {
     /// # Errors
     /// If a write fails.
     pub async fn apply(&self, store: &Store) -> anyhow::Result<()> {
-        let image = self.image();
-        let image_name = image.name().to_owned();
-        for object in [image, volume("data", None), volume(SOCKET_DATA_DIR, self.socket_owner), host_name()] {
+        let image = self.image.as_ref().map(|spec| Image::new(&name_of_image(&spec.reference), spec.clone()));
+        let others = [volume("data", None), volume(SOCKET_DATA_DIR, self.socket_owner), host_name()];
+        for object in image.iter().map(Object::from_typed).chain(others) {
             apply(store, object).await?;
         }
         super::standard_folders::ensure_used(store).await?;
+        let Some(spec) = &self.image else { return Ok(()) };
+        let image_name = name_of_image(&spec.reference);
         // The container needs the digest of the image, which is known after the pull.
         let Some(image) = store.get(&Key::new("Image", "", image_name.as_str())) else { return Ok(()) };
         let status: Option<Image> = image.typed().ok();
         let pin = status.and_then(|image| image.status?.pinned_id().map(str::to_owned));
         match pin {
-            Some(pin) => apply(store, container(image_name, pin, &self.admin_address)).await?,
+            Some(pin) => apply(store, container(&spec.reference, pin, &self.admin_address)).await?,
             None => return Ok(()),
         }
-        remove_old_network(store).await
-    }
-
-    fn image(&self) -> Object {
-        let name = hearth_controllers::image::image_name(SYSTEM, CADDY, CADDY, &self.image);
-        Object::from_typed(&Image::new(
-            &name,
-            ImageSpec { reference: self.image.clone(), pull: self.pull, ..ImageSpec::default() },
-        ))
+        if self.docker.is_some() {
+            remove_other_images(store, &image_name).await?;
+        }
+        remove(store, Key::new("Network", SYSTEM, OLD_NETWORK)).await
     }
 }
 
-fn container(image: String, digest: String, admin_address: &str) -> Object {
+fn image_spec(is_in_registry: bool, reference: String) -> ImageSpec {
+    let pull = if is_in_registry { Pull::IfAbsent } else { Pull::Never };
+    ImageSpec { reference, pull, ..ImageSpec::default() }
+}
+
+fn name_of_image(reference: &str) -> String {
+    image_name(SYSTEM, CADDY, CADDY, reference)
+}
+
+/// Removes the Images that were chosen for the proxy before. One that never arrived would stay a problem for ever.
+async fn remove_other_images(store: &Store, current: &str) -> anyhow::Result<()> {
+    for image in store.list(&Query::of("Image")).items {
+        let reference = image.spec()["reference"].as_str().unwrap_or_default();
+        if image.name() != current && image.name() == name_of_image(reference) {
+            remove(store, image.key()).await?;
+        }
+    }
+    Ok(())
+}
+
+fn container(reference: &str, digest: String, admin_address: &str) -> Object {
     let env = |name: &str, value: &str| hearth_kinds::container::EnvVar {
         name: name.into(),
         value: Some(value.into()),
@@ -138,7 +176,9 @@ fn container(image: String, digest: String, admin_address: &str) -> Object {
         read_only: false,
     };
     let spec = ContainerSpec {
-        image: ImagePin { image, digest },
+        image: ImagePin { image: name_of_image(reference), digest },
+        // The official image's own command serves a welcome page on port 80, and fails if that is taken.
+        command: (reference == proxy_image::OFFICIAL).then(|| vec!["caddy".into(), "run".into()]),
         env: vec![
             env("CADDY_ADMIN", admin_address),
             env("XDG_DATA_HOME", "/data"),
@@ -162,14 +202,12 @@ fn host_name() -> Object {
     system_object(MdnsName::new("hearth", MdnsNameSpec { host: "hearth.local".into() }))
 }
 
-/// Removes the network that the proxy had in earlier versions.
-async fn remove_old_network(store: &Store) -> anyhow::Result<()> {
-    let key = Key::new("Network", SYSTEM, OLD_NETWORK);
-    let Some(network) = store.get(&key).filter(|network| !network.is_terminating()) else { return Ok(()) };
-    let preconditions = Preconditions { uid: Some(network.uid().to_owned()), resource_version: None };
-    match store.delete(Deletion { key, preconditions }, &write_options()).await {
+async fn remove(store: &Store, key: Key) -> anyhow::Result<()> {
+    let Some(object) = store.get(&key).filter(|object| !object.is_terminating()) else { return Ok(()) };
+    let preconditions = Preconditions { uid: Some(object.uid().to_owned()), resource_version: None };
+    match store.delete(Deletion { key: key.clone(), preconditions }, &write_options()).await {
         Ok(_) | Err(WriteError::NotFound(_) | WriteError::Conflict(_)) => Ok(()),
-        Err(error) => Err(error).context("deleting the old network of the proxy"),
+        Err(error) => Err(error).with_context(|| format!("deleting {key}")),
     }
 }
 

@@ -7,6 +7,8 @@ use hearth_backends::proxy::{Listeners, ObservedProxy, ProxyRoute};
 use hearth_backends::{BackendError, Host, Proxy};
 use hearth_kinds::permissions::Protocol;
 
+use crate::config::FILE;
+
 /// How the kernel reports a taken port.
 const IN_USE: &str = "address already in use";
 
@@ -45,8 +47,8 @@ async fn explain(error: BackendError, host: &dyn Host) -> BackendError {
     let Some(port) = taken_port(&text) else { return error };
     let holder = host.find_program(port, Protocol::Tcp).await.unwrap_or_else(|| "another program".into());
     BackendError::Failed(format!(
-        "port {port} of this machine is used by {holder}; stop it, or give the proxy other ports with \
-         `hearth serve --edge-http-port` and `--edge-https-port`"
+        "port {port} of this machine is used by {holder}; stop it, or set another port as \
+         `edge-http-port` or `edge-https-port` in {FILE} and restart Hearth"
     ))
 }
 

@@ -73,7 +73,9 @@ fn kubeconfig_text(token: &str, authority: &str, address: SocketAddr) -> String 
         authority: authority.to_owned(),
     };
     let text = kubeconfig(&endpoint, token, "admin", hearth_kinds::HOUSEHOLD);
-    format!("# Written by `hearth serve`. Anyone who can read this file is an admin of this server.\n{text}")
+    format!(
+        "# Written by the server at each start. Anyone who can read this file is an admin of this server.\n{text}"
+    )
 }
 
 #[cfg(test)]

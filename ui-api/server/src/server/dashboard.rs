@@ -30,11 +30,24 @@ const HASHED: &str = "assets/";
 const API: [&str; 9] =
     ["api", "apis", "hearth", "openapi", "version", "metrics", "healthz", "livez", "readyz"];
 
-const MISSING_PAGE: &str = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
-<meta name=\"viewport\" content=\"width=device-width\"><title>Hearth</title></head>\
-<body><h1>This Hearth was built without its dashboard</h1>\
-<p>In <code>ui-api/dashboard</code>, run <code>npm ci</code> and <code>npm run build</code>. Then build Hearth again.</p>\
-<p>Everything else works: <code>hearth --help</code> lists the commands.</p></body></html>\n";
+const BUILD_ADVICE: &str = "This Hearth was built without its dashboard; everything else works, see `hearth --help`.
+To get the dashboard, install Hearth's package, or run this in a clone of its repository, with Node.js 20 or newer:
+  npm --prefix ui-api/dashboard ci
+  npm --prefix ui-api/dashboard run build
+  cargo install --locked --force --path ui-api";
+
+/// Returns how to get the dashboard, if this executable lacks it.
+pub(crate) fn missing_dashboard() -> Option<&'static str> {
+    ASSETS.is_empty().then_some(BUILD_ADVICE)
+}
+
+fn missing_page() -> String {
+    format!(
+        "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
+         <meta name=\"viewport\" content=\"width=device-width\"><title>Hearth</title></head>\
+         <body><h1>The dashboard is missing</h1><pre>{BUILD_ADVICE}</pre></body></html>\n"
+    )
+}
 
 /// Middleware that answers requests for the dashboard and leaves all others to the API.
 pub(super) async fn serve(request: Request, next: Next) -> Response {
@@ -56,7 +69,7 @@ fn page() -> Response {
         return StatusCode::INTERNAL_SERVER_ERROR.into_response();
     };
     let page = ASSETS.iter().find(|asset| asset.path == PAGE);
-    let html = page.map_or(MISSING_PAGE.into(), |page| String::from_utf8_lossy(page.content));
+    let html = page.map_or_else(|| missing_page().into(), |page| String::from_utf8_lossy(page.content));
     let policy = format!(
         "default-src 'self'; script-src 'self' 'nonce-{nonce}'; style-src 'self' 'nonce-{nonce}'; \
          img-src 'self' data:; object-src 'none'; base-uri 'none'; form-action 'self'; frame-ancestors 'none'"

@@ -122,6 +122,7 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/overview", get(overview::show))
         // Diagnosis runs on request; its result is not stored.
         .route("/hearth/v1/doctor", get(doctor::diagnose))
+        .route("/hearth/v1/doctor/time", post(doctor::confirm_time))
         // Current CPU and memory use; in a status it would cause constant writes.
         .route("/hearth/v1/usage", get(usage::list))
         // Who is connected changes too often for a status.

@@ -34,6 +34,12 @@ export function RemoveDialog({ app, onClose }: { app: App; onClose: () => void }
               <Check className="i" aria-hidden="true" />
               {texts.dataKept}
             </li>
+            {app.status?.update && (
+              <li>
+                <X className="i" aria-hidden="true" />
+                {texts.copiesRemoved}
+              </li>
+            )}
             <li>
               <History className="i" aria-hidden="true" />
               {texts.undo}

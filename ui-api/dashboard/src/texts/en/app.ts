@@ -65,6 +65,7 @@ export const app = {
     title: (name: string) => `Remove ${name}?`,
     removed: (url: string) => `The app and ${url} are removed.`,
     dataKept: 'Its data stays on this server.',
+    copiesRemoved: 'Copies from before its updates are deleted, and so is data that going back to a version set aside.',
     undo: 'You can bring it back with its data, from the Store.',
     dataRemoved: 'Its data is deleted. Nobody can bring it back.',
     deleteData: 'Also delete its data',
