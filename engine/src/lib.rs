@@ -19,6 +19,7 @@
 
 pub mod clock;
 pub mod private_file;
+pub mod reserve;
 pub mod object;
 pub mod store;
 pub mod controller;

@@ -6,12 +6,32 @@ use std::io::{ErrorKind, Result, Write};
 use std::os::unix::fs::{OpenOptionsExt, PermissionsExt};
 use std::path::Path;
 
+use crate::reserve::{FILE_BYTES, Need, Reserve, is_no_space};
+
 /// Replaces a file. A crash leaves the old or the new content. A symbolic link at `path` is replaced, not followed.
+/// On a full disk a small file is written into one of the [`Reserve`] above it.
 ///
 /// # Errors
 /// The file cannot be written; the old one is kept.
 pub fn write(path: &Path, bytes: &[u8]) -> Result<()> {
-    write_with(path, |file| file.write_all(bytes), |temporary| std::fs::rename(temporary, path))
+    let rename = |temporary: &Path| std::fs::rename(temporary, path);
+    match write_with(path, create_new, |file| file.write_all(bytes), rename) {
+        Err(error) if is_no_space(&error) && bytes.len() as u64 <= FILE_BYTES => {
+            let take = |temporary: &Path| match Reserve::above(path) {
+                Some(reserve) if reserve.hand_over(temporary, Need::Other) => open(temporary),
+                _ => Err(error),
+            };
+            // Setting the length frees the blocks that are left over.
+            let fill =
+                |file: &mut File| file.write_all(bytes).and_then(|()| file.set_len(bytes.len() as u64));
+            write_with(path, take, fill, rename)
+        }
+        result => result,
+    }
+}
+
+fn create_new(path: &Path) -> Result<File> {
+    OpenOptions::new().write(true).create_new(true).mode(0o600).open(path)
 }
 
 /// Creates a file whose content `fill` writes. An existing file is never replaced.
@@ -19,7 +39,7 @@ pub fn write(path: &Path, bytes: &[u8]) -> Result<()> {
 /// # Errors
 /// The file exists already or cannot be written.
 pub fn create(path: &Path, fill: impl FnOnce(&mut File) -> Result<()>) -> Result<()> {
-    write_with(path, fill, |temporary| {
+    write_with(path, create_new, fill, |temporary| {
         std::fs::hard_link(temporary, path)?;
         // After an error there must be no new file.
         std::fs::remove_file(temporary).inspect_err(|_| drop(std::fs::remove_file(path)))
@@ -58,6 +78,7 @@ pub fn restrict(path: &Path) -> Result<()> {
 /// Fills a temporary file, then lets `place` move it to its final name.
 fn write_with(
     path: &Path,
+    open_temporary: impl FnOnce(&Path) -> Result<File>,
     fill: impl FnOnce(&mut File) -> Result<()>,
     place: impl FnOnce(&Path) -> Result<()>,
 ) -> Result<()> {
@@ -70,7 +91,7 @@ fn write_with(
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(error),
         _ => {}
     }
-    let mut file = OpenOptions::new().write(true).create_new(true).mode(0o600).open(&temporary)?;
+    let mut file = open_temporary(&temporary)?;
     let written = fill(&mut file).and_then(|()| file.sync_all());
     if let Err(error) = written.and_then(|()| place(&temporary)) {
         // Return the first error, not that of the removal.

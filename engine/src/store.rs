@@ -40,6 +40,7 @@ mod verify;
 mod copies;
 mod replace;
 mod disk_space;
+mod headroom;
 mod state;
 mod stage;
 mod slow_validation;

@@ -11,7 +11,7 @@ use futures::stream::{self, BoxStream, StreamExt, TryStreamExt};
 use hearth_backends::accounts::{AccountRef, AccountSettings, AccountState};
 use hearth_backends::archive::Archive;
 use hearth_backends::containers::ObservedContainer;
-use hearth_backends::file_systems::Space;
+use hearth_backends::file_systems::{Space, SpaceUse};
 use hearth_backends::folders::{FolderRef, ObservedFolder};
 use hearth_backends::host::{Device, Listener};
 use hearth_backends::names::ObservedNames;
@@ -43,6 +43,11 @@ impl Client {
         let parse = |(range, user): (String, _)| Some(UsedRange { range: range.parse().ok()?, user });
         let ranges: Option<_> = ranges.into_iter().map(parse).collect();
         ranges.ok_or_else(|| BackendError::Unavailable("the agent reported an invalid address range".into()))
+    }
+
+    /// What takes up the space in the agent's data directory.
+    pub async fn disk_usage(&self) -> Result<Vec<SpaceUse>> {
+        self.query(Read::DiskUsage).await
     }
 
     async fn query<R: DeserializeOwned>(&self, call: Read) -> Result<R> {

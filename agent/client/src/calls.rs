@@ -77,6 +77,8 @@ pub enum Read {
     Shares,
     ShareConnections,
     Names,
+    /// It has no arguments: the agent measures its own data directory and nothing else.
+    DiskUsage,
 }
 
 #[derive(Serialize, Deserialize)]

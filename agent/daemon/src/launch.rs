@@ -60,6 +60,10 @@ impl Launcher {
             }
             let is_unavailable = matches!(error.downcast_ref(), Some(BackendError::Unavailable(_)));
             tokio::time::sleep(if is_unavailable { POLL_INTERVAL } else { RETRY_INTERVAL }).await;
+            if !is_unavailable && reported.to_lowercase().contains("no space left") {
+                // Right before the next attempt, which gives other programs little time to take the space.
+                crate::disk::make_room_for_launch(config);
+            }
         }
     }
 
@@ -84,6 +88,7 @@ impl Launcher {
     /// Returns the time until the next reconcile.
     async fn reconcile(&self, docker: &Docker, config: &Config) -> anyhow::Result<Duration> {
         directories::ensure(config).context("preparing the server's directories")?;
+        crate::disk::make_room_for_proxy(config);
         let ids = images::ensure(docker, config, self.images()).await?;
         *self.images.lock().unwrap_or_else(PoisonError::into_inner) = Some(ids.clone());
         if ensure_server(docker, config, &container::desired(config, &ids)).await? != ServerState::Running {

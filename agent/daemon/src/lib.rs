@@ -8,6 +8,7 @@ mod agent;
 pub mod api;
 mod approvals;
 mod config;
+pub mod disk;
 pub mod gate;
 mod policy;
 pub mod launch;

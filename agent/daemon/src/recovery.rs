@@ -1,4 +1,4 @@
-//! The page that the household sees at `hearth.local` after the agent has failed repeatedly.
+//! The page that the household sees at `hearth.local` after the agent has failed repeatedly, or while its disk is missing.
 //!
 //! It needs neither a store nor Docker. If the proxy holds the HTTP port, the page takes the server's place behind it.
 //! Anybody on the network can read it, so it shows no logs and has no buttons.
@@ -14,6 +14,8 @@ use axum::Router;
 use axum::http::{StatusCode, header};
 use axum::response::Html;
 use hearth_backends::Names;
+use hearth_engine::store::DiskSpace;
+use hearth_linux::data_disk::DataDisks;
 use tokio::net::{TcpListener, UnixListener};
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::time::sleep;
@@ -32,18 +34,30 @@ pub async fn serve(data_dir: &Path, http_port: u16) -> io::Result<()> {
         _ = terminated.recv() => {}
         () = sleep(DURATION) => {}
         () = keep_name() => {}
-        () = keep_port(http_port) => {}
-        () = keep_socket(&proxy_data) => {}
+        () = keep_port(http_port, data_dir) => {}
+        () = keep_socket(&proxy_data, data_dir) => {}
     }
     Ok(())
 }
 
 /// The proxy also asks on this socket who may use an app, so the status must never be a success.
-fn router() -> Router {
-    let page = Html(include_str!("recovery/page.html"));
-    Router::new().fallback(async move || {
-        (StatusCode::SERVICE_UNAVAILABLE, [(header::CACHE_CONTROL, "no-store")], page)
+fn router(data_dir: &Path) -> Router {
+    let data_dir = data_dir.to_owned();
+    Router::new().fallback(move || async move {
+        (StatusCode::SERVICE_UNAVAILABLE, [(header::CACHE_CONTROL, "no-store")], Html(page(&data_dir)))
     })
+}
+
+/// The advice depends on the disk: turning the machine off and on makes a full one worse.
+fn page(data_dir: &Path) -> String {
+    let advice = if DataDisks::default().find_missing(data_dir).is_some() {
+        include_str!("recovery/disk-missing.html")
+    } else if DiskSpace::of(data_dir).is_ok_and(|space| space.is_low()) {
+        include_str!("recovery/disk-full.html")
+    } else {
+        include_str!("recovery/unknown.html")
+    };
+    include_str!("recovery/page.html").replace("<!-- advice -->", advice)
 }
 
 /// Avahi withdrew the name when the agent ended.
@@ -58,20 +72,20 @@ async fn keep_name() {
     }
 }
 
-async fn keep_port(port: u16) {
+async fn keep_port(port: u16, data_dir: &Path) {
     loop {
         if let Ok(listener) = TcpListener::bind((Ipv4Addr::UNSPECIFIED, port)).await {
-            let _ = axum::serve(listener, router()).await;
+            let _ = axum::serve(listener, router(data_dir)).await;
         }
         sleep(RETRY_INTERVAL).await;
     }
 }
 
-async fn keep_socket(proxy_data: &Path) {
+async fn keep_socket(proxy_data: &Path, data_dir: &Path) {
     loop {
         if let Ok((listener, socket)) = BorrowedSocket::bind(proxy_data) {
             tokio::select! {
-                _ = axum::serve(listener, router()).into_future() => {}
+                _ = axum::serve(listener, router(data_dir)).into_future() => {}
                 () = socket.replaced() => {}
             }
         }
@@ -114,7 +128,7 @@ mod tests {
         let _server = tokio::net::UnixListener::bind(&socket).unwrap();
         let answered = async { while crate::probe::status(&socket, "/apps").await != Some(503) {} };
         tokio::select! { biased;
-            () = super::keep_socket(folder.path()) => {}
+            () = super::keep_socket(folder.path(), folder.path()) => {}
             () = answered => {}
         }
     }

@@ -8,8 +8,9 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use crate::api::Peer;
+use crate::disk::DataDisks;
 use crate::systemd::Notifier;
-use crate::{Agent, Backends, Config, api, gate, socket, upgrade};
+use crate::{Agent, Backends, Config, api, disk, gate, socket, upgrade};
 
 /// Each costs memory, but a few that hang on a dead disk must not block a sign-in.
 const BLOCKING_THREADS: usize = 16;
@@ -32,10 +33,19 @@ pub fn run(config: Config) -> anyhow::Result<()> {
 async fn serve(config: Config) -> anyhow::Result<()> {
     let mut terminated = signal(SignalKind::terminate())?;
     let mut interrupted = signal(SignalKind::interrupt())?;
+    if let Some(missing) = DataDisks::default().find_missing(&config.data_dir) {
+        return tokio::select! {
+            _ = terminated.recv() => Ok(()),
+            _ = interrupted.recv() => Ok(()),
+            result = disk::wait_for_disk(&config, missing) => result,
+        };
+    }
+    disk::make_room_for_start(&config);
     let backends = Backends::connect(&config)?;
     let agent = Agent::open(config, backends).await?;
     let config = &agent.config;
     finish_deletions(config);
+    tokio::spawn(disk::prepare(&agent).await);
     if config.launches_server
         && let Err(error) = hearth_linux::LinuxAccounts::forbid_ssh_passwords().await
     {

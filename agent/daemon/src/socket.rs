@@ -6,6 +6,7 @@ use std::os::unix::fs::{DirBuilderExt, MetadataExt, PermissionsExt, chown};
 use std::path::Path;
 
 use anyhow::{Context, ensure};
+use hearth_engine::reserve;
 use tokio::net::UnixListener;
 
 /// Listens on a socket that only this user and `group` can use. It replaces the socket of a dead agent atomically.
@@ -24,17 +25,27 @@ fn replace(path: &Path, group: u32) -> anyhow::Result<UnixListener> {
         "another agent is running; stop it first"
     );
 
+    // Nobody else can enter, so it needs no further directory, for which a full disk would have no room.
+    if found.mode() & 0o077 == 0 {
+        let staged = path.with_extension("staged");
+        let _ = fs::remove_file(&staged);
+        return place(&staged, path, group);
+    }
     // Nobody can connect in here before the socket has its group and mode.
     let staging = path.with_extension("new");
     match fs::remove_dir_all(&staging) {
         Err(error) if error.kind() != ErrorKind::NotFound => return Err(error.into()),
         _ => fs::DirBuilder::new().mode(0o700).create(&staging)?,
     }
-    let staged = staging.join("s");
-    let listener = UnixListener::bind(&staged)?;
-    chown(&staged, None, Some(group))?;
-    fs::set_permissions(&staged, Permissions::from_mode(0o660))?;
-    fs::rename(&staged, path)?;
+    let listener = place(&staging.join("s"), path, group)?;
     fs::remove_dir(&staging)?;
+    Ok(listener)
+}
+
+fn place(staged: &Path, path: &Path, group: u32) -> anyhow::Result<UnixListener> {
+    let listener = reserve::retry(staged, || UnixListener::bind(staged))?;
+    chown(staged, None, Some(group))?;
+    fs::set_permissions(staged, Permissions::from_mode(0o660))?;
+    fs::rename(staged, path)?;
     Ok(listener)
 }

@@ -46,6 +46,11 @@ impl Notifier {
         while probe::status(api.as_ref(), HEALTH_PATH).await != Some(200) {
             tokio::time::sleep(PROBE_INTERVAL).await;
         }
+        self.run_without_api().await;
+    }
+
+    /// The same for an agent that serves no API.
+    pub(crate) async fn run_without_api(self) {
         self.send("READY=1");
         let Some(interval) = self.watchdog.map(|timeout| timeout / PINGS_PER_TIMEOUT) else { return };
         let (tick, ticks) = channel();
@@ -71,7 +76,7 @@ impl Notifier {
         }
     }
 
-    fn send(&self, message: &str) {
+    pub(crate) fn send(&self, message: &str) {
         let sent =
             UnixDatagram::unbound().and_then(|socket| socket.send_to_addr(message.as_bytes(), &self.address));
         if let Err(error) = sent {

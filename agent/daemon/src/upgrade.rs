@@ -11,6 +11,7 @@ use hearth_agent_client::mirror::messages::HeldVersion;
 use hearth_backends::{BackendError, Containers};
 use hearth_docker::Docker;
 
+use crate::disk::DataDisks;
 use crate::{Agent, Config, launch};
 
 mod directory;
@@ -25,7 +26,7 @@ mod trial;
 mod watch;
 
 use directory::Directory;
-use prepare::{Machine, Preparation};
+use prepare::{Machine, Mode, Preparation};
 use replaced::Replacement;
 pub use status::status;
 pub use watch::watch;
@@ -42,6 +43,10 @@ const REMOVAL_TIMEOUT: Duration = Duration::from_secs(40);
 /// Returns the line `MODE EXECUTABLE` for the launcher.
 pub async fn prepare(config: &Config, installed: PathBuf) -> Result<String> {
     let _ = tracing_subscriber::fmt().with_ansi(false).with_writer(std::io::stderr).try_init();
+    if DataDisks::default().find_missing(&config.data_dir).is_some() {
+        // The versions are on that disk. The installed one only waits for it.
+        return Ok(format!("{:?} {}", Mode::Blocked, installed.display()));
+    }
     let (mode, executable) =
         Preparation { directory: Directory::of(config), installed, machine: config }.run().await?;
     Ok(format!("{mode:?} {}", executable.display()))

@@ -15,6 +15,8 @@
 //! what it found.
 
 pub mod accounts;
+pub mod data_disk;
+pub mod disk_usage;
 pub mod file_systems;
 pub mod folders;
 pub mod host;

@@ -5,6 +5,7 @@
 //! instances/<instance>/given/<container>/  files that are mounted into one container (directories 0700)
 //! instances/<instance>/data/<path>         a data directory with its marker
 //! instances/<instance>/snapshots/<uid>/    copies of data directories
+//! instances/.hearth-reserve/               empty files with allocated blocks, for writes on a full disk
 //! ```
 //!
 //! An app owns the contents of its data directory and is not trusted with it. Therefore:
@@ -57,6 +58,9 @@ const UNFINISHED_PREFIX: &str = ".hearth-new-";
 
 /// Prefix of what is being deleted.
 const DELETED_PREFIX: &str = ".hearth-gone-";
+
+/// The reserve that the agent or the server fills beside the instances.
+const RESERVE_DIR: &str = ".hearth-reserve";
 
 /// The maximum length of a file name on Linux (255), less what a hidden name adds.
 const MAX_NAME_BYTES: usize = 220;

@@ -26,3 +26,21 @@ pub struct Space {
     pub free_bytes: u64,
     pub total_bytes: u64,
 }
+
+/// The space that one tree of the data directory takes up.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SpaceUse {
+    pub user: SpaceUser,
+    pub bytes: u64,
+    pub files: u64,
+    /// Not all of it was read, so it is at least this large.
+    pub is_partial: bool,
+}
+
+/// Whose tree it is.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum SpaceUser {
+    Data { instance: String },
+    Snapshots { instance: String },
+    Folder { namespace: String, name: String },
+}

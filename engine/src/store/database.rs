@@ -79,6 +79,15 @@ pub(super) struct Database {
 }
 
 pub(super) async fn connect(file: &Path, read_only: bool) -> Result<SqliteConnection, sqlx::Error> {
+    options(file, read_only)?.connect().await
+}
+
+/// Only this process can open the database meanwhile, so SQLite needs no file for shared memory.
+pub(super) async fn connect_exclusively(file: &Path) -> Result<SqliteConnection, sqlx::Error> {
+    options(file, false)?.vfs("unix-excl").connect().await
+}
+
+fn options(file: &Path, read_only: bool) -> Result<SqliteConnectOptions, sqlx::Error> {
     if !read_only {
         make_private(file).map_err(sqlx::Error::Io)?;
     }
@@ -91,16 +100,14 @@ pub(super) async fn connect(file: &Path, read_only: bool) -> Result<SqliteConnec
     } else {
         options.page_size(PAGE_BYTES).journal_mode(SqliteJournalMode::Wal)
     };
-    options
+    Ok(options
         // Every commit reaches the disk before it is acknowledged.
         .synchronous(SqliteSynchronous::Full)
         .pragma("wal_autocheckpoint", "1000")
         // SQLite keeps the pages that a statement changes until it ends, to undo it. They need no file of their own.
         .pragma("temp_store", "MEMORY")
         .pragma("trusted_schema", "OFF")
-        .disable_statement_logging()
-        .connect()
-        .await
+        .disable_statement_logging())
 }
 
 /// SQLite creates files that every user can read, and gives its side files the permissions of the database.
@@ -128,6 +135,10 @@ impl Database {
     /// Number of commits with intents since the store was created.
     pub(super) fn intent_commits(&self) -> u64 {
         self.intent_commits
+    }
+
+    pub(super) fn connection(&mut self) -> &mut SqliteConnection {
+        &mut self.connection
     }
 
     /// Commits a batch completely or not at all.

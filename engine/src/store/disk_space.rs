@@ -29,8 +29,10 @@ impl DiskSpace {
     /// The error of `statvfs`.
     pub fn of(folder: &Path) -> std::io::Result<Self> {
         let found = statvfs(folder)?;
+        // Without free inodes no file can be created. File systems without a limit report 0 of 0.
+        let free_blocks = if found.f_files == 0 || found.f_favail > 0 { found.f_bavail } else { 0 };
         Ok(Self {
-            free_bytes: found.f_bavail.saturating_mul(found.f_frsize),
+            free_bytes: free_blocks.saturating_mul(found.f_frsize),
             total_bytes: found.f_blocks.saturating_mul(found.f_frsize),
         })
     }
@@ -43,6 +45,16 @@ impl DiskSpace {
     /// Whether the free space is below the floor.
     pub fn is_low(&self) -> bool {
         self.free_bytes < self.floor_bytes()
+    }
+
+    /// Whether it is time to warn: below a tenth of a small disk, 5 GiB of a medium one, or a fiftieth of a large one.
+    pub fn is_running_out(&self) -> bool {
+        self.free_bytes < (self.total_bytes / 10).min(5 << 30).max(self.total_bytes / 50)
+    }
+
+    /// Whether the disk that holds `folder` has less than a twentieth of its inodes left.
+    pub fn lacks_inodes(folder: &Path) -> bool {
+        statvfs(folder).is_ok_and(|disk| disk.f_favail < disk.f_files / 20)
     }
 
     /// The floor for people, such as `64 MiB`.
@@ -78,6 +90,16 @@ impl Store {
     /// Why new objects are refused, if the disk has too little free space.
     pub fn low_disk_space(&self) -> Option<String> {
         self.inner.low_disk_space()
+    }
+
+    /// A warning, if the disk will soon be out of space or of inodes. It has no figures, which would change all the time.
+    pub fn disk_space_warning(&self) -> Option<String> {
+        let folder = self.data_dir().display();
+        if DiskSpace::lacks_inodes(self.data_dir()) {
+            return Some(format!("the disk of {folder} has too many files: it is running out of inodes"));
+        }
+        let space = self.disk_space().filter(DiskSpace::is_running_out);
+        space.map(|_| format!("the disk of {folder} is running out of space"))
     }
 }
 

@@ -2,7 +2,9 @@
 
 use hearth_meta::Problem;
 
+use super::DiskSpace;
 use crate::object::Key;
+use crate::reserve::is_no_space;
 
 #[derive(Debug, thiserror::Error)]
 pub enum OpenError {
@@ -33,6 +35,11 @@ pub enum OpenError {
     /// The database is damaged, or mixed from two stores.
     #[error("the store in {folder} is damaged: {problem}; {}", restore_hint(folder))]
     Damaged { folder: String, problem: String },
+    /// Nothing is wrong with the store itself.
+    #[error(
+        "the disk of {folder} is full ({cause}); free space on it, but leave the files of the store alone"
+    )]
+    DiskFull { folder: String, cause: String },
     #[error("the store in {folder} cannot be read: {source}")]
     Sqlite { folder: String, source: sqlx::Error },
 }
@@ -50,6 +57,8 @@ const SQLITE_ERROR: i32 = 1;
 const SQLITE_DAMAGE: [i32; 2] = [11, 26];
 /// `SQLITE_FULL`. It stands for `ENOSPC` only: SQLite reports an exceeded quota (`EDQUOT`) as a failed write.
 const SQLITE_FULL: i32 = 13;
+/// `SQLITE_IOERR` and `SQLITE_CANTOPEN`, which is what SQLite reports if there is no room for one of its side files.
+const SQLITE_FILE_ERRORS: [i32; 2] = [10, 14];
 
 /// SQLite's primary result code.
 fn code_of(error: &sqlx::Error) -> Option<i32> {
@@ -80,11 +89,30 @@ impl OpenError {
     pub(super) fn in_folder(self, data_dir: &std::path::Path) -> Self {
         let folder = data_dir.display().to_string();
         match self {
+            Self::Sqlite { ref source, .. } if self.is_caused_by_full_disk(data_dir) => {
+                Self::DiskFull { folder, cause: source.to_string() }
+            }
+            Self::File { .. } if self.is_caused_by_full_disk(data_dir) => {
+                Self::DiskFull { folder, cause: self.to_string() }
+            }
             Self::Damaged { problem, .. } => Self::Damaged { folder, problem },
             Self::Sqlite { source, .. } => Self::Sqlite { folder, source },
             Self::Missing { file, .. } => Self::Missing { file, folder },
             Self::Key { key, .. } => Self::Key { key, folder },
             other => other,
+        }
+    }
+
+    pub(super) fn is_caused_by_full_disk(&self, data_dir: &std::path::Path) -> bool {
+        match self {
+            Self::File { source, .. } | Self::Sqlite { source: sqlx::Error::Io(source), .. } => {
+                is_no_space(source)
+            }
+            Self::Sqlite { source, .. } => code_of(source).is_some_and(|code| {
+                let is_low = || DiskSpace::of(data_dir).is_ok_and(|space| space.is_low());
+                code == SQLITE_FULL || SQLITE_FILE_ERRORS.contains(&code) && is_low()
+            }),
+            _ => false,
         }
     }
 

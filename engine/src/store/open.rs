@@ -26,8 +26,9 @@ use super::recovery::RecoveryState;
 use super::slow_validation::SlowValidations;
 use super::state::State;
 use super::writer::{self, Writer};
-use super::{Inner, Store, meta, migrations, replace};
+use super::{Inner, Store, headroom, meta, migrations, replace};
 use crate::clock::Clock;
+use crate::reserve::{Need, Reserve};
 
 /// How many requests may wait for the writer before callers have to wait.
 const REQUEST_QUEUE: usize = 1024;
@@ -74,10 +75,9 @@ impl Store {
         if replace::finish_pending(&data_dir)? {
             tracing::warn!("finished a restore that was interrupted");
         }
-        let (file, key) = (data_dir.join("store.db"), data_dir.join("store.key"));
-        let (mut connection, cipher) = open_file(&file, &key).await?;
-        let new_lineage = hooks.new_uid().to_string();
-        let contents = read_contents(&mut connection, &cipher, &data_dir, &new_lineage).await?;
+        let file = data_dir.join("store.db");
+        let (connection, cipher, contents) =
+            load_file(&file, &data_dir, &hooks.new_uid().to_string()).await?;
         let Contents { lineage, epoch, intent_commits, compacted_up_to, observe_only, .. } = contents;
         let kinds: BTreeMap<&'static str, KindInfo> =
             kinds.into_iter().map(|kind| (kind.kind, kind)).collect();
@@ -133,8 +133,32 @@ impl Opened {
     }
 }
 
+/// Opens and reads the database. On a full disk it frees files of the reserve and tries again.
+async fn load_file(
+    file: &Path,
+    data_dir: &Path,
+    new_lineage: &str,
+) -> Result<(SqliteConnection, Cipher, Contents), OpenError> {
+    let mut releases = 0..headroom::MAX_RELEASES;
+    loop {
+        let attempt = async {
+            let (mut connection, cipher) = open_file(file, data_dir).await?;
+            let contents = read_contents(&mut connection, &cipher, data_dir, new_lineage).await?;
+            Ok::<_, OpenError>((connection, cipher, contents))
+        };
+        match attempt.await {
+            Err(error)
+                if error.is_caused_by_full_disk(data_dir)
+                    && releases.next().is_some()
+                    && Reserve::in_folder(data_dir).release(Need::Store) => {}
+            result => return result,
+        }
+    }
+}
+
 /// Opens the database and its key, migrates the schema, and checks that both belong together.
-async fn open_file(file: &Path, key: &Path) -> Result<(SqliteConnection, Cipher), OpenError> {
+async fn open_file(file: &Path, data_dir: &Path) -> Result<(SqliteConnection, Cipher), OpenError> {
+    let key = &data_dir.join("store.key");
     let has_key = file_exists(key)?;
     // The key is created after the database, so a key without a database means that the store was lost.
     let lost = || OpenError::Missing { file: file.display().to_string(), folder: String::new() };
@@ -143,7 +167,7 @@ async fn open_file(file: &Path, key: &Path) -> Result<(SqliteConnection, Cipher)
     } else if has_key {
         return Err(lost());
     }
-    let mut connection = database::connect(file, false).await?;
+    let mut connection = headroom::connect(file, data_dir).await?;
     load::check_pages(&mut connection).await?;
     let version = migrations::read_version(&mut connection).await?;
     if has_key && version == 0 {

@@ -58,6 +58,8 @@ pub(super) enum Request {
     /// Commits the events that were recorded before it.
     FlushEvents(Reply<()>),
     Recovery(Vec<RecoveryChange>, Reply<()>),
+    /// Keeps about this many bytes free inside the database.
+    FreePages(u64, Reply<()>),
     Close(oneshot::Sender<()>),
 }
 
@@ -104,6 +106,10 @@ pub(super) async fn run(
         let Some(inner) = store.upgrade() else { break };
         gather(&inner, &mut requests, &mut batch).await;
         let allowed = before_commit(&inner, &mut requests, &mut batch).await;
+        keep_free_pages(&mut batch, &mut writer.database).await;
+        if batch.is_empty() && inner.hooks.commit.is_none() {
+            continue;
+        }
         let events = batch.iter().filter(|request| matches!(request, Request::Event(_))).count();
         closing = write_batch(&inner, &mut batch, &mut writer, allowed).await;
         inner.queued_events.fetch_sub(events, Ordering::Relaxed);
@@ -119,6 +125,16 @@ pub(super) async fn run(
     if let Some(reply) = closing {
         // The caller may have stopped waiting.
         let _ = reply.send(());
+    }
+}
+
+/// Takes these requests out of the batch, since they are no part of its transaction.
+async fn keep_free_pages(batch: &mut Vec<Request>, database: &mut Database) {
+    let requests = Vec::from_iter(batch.extract_if(.., |request| matches!(request, Request::FreePages(..))));
+    for request in requests {
+        if let Request::FreePages(bytes, reply) = request {
+            drop(reply.send(database.keep_free_pages(bytes).await));
+        }
     }
 }
 
@@ -191,7 +207,7 @@ async fn write_batch(
     let Staged { batch, replies, closing } = stage(inner, requests);
     let result = match allowed {
         _ if batch.is_empty() => Ok(()),
-        Ok(()) => writer.database.commit(&batch).await,
+        Ok(()) => writer.database.commit_or_make_room(&batch, inner.data_dir()).await,
         Err(error) => Err(error),
     };
     if result.is_ok() && !batch.is_empty() {
@@ -264,7 +280,9 @@ fn stage(inner: &Inner, requests: &mut Vec<Request>) -> Staged {
             }
             Request::Intent { intent, reply } => intents.push((intent, reply)),
             Request::Event(event) => batch.events.push(*event),
-            Request::FlushEvents(reply) => replies.push(PendingReply::Done(reply, Ok(()))),
+            Request::FlushEvents(reply) | Request::FreePages(_, reply) => {
+                replies.push(PendingReply::Done(reply, Ok(())))
+            }
             Request::Recovery(changes, reply) => {
                 batch.recovery.extend(changes);
                 replies.push(PendingReply::Done(reply, Ok(())));

@@ -13,3 +13,4 @@ mod recovery;
 mod crashes;
 mod disk_errors;
 mod real_full_disk;
+mod small_disk;

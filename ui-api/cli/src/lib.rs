@@ -50,6 +50,7 @@ mod upgrade;
 mod export;
 mod status;
 mod top;
+mod disk;
 mod version;
 mod power;
 mod dashboard;
@@ -193,6 +194,7 @@ enum Remote {
     Tree(tree::Tree),
     Status(status::Status),
     Top(top::Top),
+    Disk(disk::Disk),
     History(history::History),
     Rollback(rollback::Rollback),
     Edit(edit::Edit),
@@ -416,6 +418,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Logs(args) => logs::run(args, client, out).await,
         Remote::Status(args) => status::run(args, client, out).await,
         Remote::Top(args) => top::run(args, client, out).await,
+        Remote::Disk(args) => disk::run(args, client, out).await,
         Remote::Tree(args) => tree::run(args, client, out).await,
         Remote::History(args) => history::run(args, client, out).await,
         Remote::Rollback(args) => rollback::run(args, client, out).await,
@@ -439,7 +442,9 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
 fn print_failure(failure: &Failure, out: &Output) -> Exit {
     failure.details.iter().for_each(|line| out.message(line));
     out.message(&format!("{}: {}", output::paint(output::Style::Error, "error"), failure.message));
-    if !failure.hint.is_empty() {
+    if let Some(missing) = (failure.exit == Exit::Unreachable).then(disk::find_missing).flatten() {
+        out.message(&format!("  {missing}"));
+    } else if !failure.hint.is_empty() {
         out.message(&format!("  {}", failure.hint));
     }
     failure.exit

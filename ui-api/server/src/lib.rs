@@ -26,6 +26,7 @@ pub mod backup;
 pub mod capacity;
 pub mod catalog;
 pub mod config;
+pub mod disk_usage;
 pub mod doctor;
 mod download;
 pub mod duration;

@@ -130,6 +130,8 @@ pub struct ServerConditions {
     /// Why the server changes nothing until an admin approves its store.
     pub observe_only: Option<String>,
     pub low_disk_space: Option<String>,
+    /// The disk is filling up, but nothing is refused yet.
+    pub disk_space_warning: Option<String>,
     pub pauses: Vec<Pause>,
     /// Why the installed version of Hearth does not run.
     pub failed_upgrade: Option<String>,
@@ -218,7 +220,12 @@ fn server_issues(server: &ServerConditions, caller: &Caller) -> Vec<Issue> {
         severity: Severity::Degraded,
         ..Issue::new(Diagnosis::UpgradeFailed, message)
     });
-    conditions.chain(pauses).chain(upgrade).collect()
+    let warning = server.disk_space_warning.clone().filter(|_| server.low_disk_space.is_none());
+    let warning = warning.map(|message| Issue {
+        severity: Severity::Degraded,
+        ..Issue::new(Diagnosis::Status(Reason::DiskFull), message)
+    });
+    conditions.chain(warning).chain(pauses).chain(upgrade).collect()
 }
 
 fn merge(issues: &mut Vec<Issue>, issue: Issue) {

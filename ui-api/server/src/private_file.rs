@@ -41,3 +41,14 @@ pub fn create_with(path: &Path, fill: impl FnOnce(&mut File) -> anyhow::Result<(
     private_file::create(path, |file| fill(file).map_err(std::io::Error::other))
         .with_context(|| format!("writing {}", path.display()))
 }
+
+/// Writes a file that the next start can make again, so that a full disk does not keep the server from starting.
+pub(crate) fn write_if_room(path: &Path, text: &str) -> anyhow::Result<()> {
+    match private_file::write(path, text.as_bytes()) {
+        Err(error) if error.kind() == std::io::ErrorKind::StorageFull => {
+            tracing::warn!(path = %path.display(), "the disk is full, so this file stays outdated");
+            Ok(())
+        }
+        written => written.with_context(|| format!("writing {}", path.display())),
+    }
+}

@@ -24,6 +24,7 @@ use crate::server::{Server, ServerOptions, WebAuthority};
 pub mod admission;
 pub mod app_settings;
 pub mod bundle;
+mod disk;
 pub mod manifests;
 mod port_conflicts;
 mod proxy_image;
@@ -96,7 +97,10 @@ pub fn run(options: ServeOptions) -> ExitCode {
         Ok(()) => ExitCode::SUCCESS,
         Err(error) => {
             print_error(&format!("error: {error:#}"));
-            if error.downcast_ref::<OpenError>().is_some() {
+            if error
+                .downcast_ref::<OpenError>()
+                .is_some_and(|error| !matches!(error, OpenError::DiskFull { .. }))
+            {
                 print_error(&format!("  hearth recover status --data-dir {}", data_dir.display()));
             }
             ExitCode::FAILURE
@@ -120,7 +124,13 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     // Heard from here on, so that a signal during the start is not lost.
     let (mut terminated, mut interrupted) =
         (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
+    tokio::select! { biased;
+        () = disk::wait_for_disk(&config) => {}
+        _ = terminated.recv() => return Ok(()),
+        _ = interrupted.recv() => return Ok(()),
+    }
     let running = RunningServer::start(&config).await?;
+    disk::keep_reserve(&running.store, &config).await;
     tracing::info!(address = %running.server.address(), data_dir = %config.data_dir.display(), "serving");
     announce(&running, &config)?;
     tokio::select! {

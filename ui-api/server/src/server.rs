@@ -49,6 +49,7 @@ mod roles;
 mod state;
 mod backup;
 mod diff;
+mod disk_usage;
 mod doctor;
 mod drift;
 mod effects;

@@ -5,5 +5,6 @@
 #[allow(dead_code, reason = "the tests of hearth-cli use the rest")]
 mod test_server;
 mod bounds;
+mod full_disk;
 mod process;
 mod terminal;

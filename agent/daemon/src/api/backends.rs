@@ -63,6 +63,7 @@ async fn read(State(agent): State<Arc<Agent>>, Json(call): Json<Read>) -> Result
             _ => Err(BackendError::Unavailable(format!("container {name} was removed meanwhile")).into()),
         },
         Read::Folder { folder, subfolders } => reply(folders.inspect(&folder, &subfolders).await),
+        Read::DiskUsage => reply(hearth_linux::disk_usage::measure(&agent.config.data_dir).await),
         Read::Shares => reply(shares.read().await),
         Read::ShareConnections => reply(shares.list_connections().await),
         Read::Names => reply(names.read().await),

@@ -1,15 +1,15 @@
 //! The file with approvals and approvers. It is not in the store, which the server fills.
 
 use std::collections::{BTreeMap, BTreeSet};
-use std::fs::{self, File};
-use std::io::{self, ErrorKind, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::fs;
+use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::Context as _;
 use hearth_agent_client::approvals::Grant;
 use hearth_backends::BackendError;
+use hearth_engine::private_file;
 use serde::{Deserialize, Serialize};
 
 use super::PasswordHash;
@@ -30,13 +30,7 @@ impl Record {
     }
 
     fn save(&self, path: &Path) -> io::Result<()> {
-        let unfinished = path.with_extension("new");
-        let mut file =
-            File::options().write(true).create(true).truncate(true).mode(0o600).open(&unfinished)?;
-        file.write_all(&serde_json::to_vec_pretty(self)?)?;
-        file.sync_all()?;
-        fs::rename(&unfinished, path)?;
-        File::open(path.parent().unwrap_or(path))?.sync_all()
+        private_file::write(path, &serde_json::to_vec_pretty(self)?)
     }
 }
 
@@ -54,9 +48,10 @@ impl RecordFile {
             }
             read => read.and_then(|bytes| Ok(serde_json::from_slice(&bytes)?)),
         };
-        let record = record.with_context(|| {
-            format!("cannot use {}; if it is damaged, remove it and approve again", path.display())
-        })?;
+        let is_damage =
+            |error: &io::Error| matches!(error.kind(), ErrorKind::InvalidData | ErrorKind::UnexpectedEof);
+        let remedy = if record.as_ref().is_err_and(is_damage) { "; remove it and approve again" } else { "" };
+        let record = record.with_context(|| format!("cannot use {}{remedy}", path.display()))?;
         Ok(Self { path, current: Mutex::new(Arc::new(record)) })
     }
 

@@ -5,6 +5,7 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use hearth_agent_client::mirror::copy::find_kind;
+use hearth_engine::store::OpenError;
 use hearth_engine::{OpenOptions, Store, SystemClock};
 use hearth_kinds::Settings;
 use hearth_meta::KindInfo;
@@ -12,14 +13,21 @@ use hearth_meta::KindInfo;
 pub(crate) async fn open_store(directory: &Path) -> anyhow::Result<Store> {
     let kinds = hearth_kinds::all(&Settings::default()).into_iter().filter_map(for_copies).collect();
     let clock = Arc::new(SystemClock::start());
-    let store = Store::open(OpenOptions { data_dir: directory.to_owned(), kinds, clock }).await.with_context(|| {
-        format!("opening the agent's store; if it is damaged, move {}/store.* away and the server fills a new one", directory.display())
-    })?;
+    let opened = Store::open(OpenOptions { data_dir: directory.to_owned(), kinds, clock }).await;
+    let store = opened.map_err(|error| explain(error, directory))?;
     // An older copy needs no decision by a person: the server brings it up to date.
     if store.observe_only().is_some() {
         store.accept("agent").await.context("accepting an older copy of the agent's store")?;
     }
     Ok(store)
+}
+
+/// Only a store that is lost anyway may be given up.
+fn explain(error: OpenError, directory: &Path) -> anyhow::Error {
+    let is_lost = error.is_damage() || matches!(error, OpenError::Missing { .. } | OpenError::Key { .. });
+    let remedy = format!("; move {}/store.* away, and the server fills a new one", directory.display());
+    anyhow::Error::new(error)
+        .context(format!("opening the agent's store{}", if is_lost { &remedy } else { "" }))
 }
 
 fn for_copies(mut kind: KindInfo) -> Option<KindInfo> {

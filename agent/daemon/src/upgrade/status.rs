@@ -11,6 +11,7 @@ use super::plan::{Phase, Record, Version, plan};
 use super::trial::Health;
 use super::watch::observe;
 use crate::Config;
+use crate::disk::DataDisks;
 
 /// Enough for a trial that fails at its limit, and the return.
 const WAIT_LIMIT: Duration = Duration::from_secs(240);
@@ -19,6 +20,9 @@ const DOCKER_WAIT: Duration = Duration::from_secs(30);
 
 /// Sentences for root, and whether the installed version works. With `wait`, a change of version is awaited first.
 pub async fn status(config: &Config, installed: &Path, wait: bool) -> Result<(String, bool)> {
+    if let Some(missing) = DataDisks::default().find_missing(&config.data_dir) {
+        return Ok((format!("Hearth does not run, because {missing}."), false));
+    }
     let (directory, installed, start) = (Directory::of(config), load_version(installed)?, Instant::now());
     let mut docker_deadline = start + DOCKER_WAIT;
     loop {

@@ -2,3 +2,5 @@
 
 #[cfg(test)]
 mod remote_backends;
+#[cfg(test)]
+mod real_disks;

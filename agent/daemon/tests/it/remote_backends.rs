@@ -206,3 +206,15 @@ async fn reports_frozen_or_dead_agent_and_reaches_the_next() {
     let socket = path.metadata().unwrap();
     assert_eq!((socket.mode() & 0o777, socket.gid()), (0o660, group));
 }
+
+#[tokio::test]
+async fn measures_only_its_own_data_directory() {
+    let folder = TempDir::new().unwrap();
+    let client = serve(folder.path(), None).await.client;
+    std::fs::create_dir_all(folder.path().join("instances/wiki/data/pages")).unwrap();
+    let uses = client.disk_usage().await.unwrap();
+    assert_eq!(Vec::from_iter(uses.iter().map(|used| used.files)), [1]);
+    let with_path = json!({ "DiskUsage": { "path": folder.path() } });
+    let answer = client.post::<_, serde_json::Value>(hearth_agent_client::calls::READ_PATH, &with_path).await;
+    assert!(answer.is_err(), "{answer:?}");
+}

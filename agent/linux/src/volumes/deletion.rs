@@ -22,6 +22,9 @@ const MAX_NAMES: usize = 4096;
 /// How often a directory is emptied again because new files appeared in it.
 const MAX_PASSES: u32 = 8;
 
+/// How deep a tree may be that is deleted on a full disk.
+const MAX_OPEN_DEPTH: u32 = 128;
+
 /// Renames a file or directory to a hidden name that marks it for deletion. Returns `false` if it is absent.
 pub(super) fn mark_deleted(parent: &Directory, name: &str) -> Result<bool, BackendError> {
     for attempt in 0..1000_u32 {
@@ -134,8 +137,28 @@ fn move_up(
         match rustix::fs::renameat_with(child, inner, top, &new_name, RenameFlags::NOREPLACE) {
             Ok(()) | Err(Errno::NOENT) => return Ok(()),
             Err(Errno::EXIST) => {}
+            // The top would need another block for the name.
+            Err(Errno::NOSPC | Errno::DQUOT) => return delete_in_place(child, inner, MAX_OPEN_DEPTH, parent),
             Err(errno) => return Err(errno).map_write_error("delete files in", parent.path()),
         }
+    }
+}
+
+/// Deletes a directory without moving anything, which needs no space but an open directory for each level.
+fn delete_in_place(at: &OwnedFd, name: &CStr, depth: u32, parent: &Directory) -> Result<(), BackendError> {
+    let Some(depth) = depth.checked_sub(1) else {
+        return Err(Errno::NOSPC).map_write_error("delete deeply nested files in", parent.path());
+    };
+    let Some(directory) = open_inside(at, name, parent)? else { return Ok(()) };
+    for (inner, _) in names(&directory, parent)? {
+        if !unlink_file(&directory, &inner, parent)? {
+            delete_in_place(&directory, &inner, depth, parent)?;
+        }
+    }
+    match rustix::fs::unlinkat(at, name, AtFlags::REMOVEDIR) {
+        // The next pass deletes what is left.
+        Ok(()) | Err(Errno::NOENT | Errno::NOTEMPTY | Errno::EXIST) => Ok(()),
+        Err(errno) => Err(errno).map_write_error("delete files in", parent.path()),
     }
 }
 

@@ -5,11 +5,12 @@ use std::io::Write as _;
 
 use hearth_backends::BackendError;
 use rustix::fs::{FileType, Mode, OFlags};
+use rustix::io::Errno;
 
 use super::directory::{Directory, Lookup};
 use super::error::WriteResultExt;
 use super::mounted_files::MOUNTED_FILES_DIR;
-use super::{Disk, UNFINISHED_PREFIX, check_instance, deletion, path_components};
+use super::{Disk, RESERVE_DIR, UNFINISHED_PREFIX, check_instance, deletion, path_components};
 
 pub(super) const FILES_DIR: &str = "files";
 
@@ -36,7 +37,7 @@ impl Disk {
         let (records, others): (Vec<_>, Vec<_>) =
             files.iter().partition(|(path, _)| path.starts_with(".hearth/"));
         for (path, bytes) in others.into_iter().chain(records) {
-            save(&directory, path, bytes)?;
+            save(&root, &directory, path, bytes)?;
         }
         // Last, so that at any time each file has its old or its new content.
         remove_unlisted(&directory, &mut Vec::new(), files)
@@ -119,7 +120,7 @@ pub(super) fn optional_directory(
 }
 
 /// Writes the file under a hidden name and renames it, so that it is always complete.
-fn save(top: &Directory, path: &str, bytes: &[u8]) -> Result<(), BackendError> {
+fn save(root: &Directory, top: &Directory, path: &str, bytes: &[u8]) -> Result<(), BackendError> {
     let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
     let mut reached: Option<Directory> = None;
     for part in parent.split('/').filter(|part| !part.is_empty()) {
@@ -148,15 +149,33 @@ fn save(top: &Directory, path: &str, bytes: &[u8]) -> Result<(), BackendError> {
     let target = directory.path_of(name);
     // Whatever has the hidden name may be a link, so it is deleted and not reused.
     deletion::purge_unfinished(directory)?;
-    let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::EXCL | OFlags::NOFOLLOW | OFlags::CLOEXEC;
-    let fd = rustix::fs::openat(directory.fd(), &hidden, flags, Mode::from_raw_mode(0o600))
-        .map_write_error("write", &target)?;
-    let mut file = std::fs::File::from(fd);
-    let written = file.write_all(bytes).and_then(|()| file.sync_all());
-    written.map_err(|error| BackendError::Failed(format!("cannot write {}: {error}", target.display())))?;
+    let written = match write(directory, &hidden, OFlags::CREATE | OFlags::EXCL, bytes) {
+        // Stopping and deleting an app change its record, and must work on a full disk.
+        Err(Errno::NOSPC | Errno::DQUOT) if take_reserved_file(root, directory, &hidden)? => {
+            write(directory, &hidden, OFlags::empty(), bytes)
+        }
+        written => written,
+    };
+    written.map_write_error("write", &target)?;
     rustix::fs::renameat(directory.fd(), &hidden, directory.fd(), name)
         .map_write_error("rename to", &target)?;
     directory.sync()
+}
+
+fn write(directory: &Directory, name: &str, flags: OFlags, bytes: &[u8]) -> Result<(), Errno> {
+    let flags = flags | OFlags::WRONLY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
+    let mut file =
+        std::fs::File::from(rustix::fs::openat(directory.fd(), name, flags, Mode::from_raw_mode(0o600))?);
+    // Setting the length frees the blocks that a file of the reserve has left over.
+    let written = file.write_all(bytes).and_then(|()| file.set_len(bytes.len() as u64));
+    written.and_then(|()| file.sync_all()).map_err(|error| Errno::from_io_error(&error).unwrap_or(Errno::IO))
+}
+
+/// Renames a file of the reserve, so that its blocks are never free for an app to take. Returns whether one was left.
+fn take_reserved_file(root: &Directory, directory: &Directory, name: &str) -> Result<bool, BackendError> {
+    let Lookup::Directory(reserve) = root.find(RESERVE_DIR)? else { return Ok(false) };
+    let mut files = reserve.entries()?.into_iter();
+    Ok(files.any(|file| rustix::fs::renameat(reserve.fd(), &file.name, directory.fd(), name).is_ok()))
 }
 
 fn is_same(directory: &Directory, name: &str, bytes: &[u8]) -> Result<bool, BackendError> {

@@ -33,6 +33,8 @@ impl Marker {
                         Err(errno) => Err(errno).map_setup_error("set attributes on", root.path()),
                     };
                 }
+                // The right to set it is checked before the space for it.
+                Err(Errno::NOSPC | Errno::DQUOT) => return Ok(marker),
                 Err(Errno::PERM | Errno::ACCESS | Errno::NOTSUP) => {}
                 Err(errno) => return Err(errno).map_setup_error("set attributes on", root.path()),
             }

@@ -1,68 +1,14 @@
-//! A disk that is really full: a small filesystem in memory, which only root can mount.
-//!
-//! If it cannot be mounted, the test is skipped, or fails if `HEARTH_REAL=1` is set.
-#![expect(clippy::disallowed_methods, reason = "these tests mount and fill a disk")]
+//! A disk that is really full.
+#![expect(clippy::disallowed_methods, reason = "these tests free space on a disk")]
 
-use std::io::Write;
-use std::path::{Path, PathBuf};
-use std::process::Command;
+use std::path::Path;
 
+use hearth_engine::reserve::{FOLDER, MAX_FILES};
 use hearth_engine::{ManualClock, OpenOptions, Store, WriteError};
 use serde_json::{Value, json};
-use tempfile::TempDir;
 
+use super::small_disk::SmallDisk;
 use crate::fixtures::{card, kinds, object, person};
-
-/// A temporary filesystem.
-struct SmallDisk {
-    folder: TempDir,
-}
-
-impl SmallDisk {
-    /// `None` if it cannot be mounted and the test may be skipped.
-    fn mount(mebibytes: u32) -> Option<Self> {
-        let folder = TempDir::new().unwrap();
-        let size = format!("size={mebibytes}m");
-        let mounted = Command::new("mount")
-            .args(["-t", "tmpfs", "-o", &size, "tmpfs"])
-            .arg(folder.path())
-            .output()
-            .map_err(|error| error.to_string())
-            .and_then(|end| match end.status.success() {
-                true => Ok(()),
-                false => Err(String::from_utf8_lossy(&end.stderr).trim().to_owned()),
-            });
-        match mounted {
-            Ok(()) => Some(Self { folder }),
-            Err(why) => {
-                assert!(std::env::var("HEARTH_REAL").as_deref() != Ok("1"), "cannot mount a disk: {why}");
-                eprintln!("skipped: cannot mount a disk: {why}");
-                None
-            }
-        }
-    }
-
-    fn data(&self) -> PathBuf {
-        self.folder.path().join("data")
-    }
-
-    /// Fills the free space with another file.
-    fn fill(&self) -> PathBuf {
-        let path = self.folder.path().join("other");
-        let mut file = std::fs::OpenOptions::new().create(true).append(true).open(&path).unwrap();
-        for block in [64 << 10, 4096, 1] {
-            while file.write_all(&vec![7; block]).is_ok() {}
-        }
-        path
-    }
-}
-
-impl Drop for SmallDisk {
-    fn drop(&mut self) {
-        // Lazily, since a thread of SQLite may still be closing its file.
-        let _ = Command::new("umount").arg("-l").arg(self.folder.path()).status();
-    }
-}
 
 async fn open(data: &Path, clock: &ManualClock) -> Store {
     let clock = std::sync::Arc::new(clock.clone());
@@ -71,7 +17,7 @@ async fn open(data: &Path, clock: &ManualClock) -> Store {
 
 #[tokio::test]
 async fn full_disk_loses_no_acknowledged_write() {
-    let Some(disk) = SmallDisk::mount(96) else { return };
+    let Some(disk) = SmallDisk::in_memory("size=96m") else { return };
     let clock = ManualClock::new("2026-11-29T12:00:00Z".parse().unwrap());
     let store = open(&disk.data(), &clock).await;
     store.create(object(json!({"kind": "Namespace", "metadata": {"name": "den"}})), &person()).await.unwrap();
@@ -117,5 +63,38 @@ async fn full_disk_loses_no_acknowledged_write() {
     let store = open(&disk.data(), &clock).await;
     assert_eq!((store.resource_version(), store.observe_only()), (version, None));
     assert_eq!(store.all(), all);
+    store.close().await;
+}
+
+#[tokio::test]
+async fn reserve_outlasts_an_app_that_goes_on_writing() {
+    let Some(disk) = SmallDisk::in_memory("size=96m,nr_inodes=500") else { return };
+    let clock = ManualClock::new("2026-11-29T12:00:00Z".parse().unwrap());
+    let files = || std::fs::read_dir(disk.data().join(FOLDER)).unwrap().count();
+    let store = open(&disk.data(), &clock).await;
+    store.create(object(json!({"kind": "Namespace", "metadata": {"name": "den"}})), &person()).await.unwrap();
+    let first = store.create(object(card("first")), &person()).await.unwrap();
+    store.fill_reserve(MAX_FILES).await.unwrap();
+    let reserved = files();
+
+    // These commits write many times the size of the log.
+    let app = disk.keep_full();
+    for attempt in 0..300 {
+        store.update_status(&first.key(), first.uid(), json!({ "attempt": attempt })).await.unwrap();
+    }
+    assert_eq!(files(), reserved, "the store's own files had room for all of them");
+    store.close().await;
+    drop(store);
+    let store = open(&disk.data(), &clock).await;
+    assert_eq!(store.get(&first.key()).unwrap().status()["attempt"], 299);
+    store.update_status(&first.key(), first.uid(), json!({ "attempt": 300 })).await.unwrap();
+
+    drop(app);
+    std::fs::remove_dir_all(disk.mount_point().join("greedy")).unwrap();
+    std::fs::remove_dir_all(disk.data().join(FOLDER)).unwrap();
+    store.fill_reserve(MAX_FILES).await.unwrap();
+    assert_eq!(files(), reserved);
+    let copy = store.copy_to(&disk.data().join("copy.db")).await;
+    assert!(copy.is_ok(), "a store that was opened on a full disk can be copied: {copy:?}");
     store.close().await;
 }

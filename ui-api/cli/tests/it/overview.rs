@@ -127,6 +127,7 @@ async fn help_fits_one_screen_and_starts_with_examples() {
         "edit",
         "status",
         "top",
+        "disk",
         "version",
         "api-resources",
         "diff",

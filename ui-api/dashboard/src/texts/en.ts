@@ -4,6 +4,7 @@ import { advanced } from './en/advanced';
 import { app } from './en/app';
 import { configuration } from './en/configuration';
 import { details } from './en/details';
+import { disk } from './en/disk';
 import { form } from './en/form';
 import { home } from './en/home';
 import { issues } from './en/issues';
@@ -28,6 +29,7 @@ export const en = {
   backups,
   configuration,
   details,
+  disk,
   form,
   home,
   issues,

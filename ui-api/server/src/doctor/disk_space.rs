@@ -17,14 +17,24 @@ const MIN_FREE_BYTES: u64 = 2 << 30;
 /// On small disks, one part in this many must be free instead.
 const MIN_FREE_SHARE: u64 = 20;
 
-const FREE_SPACE_ADVICE: &str = "delete files that you do not need, or use a larger disk; deleting, pausing and stopping \
-                         still work";
+const FREE_SPACE_ADVICE: &str = "delete what `hearth disk` shows and you do not need, or use a larger disk; deleting, \
+                                 pausing and stopping still work";
 
 /// Checks the disk of the data directory.
 pub(super) fn check_disk(name: &str, folder: &Path) -> Check {
     match DiskSpace::of(folder) {
         Ok(space) if space.is_low() => Check::failure(name, describe(folder, space), FREE_SPACE_ADVICE),
-        Ok(space) => check_space(name, folder, space),
+        Ok(space) if DiskSpace::lacks_inodes(folder) => Check::warning(
+            name,
+            format!("running out of inodes: {}", describe(folder, space)),
+            FREE_SPACE_ADVICE,
+        ),
+        Ok(space) if space.is_running_out() => Check::warning(
+            name,
+            format!("running out of space: {}", describe(folder, space)),
+            FREE_SPACE_ADVICE,
+        ),
+        Ok(space) => Check::ok(name, describe(folder, space)),
         Err(error) => {
             let message = format!("the free space of {} cannot be read: {error}", folder.display());
             Check::warning(name, message, format!("check it with `df {}` as root", folder.display()))

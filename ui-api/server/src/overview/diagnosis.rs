@@ -91,6 +91,9 @@ impl Diagnosis {
             Self::UpdateRolledBack | Self::UpdateBlocked => {
                 "Try again with `hearth upgrade KIND/NAME`, or skip this version with `hearth rollback KIND/NAME`"
             }
+            Self::Status(Reason::DiskFull) => {
+                "See what is large with `hearth disk`, and delete what you do not need"
+            }
             Self::Status(reason) => reason.fix(),
         };
         match cause.and_then(Target::from_reference) {

@@ -1,8 +1,10 @@
 //! Checks a store that no server uses, and names the next command for each case.
 
+use std::io::ErrorKind;
 use std::path::Path;
 
 use hearth_engine::store::{OpenError, StoreInspection, inspect_store};
+use hearth_linux::data_disk::DataDisks;
 use serde_json::{Value, json};
 
 /// The condition of a store.
@@ -47,6 +49,10 @@ pub async fn check_store(data_dir: &Path) -> StoreCondition {
     let restore = format!("hearth restore BACKUP --data-dir {dir}   (a backup, or a copy from {dir}/copies)");
     let condition =
         |state, message: String, next: Vec<String>| StoreCondition { state, message, next, store: None };
+    if let Some(missing) = DataDisks::default().find_missing(data_dir) {
+        let mount = format!("mount the disk at {}", missing.mount_point.display());
+        return condition("Unreadable", missing.to_string(), vec![mount]);
+    }
     match inspect_store(data_dir).await {
         Ok(None) => condition("None", format!("There is no store in {dir}"), vec![serve, rebuild]),
         Ok(Some(examined)) => {
@@ -67,11 +73,16 @@ pub async fn check_store(data_dir: &Path) -> StoreCondition {
                 OpenError::Newer { .. } => ("Newer", vec!["run the newer program again".to_owned(), restore]),
                 OpenError::Missing { .. } => ("Lost", vec![restore, rebuild]),
                 OpenError::Key { .. } => ("WrongKey", vec![restore, rebuild]),
-                OpenError::File { source, .. } if source.kind() != std::io::ErrorKind::NotFound => {
+                OpenError::DiskFull { .. } => {
+                    ("Unreadable", vec![format!("delete files on the disk of {dir}, then try again")])
+                }
+                OpenError::File { source, .. } if source.kind() == ErrorKind::PermissionDenied => {
                     ("Unreadable", vec![format!("make {dir} readable for this user, or run this as root")])
                 }
                 // Without its key the Secrets in a store cannot be decrypted.
-                OpenError::File { .. } => ("WrongKey", vec![restore, rebuild]),
+                OpenError::File { source, .. } if source.kind() == ErrorKind::NotFound => {
+                    ("WrongKey", vec![restore, rebuild])
+                }
                 damaged if damaged.is_damage() => ("Damaged", vec![restore, rebuild]),
                 _ => ("Unreadable", vec![format!("check the disk of {dir}, then try again")]),
             };

@@ -228,12 +228,12 @@ pub fn folder_mounts(config: &Config) -> PathBuf {
 }
 
 /// The folder with the data of all apps.
-fn instances(data_dir: &Path) -> PathBuf {
+pub(super) fn instances(data_dir: &Path) -> PathBuf {
     data_dir.join("instances")
 }
 
 /// The folder with the sockets that this process shares with the proxy.
-fn proxy_folder(config: &Config) -> PathBuf {
+pub(super) fn proxy_folder(config: &Config) -> PathBuf {
     // The agent keeps the data of apps beside the server's directory.
     let data_dir = config.data_dir.parent().filter(|_| config.agent.is_some()).unwrap_or(&config.data_dir);
     instances(data_dir).join(bundle::INSTANCE).join("data").join(bundle::SOCKET_DATA_DIR)

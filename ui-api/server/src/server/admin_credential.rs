@@ -42,7 +42,7 @@ impl AdminCredential {
         };
         let text = kubeconfig_text(&token, authority, address);
         if existing.as_deref() != Some(&text) {
-            private_file::write(kubeconfig, &text)?;
+            private_file::write_if_room(kubeconfig, &text)?;
         }
         Ok(Self { hash: hash_token(&token).into() })
     }

@@ -232,7 +232,7 @@ fn issue(
         .context("signing the server's certificate")?;
     let header = header(&names, expires_at);
     let text = format!("{header}\n{}{}{}", signed.pem(), authority.certificate, server_key.serialize_pem());
-    private_file::write(file, &text)?;
+    private_file::write_if_room(file, &text)?;
     Ok(Current { key: read_key(&text)?, names, expires_at })
 }
 

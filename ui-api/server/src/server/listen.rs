@@ -266,7 +266,16 @@ pub(super) fn open_socket(path: &Path, mode: u32) -> anyhow::Result<Socket> {
         }
         _ => {}
     }
-    let listener = UnixListener::bind(&temporary).with_context(context)?;
+    let bind = || match UnixListener::bind(&temporary) {
+        // On a disk without free inodes, that of the last socket will do.
+        Err(error)
+            if error.kind() == std::io::ErrorKind::StorageFull && std::fs::remove_file(path).is_ok() =>
+        {
+            UnixListener::bind(&temporary)
+        }
+        bound => bound,
+    };
+    let listener = hearth_engine::reserve::retry(path, bind).with_context(context)?;
     std::fs::set_permissions(&temporary, std::fs::Permissions::from_mode(mode)).with_context(context)?;
     std::fs::rename(&temporary, path).with_context(context)?;
     Ok(Socket { listener, path: path.to_owned() })

@@ -84,6 +84,7 @@ fn read(store: &Store, mirror: Option<&Mirror>, caller: &Caller) -> Overview {
     let server = ServerConditions {
         observe_only: store.observe_only().map(redact),
         low_disk_space: store.low_disk_space().map(redact),
+        disk_space_warning: store.disk_space_warning().map(redact),
         pauses,
         failed_upgrade: held.map(|held| format!("Hearth {} failed: {}", held.version, held.reason)),
     };

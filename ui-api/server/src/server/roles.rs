@@ -64,7 +64,8 @@ const DRIFT: [&str; 7] = [
     "volumes/drift",
 ];
 /// Paths about the whole server, for users who see every namespace.
-const SERVER_PATHS: [&str; 3] = ["/metrics", "/hearth/v1/controllers", "/hearth/v1/doctor"];
+const SERVER_PATHS: [&str; 4] =
+    ["/metrics", "/hearth/v1/controllers", "/hearth/v1/doctor", "/hearth/v1/disk"];
 
 /// The permissions of a role in the given namespaces.
 pub(super) fn grants(role: Role, namespaces: &[String]) -> Vec<Grant> {

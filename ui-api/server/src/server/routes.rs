@@ -125,6 +125,8 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/doctor/time", post(doctor::confirm_time))
         // Current CPU and memory use; in a status it would cause constant writes.
         .route("/hearth/v1/usage", get(usage::list))
+        // What takes up the disk is measured on request.
+        .route(crate::disk_usage::PATH, get(super::disk_usage::show))
         // Who is connected changes too often for a status.
         .route(shares::CONNECTIONS_PATH, get(shares::list_connections))
         // Whether the store can be trusted concerns all objects at once.

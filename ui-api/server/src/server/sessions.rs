@@ -66,7 +66,8 @@ async fn create(
     browser: Option<&str>,
 ) -> Result<(), ApiError> {
     let sha256 = hash_token(token);
-    let (prefix, source) = if browser.is_some() { ("browser", "dashboard") } else { ("login", "api/hearth") };
+    // Neither is a source of users' requests, which a nearly full disk refuses.
+    let (prefix, source) = if browser.is_some() { ("browser", "dashboard") } else { ("login", "login") };
     let mut annotations = json!({ BROWSER: browser.unwrap_or("Command line") });
     let (user, role, namespaces) = match holder {
         Holder::Admin(name) => (name, hearth_kinds::Role::Admin, Vec::new()),

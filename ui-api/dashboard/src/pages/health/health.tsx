@@ -12,6 +12,7 @@ import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Mark } from '../../ui/mark';
 import { Failure, Loading } from '../../ui/states';
+import { DiskSpace } from './disk-space';
 import './health.css';
 
 const texts = t.pages.health;
@@ -84,6 +85,7 @@ export default function HealthPage() {
           </details>
         )}
       </section>
+      <DiskSpace isOnRequest={!issues.some(({ reason }) => reason === 'DiskFull')} />
       {!openedBundle() && <HelpLink />}
     </>
   );

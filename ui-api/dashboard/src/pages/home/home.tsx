@@ -11,6 +11,7 @@ import { useNow } from '../../lib/clock';
 import { t } from '../../texts/texts';
 import { Forbidden, Loading } from '../../ui/states';
 import { AccountOffer } from '../account/account-offer';
+import { DiskSpace } from '../health/disk-space';
 import { AddTile, AppTile, SharedTile } from './tile';
 import { UpdateNews } from './update-news';
 import './home.css';
@@ -42,6 +43,7 @@ export default function HomePage() {
       <p className="report soft">{total === 0 ? t.home.firstReport : !isMachineDown && t.home.report(open, total)}</p>
       {issues.length > 0 && <h2 className="sr">{t.home.issues}</h2>}
       {issues.length > 0 && <IssueList issues={issues} />}
+      {issues.some(({ reason }) => reason === 'DiskFull') && <DiskSpace rows={5} />}
       <UpdateNews apps={home.apps} now={now} />
       <h2 className="sr">{t.home.apps}</h2>
       <ul className="wall">

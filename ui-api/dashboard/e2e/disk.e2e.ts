@@ -1,0 +1,20 @@
+/** What takes up the space on the disk. The story of a disk that is really full is in `box-disk.e2e.ts`. */
+import { mkdirSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from './browser';
+import { webApp } from './server';
+
+test('Health shows what is large, with the page to act on', async ({ ownHome }) => {
+  const { page, server } = await ownHome({ manifests: webApp('wiki'), ready: ['wiki'] });
+  const uid = await server.cli('get', 'app/wiki', '-o', 'jsonpath={.metadata.uid}');
+  const sizes = { [`instances/${uid}/data`]: 3e6, 'folders/household/media': 2e6, [`instances/${uid}/snapshots`]: 1e6 };
+  for (const [path, size] of Object.entries(sizes)) {
+    mkdirSync(join(server.dataDir, path), { recursive: true });
+    writeFileSync(join(server.dataDir, path, 'file'), Buffer.alloc(size, 7));
+  }
+  await page.goto('/health');
+  await page.getByRole('button', { name: 'Measure' }).click();
+  await expect(page.getByRole('rowheader')).toHaveText([/Data of Wiki/, /Folder media/, /Copies of Wiki/, /system/]);
+  await page.getByRole('link', { name: 'Delete files in the app' }).click();
+  await expect(page).toHaveURL(/apps\/household\/wiki$/);
+});
