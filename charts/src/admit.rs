@@ -69,6 +69,9 @@ const DATA_DIR: &str = "DATA_DIR";
 pub const COMPOSE_NAMES: [&str; 4] =
     ["compose.yaml", "compose.yml", "docker-compose.yaml", "docker-compose.yml"];
 
+/// The only file of the machine that a service may name as the source of a mount.
+pub const LOCAL_TIME: &str = "/etc/localtime";
+
 /// The longest time between the stop signal and the kill. A longer one would delay updates and shutdowns.
 pub const MAX_STOP_GRACE: Duration = Duration::from_secs(300);
 

@@ -36,6 +36,7 @@ mod observe;
 mod record;
 mod render;
 mod service;
+mod time_zone;
 mod grants;
 mod image_pins;
 mod image_volumes;

@@ -8,6 +8,7 @@
 //! - **Restarts** a container whose data directory was replaced, once a person says that the copy is complete,
 //!   and runs an interrupted job again.
 //! - **Stops** a container while one of its folders or devices is missing.
+//! - **Accepts** what Docker makes of a request, unless the sandbox is weaker than declared.
 //! - **Never** restarts a container that Docker itself restarts, starts one whose data is missing, runs a
 //!   completed job again, or removes a container before its replacement can be created.
 //! - **When it cannot continue** the status says what the container waits for. It is `NeedsYou` if a secret,
@@ -45,6 +46,8 @@ mod limits;
 mod crashes;
 mod runs;
 mod diff;
+mod sandbox;
+mod deviations;
 mod accept_change;
 mod plan;
 mod act;

@@ -12,6 +12,7 @@ pub mod naming;
 mod typed;
 mod errors;
 mod backend_events;
+mod baseline;
 mod ready;
 mod run_user;
 mod completed_jobs;

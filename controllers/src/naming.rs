@@ -59,16 +59,28 @@ impl Naming {
         ]);
         if let Some(app) = own.get(labels::APP) {
             result.insert(labels::APP.to_owned(), app.clone());
-            result.insert(
-                "com.docker.compose.project".to_owned(),
-                format!("{}-{}-{app}", self.prefix, desired.namespace()),
-            );
+            result.insert("com.docker.compose.project".to_owned(), self.project(desired.namespace(), app));
         }
         if let Some(service) = own.get(labels::SERVICE) {
             result.insert(labels::SERVICE.to_owned(), service.clone());
-            result.insert("com.docker.compose.service".to_owned(), service.clone());
+            // Compose lists only containers that have all of these.
+            let compose = [
+                ("service", service.as_str()),
+                ("oneoff", "False"),
+                ("container-number", "1"),
+                ("config-hash", "hearth"),
+            ];
+            result.extend(
+                compose.map(|(name, value)| (format!("com.docker.compose.{name}"), value.to_owned())),
+            );
         }
         result
+    }
+
+    /// The name of an app's Compose project. `_` keeps the app `c` of `a-b` apart from the app `b-c` of `a`.
+    fn project(&self, namespace: &str, app: &str) -> String {
+        let separator = if namespace.contains('-') { '_' } else { '-' };
+        format!("{}-{namespace}{separator}{app}", self.prefix)
     }
 }
 
@@ -208,6 +220,13 @@ mod tests {
         assert_ne!(image_name("a-b", "c", "d", "x:1"), image_name("a", "b-c", "d", "x:1"));
         assert_ne!(image_name("a", "b-c", "d", "x:1"), image_name("a", "b", "c-d", "x:1"));
         assert_ne!(image_name("a", "b", "c", "x:1"), image_name("a", "b", "c", "x:2"));
+    }
+
+    #[test]
+    fn projects_of_different_apps_differ() {
+        let naming = Naming::new("hearth");
+        assert_eq!(naming.project("household", "photos"), "hearth-household-photos");
+        assert_ne!(naming.project("a-b", "c"), naming.project("a", "b-c"));
     }
 
     #[test]

@@ -16,6 +16,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use futures::stream::BoxStream;
 use hearth_backends::networks::{NewNetwork, ObservedNetwork, RangeUser, UsedRange};
+use hearth_backends::sandbox::weakens_sandbox;
 use hearth_backends::{BackendEvent, Events, Networks};
 use hearth_engine::accept_change::{CANNOT_ACCEPT, accept_field};
 use hearth_engine::controller::{
@@ -23,15 +24,16 @@ use hearth_engine::controller::{
     StepError, Trigger, Unavailable, spec_hash,
 };
 use hearth_engine::{Key, Object, Query, Store, WriteOptions};
+use hearth_kinds::baseline::{Baseline, Deviation};
 use hearth_kinds::network::{Pool, Subnet};
 use hearth_kinds::{Network, NetworkStatus};
 use hearth_meta::{FieldDiff, Reason, labels};
 use serde_json::Value;
 
-use crate::backend_events;
 use crate::errors::{step_error, unavailable};
 use crate::naming::{Naming, Ownership, ownership, store_version};
 use crate::ready::ready_condition;
+use crate::{backend_events, baseline};
 
 pub struct NetworkController {
     store: Store,
@@ -46,6 +48,8 @@ pub struct NetworkObservation {
     network: Option<ObservedNetwork>,
     /// `Current` if the network does not exist.
     ownership: Ownership,
+    /// How Docker changed the request for this very network.
+    baseline: Option<Baseline>,
     /// If the network does not exist and its subnet is in use.
     subnet_change: Option<SubnetChange>,
 }
@@ -108,6 +112,25 @@ impl NetworkController {
         Ok(subnet_change(old, self.pool, &assigned.collect(), &used))
     }
 
+    /// Records how Docker changed the request. The step has succeeded even if the network cannot be read.
+    async fn record_creation(&self, desired: &Desired<Network>, id: String) -> Result<(), StepError> {
+        let network = self.networks.inspect(&self.backend_name(desired)).await.ok().flatten();
+        let Some(network) = network.filter(|network| network.id == id) else { return Ok(()) };
+        let deviation = |difference: FieldDiff| {
+            let is_weaker = match difference.field.as_str() {
+                "sandbox" => difference.observed.as_deref().is_some_and(weakens_sandbox),
+                "spec.internal" => !network.internal,
+                field => field == "driver",
+            };
+            Deviation::new(difference, is_weaker)
+        };
+        let deviations: Vec<_> =
+            creation_differences(&desired.object, &network, None).into_iter().map(deviation).collect();
+        let reconcile_request = baseline::reconcile_request(desired);
+        let baseline = Baseline { id, deviations, reconcile_request, ..Baseline::default() };
+        baseline::save(&self.store, desired, Some(baseline).filter(|it| !it.deviations.is_empty())).await
+    }
+
     async fn change_subnet(
         &self,
         desired: &Desired<Network>,
@@ -168,7 +191,9 @@ impl Controller for NetworkController {
             None if !desired.deleting => self.find_subnet_change(desired).await?,
             _ => None,
         };
-        Ok(NetworkObservation { network, ownership, subnet_change })
+        let baseline = baseline::load(&self.store, desired)
+            .filter(|baseline| network.as_ref().is_some_and(|network| network.id == baseline.id));
+        Ok(NetworkObservation { network, ownership, baseline, subnet_change })
     }
 
     fn diff(&self, desired: &Desired<Network>, observed: &NetworkObservation) -> Comparison {
@@ -204,7 +229,8 @@ impl Controller for NetworkController {
                     internal: spec.internal,
                     name,
                 };
-                self.networks.create(&new).await.map(|_| ())
+                let id = self.networks.create(&new).await.map_err(step_error)?;
+                return self.record_creation(desired, id).await;
             }
             NetworkStep::ChangeSubnet(change) => return self.change_subnet(desired, change).await,
             NetworkStep::Disconnect { container } => self.networks.disconnect(&name, container).await,
@@ -274,7 +300,9 @@ fn compare(desired: &Desired<Network>, observed: &NetworkObservation) -> Compari
             Some("this object".into()),
             Some("an earlier object".into()),
         )]),
-        Ownership::Current => Comparison::Owned(creation_differences(&desired.object, network)),
+        Ownership::Current => {
+            Comparison::Owned(creation_differences(&desired.object, network, observed.baseline.as_ref()))
+        }
     }
 }
 
@@ -288,8 +316,13 @@ fn plan(desired: &Desired<Network>, observed: &NetworkObservation) -> Plan<Netwo
             None => create(),
         };
     };
+    let differences = creation_differences(&desired.object, network, observed.baseline.as_ref());
     let is_outdated = match observed.ownership {
-        Ownership::Current => desired.deleting || !creation_differences(&desired.object, network).is_empty(),
+        Ownership::Current if desired.deleting => true,
+        Ownership::Current => match baseline::refusal(desired, observed.baseline.as_ref(), &differences) {
+            Some(refusal) => return refusal,
+            None => !differences.is_empty(),
+        },
         Ownership::Previous => !desired.deleting,
         // The engine reports the name conflict instead of carrying this out.
         Ownership::Foreign | Ownership::OtherServer => {
@@ -316,9 +349,14 @@ fn report(
     let common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
     let status = match observed {
         Ok(observed) => {
-            // Containers connect to the network with this id, so it must not be the id of another network.
-            let network = observed.network.as_ref().filter(|_| observed.ownership == Ownership::Current);
+            // Containers connect to the network with this id, so it must not be the id of another network, or of
+            // one that is too open.
+            let network = observed.network.as_ref().filter(|network| {
+                observed.ownership == Ownership::Current
+                    && !is_too_open(desired, network, observed.baseline.as_ref())
+            });
             NetworkStatus {
+                baseline: before.baseline,
                 network_id: network.map(|network| network.id.clone()),
                 attached: network.map(|network| network.attached.clone()).unwrap_or_default(),
                 common,
@@ -329,6 +367,13 @@ fn report(
     let is_ready = observed.map(|_| matches!(outcome, Outcome::InSync));
     let conditions = vec![ready_condition(is_ready, &status.common)];
     StatusReport { status, conditions }
+}
+
+fn is_too_open(desired: &Desired<Network>, network: &ObservedNetwork, baseline: Option<&Baseline>) -> bool {
+    let differences = creation_differences(&desired.object, network, baseline);
+    // Accepted deviations are no differences.
+    let mut deviations = baseline.iter().flat_map(|baseline| &baseline.deviations);
+    deviations.any(|deviation| differences.iter().any(|difference| deviation.matches(difference)))
 }
 
 /// The first subnet of the pool that neither a Network object nor anybody else has.
@@ -352,7 +397,11 @@ fn subnet_change(
 }
 
 /// Differences that can only be corrected by creating the network again.
-fn creation_differences(desired: &Network, observed: &ObservedNetwork) -> Vec<FieldDiff> {
+fn creation_differences(
+    desired: &Network,
+    observed: &ObservedNetwork,
+    baseline: Option<&Baseline>,
+) -> Vec<FieldDiff> {
     let mut differences = Vec::new();
     FieldDiff::compare(&mut differences, "spec.internal", &desired.spec.internal, &observed.internal);
     if let Some(subnet) = &desired.spec.subnet {
@@ -362,6 +411,7 @@ fn creation_differences(desired: &Network, observed: &ObservedNetwork) -> Vec<Fi
     for setting in &observed.unmanaged_settings {
         differences.push(FieldDiff::new("sandbox", None, Some(setting.clone())));
     }
+    differences.retain(|difference| !baseline::is_accepted(baseline, difference));
     differences
 }
 

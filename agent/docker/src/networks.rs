@@ -29,9 +29,21 @@ use crate::names::check_name;
 const DRIVER: &str = "bridge";
 /// Docker's default driver for addresses.
 const ADDRESS_DRIVER: &str = "default";
-/// Options that newer versions of Docker add themselves, with their default values.
-const ADDED_OPTIONS: &[(&str, &str)] =
-    &[("com.docker.network.enable_ipv4", "true"), ("com.docker.network.enable_ipv6", "false")];
+/// Options that Docker or its `default-network-opts` add, and that change nothing for an app: with this value, or with
+/// any. Hearth turns IPv6 off, whatever the options say.
+const ADDED_OPTIONS: &[(&str, Option<&str>)] = &[
+    ("com.docker.network.enable_ipv4", Some("true")),
+    ("com.docker.network.enable_ipv6", None),
+    ("com.docker.network.driver.mtu", None),
+    ("com.docker.network.container_iface_prefix", None),
+    ("com.docker.network.host_ipv4", None),
+    ("com.docker.network.host_ipv6", None),
+    ("com.docker.network.bridge.enable_icc", Some("true")),
+    ("com.docker.network.bridge.enable_ip_masquerade", Some("true")),
+    ("com.docker.network.bridge.host_binding_ipv4", Some("0.0.0.0")),
+    ("com.docker.network.bridge.gateway_mode_ipv4", Some("nat")),
+    ("com.docker.network.bridge.gateway_mode_ipv6", None),
+];
 
 #[async_trait]
 impl Networks for Docker {
@@ -223,6 +235,8 @@ fn request_for(config: &NewNetwork, subnet: Subnet) -> Result<Bytes, serde_json:
         name: config.name.clone(),
         driver: Some(DRIVER.to_owned()),
         internal: Some(config.internal),
+        // Docker's settings could turn it on, and the proxy knows apps only by their IPv4 subnets.
+        enable_ipv6: Some(false),
         ipam: Some(Ipam { config: Some(vec![subnet]), ..Ipam::default() }),
         labels: Some(config.labels.clone().into_iter().collect()),
         ..NetworkCreateRequest::default()
@@ -253,7 +267,7 @@ fn listed(
 
 fn observed_from(response: NetworkInspect) -> ObservedNetwork {
     let unmanaged_settings = find_unmanaged_settings(&response);
-    let first = response.ipam.and_then(|ipam| ipam.config).and_then(|configs| configs.into_iter().next());
+    let first = response.ipam.and_then(|ipam| ipam.config).into_iter().flatten().find(is_ipv4);
     let mut attached: Vec<String> =
         response.containers.unwrap_or_default().into_values().filter_map(|endpoint| endpoint.name).collect();
     attached.sort();
@@ -267,6 +281,10 @@ fn observed_from(response: NetworkInspect) -> ObservedNetwork {
         attached,
         unmanaged_settings,
     }
+}
+
+fn is_ipv4(config: &IpamConfig) -> bool {
+    config.subnet.as_ref().is_none_or(|subnet| !subnet.contains(':'))
 }
 
 /// Whether the gateway and the range of assigned addresses are those that Hearth requests. Otherwise Docker may assign
@@ -296,12 +314,12 @@ fn find_unmanaged_settings(response: &NetworkInspect) -> Vec<String> {
         let driver = ipam.driver.as_deref().unwrap_or(ADDRESS_DRIVER);
         add_if(driver != ADDRESS_DRIVER, "address driver");
         add_if(ipam.options.as_ref().is_some_and(|options| !options.is_empty()), "address options");
-        let configs = ipam.config.as_deref().unwrap_or_default();
+        let configs: Vec<_> = ipam.config.iter().flatten().filter(|config| is_ipv4(config)).collect();
         add_if(configs.len() > 1, "more than one subnet");
         add_if(configs.iter().any(|config| !has_managed_addresses(config)), "other address range");
     }
     for (name, value) in response.options.iter().flatten() {
-        if !ADDED_OPTIONS.contains(&(name.as_str(), value.as_str())) {
+        if !ADDED_OPTIONS.iter().any(|(added, only)| added == name && only.is_none_or(|only| only == value)) {
             unmanaged.push(format!("option {name}={value}"));
         }
     }

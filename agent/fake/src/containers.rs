@@ -48,12 +48,18 @@ impl Containers for Machine {
     async fn create(&self, config: &NewContainer) -> Result<String, BackendError> {
         check(config)?;
         self.report_creation(config);
-        self.call(Op::CreateContainer, &config.name, |state| create(state, config)).await
+        let rewrites = self.rewrites();
+        self.call(Op::CreateContainer, &config.name, |state| {
+            create(state, config).inspect(|id| rewrites.apply(Op::CreateContainer, state, id))
+        })
+        .await
     }
 
     async fn start(&self, id: &str) -> Result<(), BackendError> {
         check_name(id)?;
+        let rewrites = self.rewrites();
         self.call(Op::StartContainer, id, |state| {
+            rewrites.apply(Op::StartContainer, state, id);
             let name = state.container_name(id).ok_or_else(|| no_container(id))?;
             match state.containers.get(&name).map(|container| container.run.status) {
                 Some(Status::Running) => Ok(()),

@@ -6,6 +6,7 @@ use std::time::Duration;
 use hearth_backends::BackendError;
 
 use crate::machine::Machine;
+use crate::rewrites::Rewrites;
 use crate::state::State;
 
 /// Defines the enum together with the list of all its values.
@@ -206,6 +207,7 @@ pub(crate) struct Faults {
     /// The number of calls that were made to hang.
     pub(crate) hung_calls: usize,
     pub(crate) drops_events: bool,
+    pub(crate) rewrites: Rewrites,
     pub(crate) returns_empty: bool,
     /// The state that is returned instead of the current one.
     pub(crate) stale_state: Option<Box<State>>,

@@ -36,6 +36,7 @@ mod state;
 mod accounts;
 mod containers;
 mod networks;
+mod rewrites;
 mod images;
 mod families;
 mod events;

@@ -113,7 +113,8 @@ impl Networks for Machine {
     async fn create(&self, config: &NewNetwork) -> Result<String, BackendError> {
         check_name(&config.name)?;
         let subnet = Subnet::parse(&config.subnet)?;
-        self.call(Op::CreateNetwork, &config.name, |state| create(state, config, subnet)).await
+        let settings = self.rewrites().network_settings;
+        self.call(Op::CreateNetwork, &config.name, |state| create(state, config, subnet, settings)).await
     }
 
     async fn remove(&self, id: &str) -> Result<(), BackendError> {
@@ -141,7 +142,12 @@ impl Networks for Machine {
     }
 }
 
-fn create(state: &mut State, config: &NewNetwork, subnet: Subnet) -> Result<String, BackendError> {
+fn create(
+    state: &mut State,
+    config: &NewNetwork,
+    subnet: Subnet,
+    unmanaged_settings: Vec<String>,
+) -> Result<String, BackendError> {
     if state.networks.contains_key(&config.name) {
         return Err(BackendError::Conflict(format!("network with name {} already exists", config.name)));
     }
@@ -157,7 +163,7 @@ fn create(state: &mut State, config: &NewNetwork, subnet: Subnet) -> Result<Stri
         subnet,
         internal: config.internal,
         labels: config.labels.clone(),
-        unmanaged_settings: Vec::new(),
+        unmanaged_settings,
     };
     state.networks.insert(config.name.clone(), network);
     emit(state, &config.name, None, "create");

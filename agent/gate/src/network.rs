@@ -28,6 +28,8 @@ pub(crate) struct NetworkBody {
     name: String,
     driver: String,
     internal: bool,
+    #[serde(rename = "EnableIPv6", default)]
+    enable_ipv6: bool,
     #[serde(rename = "IPAM")]
     ipam: Ipam,
     labels: Labels,
@@ -92,6 +94,7 @@ impl Exchange<'_> {
         let [addresses] = &body.ipam.config;
         self.require_managed_name(&body.name)?;
         Rule::Forbidden.require(body.driver == "bridge", || "Driver: must be bridge".into())?;
+        Rule::Forbidden.require(!body.enable_ipv6, || "EnableIPv6: must be false".into())?;
         Rule::Forbidden.require(body.check_duplicate, || "CheckDuplicate: must be true".into())?;
         Rule::Forbidden.require(addresses.subnet.parse().is_ok_and(is_private), || {
             format!("IPAM.Config.Subnet: must be a /{MIN_PREFIX_LEN} in {}", PRIVATE_RANGES.join(", "))

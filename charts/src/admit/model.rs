@@ -41,6 +41,8 @@ pub struct Service {
     pub tmpfs: Vec<Tmpfs>,
     /// Mounted `configs` and `secrets`, sorted by target.
     pub files: Vec<ServiceFile>,
+    /// Where it mounts `/etc/localtime` of the machine.
+    pub local_time_paths: Vec<String>,
     /// The Linux capabilities of the service, sorted.
     pub capabilities: Vec<String>,
     /// Whether the root file system is read-only.

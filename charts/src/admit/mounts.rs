@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{AdmissionReview, DATA_FOLDER, DataMount, Device, Service, Tmpfs};
+use super::{AdmissionReview, DATA_FOLDER, DataMount, Device, LOCAL_TIME, Service, Tmpfs};
 use crate::compose::{path, units};
 use crate::node::{Node, Value};
 
@@ -10,6 +10,7 @@ use crate::node::{Node, Value};
 pub(super) struct Mounts {
     pub data: Vec<DataMount>,
     pub tmpfs: Vec<Tmpfs>,
+    pub local_time: Vec<String>,
 }
 
 pub(super) fn admit_mounts(review: &mut AdmissionReview<'_>, name: &str, service: &Node) -> Mounts {
@@ -36,6 +37,8 @@ fn admit_volume(review: &mut AdmissionReview<'_>, path: &str, node: &Node, out: 
     let is_valid_target = check_target(review, path, node, into);
     let read_only = node.get("read_only").and_then(Node::as_bool) == Some(true);
     match text("type") {
+        // The service gets a read-only copy, so nothing of the host is mounted.
+        "bind" if source == LOCAL_TIME => out.local_time.push(path::clean(into)),
         "bind" => admit_bind(review, path, node, (source, into, read_only), out),
         "tmpfs" if is_valid_target => {
             let section = node.get("tmpfs");

@@ -48,6 +48,7 @@ fn admit_service(review: &mut AdmissionReview<'_>, services: &Map, name: &str, n
         devices: mounts::admit_devices(review, name, node),
         tmpfs: mounted.tmpfs,
         files: Vec::new(),
+        local_time_paths: mounted.local_time,
         capabilities: capabilities::capabilities(review, name, node),
         read_only: flag("read_only") == Some(true),
         labels: fields::labels(review, name, node),

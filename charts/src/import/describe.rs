@@ -7,6 +7,7 @@ use hearth_meta::name::check_slug;
 use super::report::one_line;
 use super::variables::names;
 use super::{Conversion, ImportRequest, entries_of, images, items_of, main_service};
+use crate::admit::LOCAL_TIME;
 use crate::compose::secret::{self, Part};
 use crate::compose::template;
 use crate::node::{Map, Node};
@@ -111,7 +112,8 @@ fn category(name: &str) -> Category {
 fn data_paths(services: &Map) -> Vec<DataPath> {
     let mounts = services.values().flat_map(|service| items_of(service, "volumes"));
     let paths: BTreeSet<&str> = mounts.filter_map(|mount| mount.as_text()?.split(':').next()).collect();
-    paths.into_iter().map(|path| DataPath { path: path.to_owned(), class: DataClass::State }).collect()
+    let folders = paths.into_iter().filter(|path| *path != LOCAL_TIME);
+    folders.map(|path| DataPath { path: path.to_owned(), class: DataClass::State }).collect()
 }
 
 /// What the catalogue says, or else a generated password that is not that of a database, with the user next to it.

@@ -16,6 +16,7 @@ pub mod accounts;
 pub mod containers;
 pub mod names;
 pub mod networks;
+pub mod sandbox;
 pub mod images;
 pub mod archive;
 pub mod events;

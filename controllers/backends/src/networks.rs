@@ -88,7 +88,7 @@ pub struct ObservedNetwork {
     pub name: String,
     /// Such as `bridge`.
     pub driver: String,
-    /// The first subnet, or empty.
+    /// The first IPv4 subnet, or empty.
     pub subnet: String,
     /// Whether containers on it have no access to other networks.
     pub internal: bool,

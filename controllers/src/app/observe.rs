@@ -64,20 +64,30 @@ pub(super) struct Source {
     pub(super) version: Version,
     /// Whether it comes from the kept sources instead of the spec.
     pub(super) is_kept: bool,
+    pub(super) settings: AppSettings,
 }
 
 impl Source {
-    pub(super) fn new(desired: Desired<App>, admitted: AdmittedApp) -> Self {
-        Self { desired, admitted, hashes: BTreeMap::new(), version: Version::default(), is_kept: false }
+    pub(super) fn new(desired: Desired<App>, admitted: AdmittedApp, settings: &AppSettings) -> Self {
+        let settings = settings.clone();
+        Self {
+            desired,
+            admitted,
+            hashes: BTreeMap::new(),
+            version: Version::default(),
+            is_kept: false,
+            settings,
+        }
     }
 
     pub(super) fn rendering<'a>(&'a self, children: &'a Children) -> Rendering<'a> {
-        let Self { desired, admitted, hashes, version, .. } = self;
+        let Self { desired, admitted, hashes, version, settings, .. } = self;
         let subnet = children.subnet(desired.name());
         let mut rendering = Rendering {
             desired,
             admitted,
             version,
+            settings,
             hashes,
             subnet,
             granted_hosts: &[],
@@ -205,7 +215,7 @@ pub(super) fn evaluate(
         .and_then(|files| admit_app(&desired.object, &files, settings).map(|admitted| (files, admitted)))
     {
         Ok((mut files, admitted)) => {
-            let source = Source::new(desired.clone(), admitted);
+            let source = Source::new(desired.clone(), admitted, settings);
             add_completed_jobs(&mut files, saved.as_ref(), &source, &without_source.children);
             AppObservation {
                 files_saved: saved.as_ref().is_some_and(|saved| has_same_source(saved, &files)),
@@ -289,7 +299,7 @@ pub(super) fn last_admitted(desired: &Desired<App>, saved: &Files, settings: &Ap
     };
     let admitted = admit_app(&app, saved, settings).ok()?;
     let desired = Desired { object: Arc::new(app), ..desired.clone() };
-    Some(Source::new(desired, admitted))
+    Some(Source::new(desired, admitted, settings))
 }
 
 /// Kinds of children in the namespace of the app.

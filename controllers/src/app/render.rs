@@ -20,6 +20,7 @@ use super::grants::is_other_protocol;
 use super::image_pins::{ImagePins, has_moving_tag};
 use super::image_volumes::ImageMounts;
 use super::record::owner;
+use super::settings::AppSettings;
 use super::update::version::Version;
 use crate::image::pull_secrets;
 use crate::naming::{child_name, dns_label, image_name};
@@ -31,6 +32,7 @@ pub(super) struct Rendering<'a> {
     pub(super) desired: &'a Desired<App>,
     pub(super) admitted: &'a AdmittedApp,
     pub(super) version: &'a Version,
+    pub(super) settings: &'a AppSettings,
     /// Keyed hashes of the package files that services mount, by path.
     pub(super) hashes: &'a BTreeMap<String, String>,
     /// `None` until the app's network object exists.

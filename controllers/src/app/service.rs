@@ -74,6 +74,7 @@ pub(super) fn container(rendering: &Rendering<'_>, service: &Service, pin: Strin
         ..ContainerSpec::default()
     };
     super::grants::apply(rendering, service, &mut spec);
+    super::time_zone::add_zone_files(&mut spec, &service.local_time_paths, rendering.settings);
     Container::new(&rendering.container_name(&service.name), spec)
 }
 
@@ -152,7 +153,8 @@ fn secret(app: &App, name: &str) -> SecretKeyRef {
 
 /// `None` means the health check of the image.
 fn health(health: &Health) -> Option<HealthCheck> {
-    let seconds_or_default = |duration: &Option<Duration>| duration.map_or(DEFAULT_SECONDS, seconds);
+    let seconds_or_default =
+        |duration: &Option<Duration>| duration.filter(|it| !it.is_zero()).map_or(DEFAULT_SECONDS, seconds);
     match health {
         Health::Disabled => Some(HealthCheck::disabled()),
         Health::Check { test: None, .. } => None,
@@ -162,6 +164,7 @@ fn health(health: &Health) -> Option<HealthCheck> {
                 interval_seconds: seconds_or_default(interval),
                 timeout_seconds: seconds_or_default(timeout),
                 retries: retries
+                    .filter(|retries| *retries > 0)
                     .map_or(DEFAULT_RETRIES, |retries| i64::try_from(retries).unwrap_or(DEFAULT_RETRIES)),
                 start_period_seconds: start_period.map_or(0, seconds),
             })
@@ -226,6 +229,7 @@ fn mounted_file(rendering: &Rendering<'_>, file: &ServiceFile) -> MountedFile {
         gid: file.gid,
         parts,
         of_app,
+        base64: None,
     }
 }
 

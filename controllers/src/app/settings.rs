@@ -1,5 +1,7 @@
 //! The settings of this server that apps depend on, and the variables that pass them to compose files.
 
+use std::sync::Arc;
+
 use hearth_kinds::App;
 use hearth_kinds::network::Pool;
 
@@ -10,6 +12,8 @@ pub struct AppSettings {
     pub machine_name: String,
     /// Such as `Europe/Paris`.
     pub time_zone: String,
+    /// The zone file of that name, if the machine has it.
+    pub zone_file: Option<Arc<[u8]>>,
     pub http_port: u16,
     pub https_port: u16,
     pub network_pool: Pool,
@@ -18,7 +22,14 @@ pub struct AppSettings {
 impl Default for AppSettings {
     fn default() -> Self {
         let (machine_name, time_zone) = ("home".into(), "Etc/UTC".into());
-        Self { machine_name, time_zone, http_port: 80, https_port: 443, network_pool: Pool::DEFAULT }
+        Self {
+            machine_name,
+            time_zone,
+            zone_file: None,
+            http_port: 80,
+            https_port: 443,
+            network_pool: Pool::DEFAULT,
+        }
     }
 }
 

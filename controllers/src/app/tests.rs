@@ -50,7 +50,7 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
     let values = BTreeMap::from([("PW".to_owned(), Value::Secret)]);
     let package = Package { files: &files, values: &values, devices: &[], main_service: Some("web") };
     let admitted = admit(&package);
-    let source = admitted.map(|admitted| Source::new(desired.clone(), admitted));
+    let source = admitted.map(|admitted| Source::new(desired.clone(), admitted, &Default::default()));
     AppObservation {
         problems: source.as_ref().err().cloned().unwrap_or_default(),
         source: source.ok(),

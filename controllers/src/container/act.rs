@@ -11,11 +11,11 @@ use hearth_engine::controller::{Desired, StepError, Unavailable, spec_hash};
 use hearth_kinds::container::{NetworkLink, RuntimeOptions};
 use hearth_kinds::{Container, SYSTEM};
 use hearth_meta::Reason;
-use hearth_meta::labels::{DEVICE_NUMBERS, OWNER_UID, SECRET_ENV, TYPE};
+use hearth_meta::labels::{DEVICE_NUMBERS, OWNER_UID, SECRET_ENV, TYPE, ULIMITS};
 
 use super::mounts::{file_mounts, tmpfs_mount};
 use super::observe::{ContainerObservation, resolve_env};
-use super::{ContainerAction, ContainerController, limits};
+use super::{ContainerAction, ContainerController, diff, limits};
 use crate::errors::step_error;
 use crate::image::pinned;
 
@@ -50,15 +50,20 @@ impl ContainerController {
         let containers = &self.backends.containers;
         match action {
             ContainerAction::Create => {
-                let new = self.resolve(desired).await?;
-                containers.create(&new).await.map(|_| ()).map_err(step_error)
+                let observed = self.observe_container(desired).await.map_err(unavailable_step)?;
+                let new = self.resolve(desired, &observed).await?;
+                let id = containers.create(&new).await.map_err(step_error)?;
+                self.record_creation(desired, &id, &diff::desired_hash(desired, &observed)).await
             }
             ContainerAction::Connect(network) => self.connect(desired, network).await,
             ContainerAction::Disconnect(network) => {
                 let name = self.backend_name(desired);
                 self.backends.networks.disconnect(network, &name).await.map_err(step_error)
             }
-            ContainerAction::Start(id) => containers.start(id).await.map_err(step_error),
+            ContainerAction::Start(id) => {
+                containers.start(id).await.map_err(step_error)?;
+                self.record_start(desired, id).await
+            }
             ContainerAction::Stop { id, grace } => containers.stop(id, *grace).await.map_err(step_error),
             ContainerAction::Remove(id) => containers.remove(id).await.map_err(step_error),
             ContainerAction::RemoveMountedFiles => {
@@ -84,9 +89,12 @@ impl ContainerController {
     }
 
     /// The container to create, with everything it refers to read at this moment.
-    async fn resolve(&self, desired: &Desired<Container>) -> Result<NewContainer, StepError> {
+    async fn resolve(
+        &self,
+        desired: &Desired<Container>,
+        observed: &ContainerObservation,
+    ) -> Result<NewContainer, StepError> {
         let spec = &desired.object.spec;
-        let observed = self.observe_container(desired).await.map_err(unavailable_step)?;
         let Some(image) = &observed.image else {
             let message = format!("image {} is not present", observed.image_reference);
             return Err(StepError::new(Reason::DependencyNotReady, message));
@@ -97,7 +105,7 @@ impl ContainerController {
         }
         let mut labels = self.labels(desired);
         labels.extend(grants.device_label().map(|numbers| (DEVICE_NUMBERS.to_owned(), numbers)));
-        let mut mounts = data_mounts(desired, &observed)?;
+        let mut mounts = data_mounts(desired, observed)?;
         mounts.extend(grants.mounts.iter().cloned());
         mounts.extend(self.write_files(desired).await?);
         if desired.namespace() != SYSTEM {
@@ -166,6 +174,9 @@ impl ContainerController {
         let secret = spec.env.iter().filter(|variable| variable.secrets().next().is_some());
         let names: Vec<&str> = secret.map(|variable| variable.name.as_str()).collect();
         labels.insert(SECRET_ENV.to_owned(), names.join(" "));
+        let ulimits: Vec<&str> =
+            spec.runtime_options.ulimits.iter().map(|limit| limit.name.as_str()).collect();
+        labels.insert(ULIMITS.to_owned(), ulimits.join(" "));
         labels.insert(TYPE.to_owned(), format!("{:?}", spec.r#type));
         labels
     }

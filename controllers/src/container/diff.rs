@@ -9,8 +9,10 @@ use hearth_engine::controller::{Comparison, Desired, spec_hash};
 use hearth_kinds::container::{ContainerType, HealthCheck, RuntimeOptions, is_reserved};
 use hearth_kinds::{Container, ContainerSpec, DriftPolicy, Power};
 use hearth_meta::difference::SECRET;
-use hearth_meta::{FieldDiff, labels};
+use hearth_meta::path::clean;
+use hearth_meta::{FieldDiff, canonical_capability, labels};
 
+use super::deviations::without_accepted;
 use super::grants::ResolvedGrants;
 use super::limits::compare_limits;
 use super::mounts::{compare_mounts, replaced_mounts};
@@ -18,6 +20,9 @@ use super::observe::{ContainerObservation, EnvValue};
 use super::runs::{RunResult, may_complete, run_result};
 use super::user::UserProblem;
 use crate::naming::Ownership;
+
+/// The size of `/dev/shm` in bytes, if the spec has none.
+const DEFAULT_SHM_SIZE: i64 = 64 << 20;
 
 /// Hash of the spec that a job completes for. Fields that only say when or whether the job runs are left out.
 pub(super) fn job_hash(spec: &ContainerSpec) -> String {
@@ -43,15 +48,24 @@ pub(super) fn is_completed_job(desired: &Desired<Container>, observed: &Containe
     may_complete(spec) && known.or(recorded) == Some(&job_hash(spec))
 }
 
-/// Includes the hashes of secrets, so that a changed secret is a new desired state and not drift.
-pub(super) fn desired_hash(desired: &Desired<Container>, observed: &ContainerObservation) -> String {
-    let secrets: BTreeMap<&String, &String> = observed
+/// The keyed hashes of the secret variables, by name.
+fn secrets(observed: &ContainerObservation) -> BTreeMap<&String, &String> {
+    observed
         .env
         .iter()
         .filter_map(
             |(name, value)| if let Ok(EnvValue::Secret(hash)) = value { Some((name, hash)) } else { None },
         )
-        .collect();
+        .collect()
+}
+
+pub(super) fn secrets_hash(observed: &ContainerObservation) -> String {
+    spec_hash(&secrets(observed))
+}
+
+/// Includes the hashes of secrets, so that a changed secret is a new desired state and not drift.
+pub(super) fn desired_hash(desired: &Desired<Container>, observed: &ContainerObservation) -> String {
+    let secrets = secrets(observed);
     let files_hash = observed.files.as_ref().map(|files| files.hash.as_str()).unwrap_or_default();
     if let Some(grants) = observed.grants.fingerprint() {
         // A device that is plugged in again, or another address of the machine, is no drift either.
@@ -155,6 +169,15 @@ pub(super) fn creation_differences(
     observed: &ContainerObservation,
     container: &ObservedContainer,
 ) -> Vec<FieldDiff> {
+    without_accepted(observed, setting_differences(desired, observed, container))
+}
+
+/// The same, including those that Docker caused.
+pub(super) fn setting_differences(
+    desired: &Desired<Container>,
+    observed: &ContainerObservation,
+    container: &ObservedContainer,
+) -> Vec<FieldDiff> {
     let spec = &desired.object.spec;
     let mut differences = Vec::new();
     if let Some(image) = &observed.image {
@@ -196,30 +219,35 @@ fn compare_labels(spec: &ContainerSpec, container: &ObservedContainer, differenc
 }
 
 /// Fields that the spec leaves out have the defaults of the image. An entrypoint in the spec replaces the
-/// image's command.
+/// image's command, unless it is empty.
 fn compare_process(spec: &ContainerSpec, container: &ObservedContainer, differences: &mut Vec<FieldDiff>) {
     let ImageDefaults { command, entrypoint, working_dir, user, .. } = &container.image;
     let desired_command = match (&spec.command, &spec.entrypoint) {
         (Some(command), _) => command.clone(),
-        (None, Some(_)) => Vec::new(),
-        (None, None) => command.clone(),
+        (None, Some(own)) if !own.is_empty() => Vec::new(),
+        (None, _) => command.clone(),
     };
+    // Docker takes one empty word for no entrypoint.
+    let program = |words: &[String]| if words == [""] { Vec::new() } else { words.to_vec() };
     FieldDiff::compare_json(differences, "spec.command", &desired_command, &container.command);
     FieldDiff::compare_json(
         differences,
         "spec.entrypoint",
-        spec.entrypoint.as_ref().unwrap_or(entrypoint),
-        &container.entrypoint,
+        &program(spec.entrypoint.as_ref().unwrap_or(entrypoint)),
+        &program(&container.entrypoint),
     );
     FieldDiff::compare(
         differences,
         "spec.workingDir",
-        spec.working_dir.as_ref().unwrap_or(working_dir),
-        &container.working_dir,
+        &clean(spec.working_dir.as_ref().unwrap_or(working_dir)),
+        &clean(&container.working_dir),
     );
     FieldDiff::compare(differences, "spec.user", spec.user.as_ref().unwrap_or(user), &container.user);
     FieldDiff::compare(differences, "spec.init", &spec.init, &container.init);
-    FieldDiff::compare_json(differences, "spec.hostname", &spec.hostname, &container.hostname);
+    // On the host's network, a requested name looks the same as that of the host, so only a new spec shows a change.
+    if !container.host_network || container.labels.get(labels::APPLIED_HASH) != Some(&spec_hash(spec)) {
+        FieldDiff::compare_json(differences, "spec.hostname", &spec.hostname, &container.hostname);
+    }
 }
 
 fn compare_environment(
@@ -262,21 +290,18 @@ fn compare_restrictions(
 ) {
     let sorted =
         |list: &[String]| list.iter().collect::<BTreeSet<_>>().into_iter().cloned().collect::<Vec<_>>();
+    let capabilities: Vec<String> = spec.capabilities.iter().map(|name| canonical_capability(name)).collect();
     FieldDiff::compare_json(
         differences,
         "spec.capabilities",
-        &sorted(&spec.capabilities),
+        &sorted(&capabilities),
         &sorted(&container.capabilities),
     );
     FieldDiff::compare_json(
         differences,
         "spec.runtimeOptions",
-        // The number of processes is compared with the other limits.
-        &RuntimeOptions {
-            pids_limit: container.runtime_options.pids_limit,
-            ..grants.with_groups(&spec.runtime_options)
-        },
-        &container.runtime_options,
+        &normalized(grants.with_groups(&spec.runtime_options)),
+        &normalized(container.runtime_options.clone()),
     );
     FieldDiff::compare_json(differences, "spec.devices", &sorted(&spec.devices), &sorted(&container.devices));
     FieldDiff::compare(differences, "spec.hostNetwork", &spec.host_network, &container.host_network);
@@ -293,6 +318,15 @@ fn compare_restrictions(
     for setting in &container.unmanaged_settings {
         differences.push(FieldDiff::new("sandbox", None, Some(setting.clone())));
     }
+}
+
+/// The options as Docker reports them. The number of processes is compared with the other limits.
+fn normalized(mut options: RuntimeOptions) -> RuntimeOptions {
+    options.ulimits.sort();
+    options.extra_hosts.sort();
+    options.groups.sort();
+    let shm_size = options.shm_size.filter(|size| *size != DEFAULT_SHM_SIZE);
+    RuntimeOptions { shm_size, pids_limit: None, ..options }
 }
 
 fn compare_lifecycle(spec: &ContainerSpec, container: &ObservedContainer, differences: &mut Vec<FieldDiff>) {
@@ -335,6 +369,15 @@ fn without_disabled(check: Option<HealthCheck>) -> Option<HealthCheck> {
 
 /// Differences in the container's networks, which can be corrected while it runs.
 pub(super) fn network_differences(
+    desired: &Desired<Container>,
+    observed: &ContainerObservation,
+    container: &ObservedContainer,
+) -> Vec<FieldDiff> {
+    without_accepted(observed, link_differences(desired, observed, container))
+}
+
+/// The same, including those that Docker caused.
+pub(super) fn link_differences(
     desired: &Desired<Container>,
     observed: &ContainerObservation,
     container: &ObservedContainer,

@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use base64::prelude::{BASE64_STANDARD, Engine};
 use hearth_backends::volumes::{MountedFile, MountedFiles};
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_kinds::Container;
@@ -83,6 +84,11 @@ impl ContainerController {
     }
 
     fn render_file(&self, desired: &Desired<Container>, file: &DeclaredFile) -> Result<Vec<u8>, Blocker> {
+        if let Some(encoded) = &file.base64 {
+            let invalid =
+                |_| (Reason::InvalidSpec, format!("The content of file {} is not Base64", file.path));
+            return BASE64_STANDARD.decode(encoded).map_err(invalid);
+        }
         let mut text = String::new();
         for part in &file.parts {
             match &part.secret_key_ref {

@@ -4,6 +4,7 @@ use hearth_backends::containers::{BindMount, ObservedContainer, TmpfsMount};
 use hearth_kinds::ContainerSpec;
 use hearth_kinds::container::{Mount, MountedFile, Tmpfs};
 use hearth_meta::FieldDiff;
+use hearth_meta::path::clean;
 use hearth_meta::quantity::parse_bytes;
 
 use super::ContainerController;
@@ -35,30 +36,38 @@ pub(super) fn compare_mounts(
             Some("other files".into()),
         ));
     }
-    // Mounts are compared only while every file and volume exists; otherwise the plan waits for them.
-    if let Some(Some(file_paths)) = file_paths
-        && observed.volumes.values().all(Result::is_ok)
-    {
-        let data_mount = |mount: &Mount| BindMount {
-            host_path: observed
-                .volumes
-                .get(&mount.volume)
-                .and_then(|path| path.clone().ok())
-                .unwrap_or_default(),
-            path: mount.path.clone(),
-            read_only: mount.read_only,
-        };
-        let mut mounts: Vec<BindMount> =
-            spec.mounts.iter().map(data_mount).chain(file_mounts(spec, file_paths)).collect();
-        mounts.extend(observed.grants.mounts.iter().cloned());
-        mounts.sort_by(|a, b| a.path.cmp(&b.path));
-        let (desired, current) = (describe_mounts(&mounts), describe_mounts(&container.mounts));
+    if let Some(mounts) = desired_mounts(spec, observed) {
+        let (desired, current) =
+            (describe_mounts(&mounts), describe_mounts(&cleaned(container.mounts.clone())));
         FieldDiff::compare(differences, "spec.mounts", &desired, &current);
     }
-    let mut tmpfs: Vec<TmpfsMount> = spec.tmpfs.iter().map(tmpfs_mount).collect();
-    tmpfs.sort();
+    let tmpfs: Vec<TmpfsMount> = spec.tmpfs.iter().map(tmpfs_mount).collect();
     FieldDiff::compare(differences, "spec.tmpfs", &describe_tmpfs(&tmpfs), &describe_tmpfs(&container.tmpfs));
     FieldDiff::compare(differences, "spec.readOnlyRoot", &spec.read_only_root, &container.read_only_root);
+}
+
+/// `None` while a file or volume is missing; the plan then waits for it.
+pub(super) fn desired_mounts(
+    spec: &ContainerSpec,
+    observed: &ContainerObservation,
+) -> Option<Vec<BindMount>> {
+    let data_mount = |mount: &Mount| {
+        let host_path = observed.volumes.get(&mount.volume)?.clone().ok()?;
+        Some(BindMount { host_path, path: mount.path.clone(), read_only: mount.read_only })
+    };
+    let mut mounts: Vec<BindMount> = spec.mounts.iter().map(data_mount).collect::<Option<_>>()?;
+    mounts.extend(file_mounts(spec, observed.files.as_ref().ok()?.paths.as_ref()?));
+    mounts.extend(observed.grants.mounts.iter().cloned());
+    Some(cleaned(mounts))
+}
+
+/// The mounts with their paths as Docker stores them, sorted.
+pub(super) fn cleaned(mut mounts: Vec<BindMount>) -> Vec<BindMount> {
+    for mount in &mut mounts {
+        (mount.host_path, mount.path) = (clean(&mount.host_path), clean(&mount.path));
+    }
+    mounts.sort_by(|a, b| a.path.cmp(&b.path));
+    mounts
 }
 
 /// Mounts that still show what is no longer at their host path. A restart is enough, because Docker then mounts
@@ -90,11 +99,14 @@ fn describe_mounts(mounts: &[BindMount]) -> String {
 
 fn describe_tmpfs(mounts: &[TmpfsMount]) -> String {
     let describe = |mount: &TmpfsMount| {
-        let size = mount.size_bytes.map(|size| format!(" of {size} bytes")).unwrap_or_default();
+        let size = mount.size_bytes.filter(|size| *size != 0);
+        let size = size.map(|size| format!(" of {size} bytes")).unwrap_or_default();
         let mode = mount.mode.map(|mode| format!(" with mode {mode:o}")).unwrap_or_default();
-        format!("{}{size}{mode}", mount.path)
+        format!("{}{size}{mode}", clean(&mount.path))
     };
-    mounts.iter().map(describe).collect::<Vec<_>>().join(", ")
+    let mut described: Vec<String> = mounts.iter().map(describe).collect();
+    described.sort();
+    described.join(", ")
 }
 
 pub(super) fn tmpfs_mount(tmpfs: &Tmpfs) -> TmpfsMount {

@@ -9,6 +9,7 @@ use hearth_backends::images::ObservedImage;
 use hearth_backends::volumes::DataDirState;
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_engine::{Key, Store};
+use hearth_kinds::baseline::Baseline;
 use hearth_kinds::container::{ContainerType, DependencyCondition, EnvVar, LastRun};
 use hearth_kinds::fields::SecretKeyRef;
 use hearth_kinds::{Container, Network, Volume};
@@ -35,6 +36,8 @@ pub struct ContainerObservation {
     /// hashes.
     pub(super) container: Option<ObservedContainer>,
     pub(super) ownership: Ownership,
+    /// How Docker changed the request for this very container.
+    pub(super) baseline: Option<Baseline>,
     /// The pinned image, if it is present.
     pub(super) image: Option<ObservedImage>,
     /// The reference of the image, for messages.
@@ -114,6 +117,7 @@ impl ContainerController {
         let env = spec.env.iter().map(|env| (env.name.clone(), self.desired_env(desired, env))).collect();
         let hidden_variables =
             container.as_mut().map(|container| self.hide_secrets(&env, container)).unwrap_or_default();
+        let baseline = container.as_mut().and_then(|container| self.apply_baseline(desired, container));
         let renamed_containers =
             if container.is_none() { self.renamed_containers(desired).await? } else { Vec::new() };
         let ownership = container
@@ -136,6 +140,7 @@ impl ContainerController {
             user_problem: self.find_user_problem(desired, image.as_ref(), own_container).await?,
             host: self.host_info().await?,
             ownership,
+            baseline,
             image_defaults: container.as_ref().map(|container| container.image.clone()),
             image,
             image_reference,

@@ -6,6 +6,7 @@ use hearth_backends::containers::{Health, ObservedContainer};
 use hearth_engine::controller::{DEFAULT_STEP_TIMEOUT, Desired, Plan, Step, Wait};
 use hearth_kinds::container::{ContainerType, DependencyCondition};
 use hearth_kinds::{Container, Power, SYSTEM};
+use hearth_meta::path::clean;
 use hearth_meta::{ObjectRef, Reason, SignedDuration, Timestamp};
 
 use super::act::{allowed_grace, grace};
@@ -15,6 +16,7 @@ use super::mounts::replaced_mounts;
 use super::observe::{ContainerObservation, UnmetDependency};
 use super::runs::{RunResult, plan_interrupted_job, requested_at, run_result};
 use super::user::UserProblem;
+use crate::baseline;
 use crate::naming::Ownership;
 
 /// An action on the container of one object.
@@ -151,7 +153,12 @@ fn plan_running(
             observed.grants.is_lost && (container.state.running || container.state.status == "restarting");
         return if must_stop { Plan::steps(vec![stop(container)]) } else { Plan::wait(problem.clone()) };
     }
-    if !diff::creation_differences(desired, observed, container).is_empty() {
+    let differences = diff::creation_differences(desired, observed, container);
+    if let Some(refusal) = baseline::refusal(desired, observed.baseline.as_ref(), &differences) {
+        let is_running = container.state.running || container.state.status == "restarting";
+        return if is_running { Plan::steps(vec![stop(container)]) } else { refusal };
+    }
+    if !differences.is_empty() {
         // The old container keeps running until everything that the new one needs is ready.
         return wait_for_requirements(desired, observed).unwrap_or_else(|| stop_and_remove(container));
     }
@@ -191,7 +198,8 @@ fn plan_replaced_mounts(
     container: &ObservedContainer,
 ) -> Plan<ContainerAction> {
     let mut data = desired.object.spec.mounts.iter().map(|mount| &mount.path);
-    let is_data = desired.namespace() != SYSTEM && data.any(|path| observed.replaced_mounts.contains(path));
+    let is_data = desired.namespace() != SYSTEM
+        && data.any(|path| observed.replaced_mounts.iter().any(|it| clean(it) == clean(path)));
     if is_data && requested_at(desired) <= container.state.started_at {
         let message = format!(
             "Its data directory was replaced, and it still writes to the old one; once the copy is complete, restart it \

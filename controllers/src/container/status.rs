@@ -9,7 +9,7 @@ use hearth_meta::{CommonStatus, Condition, ConditionStatus, Reason, SignedDurati
 use super::ContainerStep;
 use super::observe::ContainerObservation;
 use super::runs::{RunResult, may_complete, run_result};
-use super::{diff, limits};
+use super::{deviations, diff, limits};
 use crate::database::find_database;
 use crate::database::migration::is_migration;
 use crate::naming::Ownership;
@@ -43,6 +43,7 @@ pub(super) fn report(
             None => before.database.clone(),
         },
         last_run: observed.last_run.clone(),
+        baseline: before.baseline.clone(),
         ..observed_status(desired, container, observed)
     };
     status.waiting_since = waiting_since(desired, &before, outcome);
@@ -94,6 +95,7 @@ fn observed_status(
         warnings: limits::warnings(&desired.object.spec, &observed.host, container)
             .into_iter()
             .chain(missing_secret(observed))
+            .chain(deviations::warnings(desired, observed))
             .collect(),
         ..ContainerStatus::default()
     }

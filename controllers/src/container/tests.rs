@@ -102,6 +102,7 @@ pub(super) fn observed() -> ContainerObservation {
         grants: Default::default(),
         container: Some(container),
         ownership: Ownership::Current,
+        baseline: None,
         image: Some(ObservedImage {
             id: "sha256:i".into(),
             digest: Some("sha256:d".into()),

@@ -15,6 +15,9 @@ const MAX_STEPS: usize = 64;
 /// A step that is needed more often than this in one reconcile has no lasting effect and fails.
 const MAX_REPEATS: usize = 3;
 
+/// The message of such a step names this many differences. The status lists all of them.
+const MAX_NAMED_DIFFERENCES: usize = 3;
+
 /// Steps that ended in this reconcile.
 pub(super) struct StepHistory<S> {
     /// Successful steps in order.
@@ -90,7 +93,7 @@ impl<C: Controller> ControllerRunner<C> {
         succeeded: &mut Vec<C::Step>,
     ) -> NextAction<C::Step> {
         if has_no_effect(succeeded, &step) {
-            return NextAction::Finish(self.fail_without_effect(key, step));
+            return NextAction::Finish(self.fail_without_effect(key, step, assessments));
         }
         if succeeded.len() == MAX_STEPS {
             self.queue.add(key.clone());
@@ -116,7 +119,7 @@ impl<C: Controller> ControllerRunner<C> {
         match self.slow_steps.status(key, &step).await {
             StepStatus::Running(progress) => NextAction::Finish(Outcome::InProgress { step, progress }),
             StepStatus::None if has_no_effect(succeeded, &step) => {
-                NextAction::Finish(self.fail_without_effect(key, step))
+                NextAction::Finish(self.fail_without_effect(key, step, assessments))
             }
             StepStatus::None => match self.begin_step(desired, assessments, &step).await {
                 Ok(()) => NextAction::StartSlowStep(step),
@@ -125,9 +128,11 @@ impl<C: Controller> ControllerRunner<C> {
         }
     }
 
-    fn fail_without_effect(&self, key: &Key, step: C::Step) -> Outcome<C::Step> {
-        let error = StepError::new(Reason::StepHadNoEffect, "the step succeeded but had no effect");
-        self.record_failure(key, step, error)
+    fn fail_without_effect(&self, key: &Key, step: C::Step, assessments: &[Assessment]) -> Outcome<C::Step> {
+        let mut message = "the step succeeded but had no effect".to_owned();
+        let differences = assessments.iter().flat_map(Assessment::differences);
+        message.extend(differences.take(MAX_NAMED_DIFFERENCES).map(|difference| format!("; {difference}")));
+        self.record_failure(key, step, StepError::new(Reason::StepHadNoEffect, message))
     }
 
     fn record_failure(&self, key: &Key, step: C::Step, error: StepError) -> Outcome<C::Step> {

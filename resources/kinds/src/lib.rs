@@ -9,6 +9,7 @@ pub mod permissions;
 pub mod revision;
 pub mod container;
 pub mod network;
+pub mod baseline;
 pub mod volume;
 pub mod snapshot;
 pub mod folder;

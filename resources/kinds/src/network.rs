@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::baseline::Baseline;
 use crate::policy::DriftPolicy;
 use crate::{HOUSEHOLD, SYSTEM};
 
@@ -57,6 +58,9 @@ pub struct NetworkStatus {
     /// Docker's ID of the network.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub network_id: Option<String>,
+    /// How Docker changed the request when Hearth created the network.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub baseline: Option<Baseline>,
     /// Names of the connected containers.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub attached: Vec<String>,

@@ -36,6 +36,9 @@ pub const APPLIED_HASH: &str = "hearth.dev/applied";
 /// Label on a container: names of its secret environment variables, separated by spaces. Their values stay hidden
 /// even after the spec no longer marks them as secret.
 pub const SECRET_ENV: &str = "hearth.dev/secret-env";
+/// Label on a container: names of the ulimits that Hearth requested, separated by spaces. Docker reports them
+/// together with its own defaults.
+pub const ULIMITS: &str = "hearth.dev/ulimits";
 /// Label on a container: numbers of its devices when it was created, separated by spaces.
 pub const DEVICE_NUMBERS: &str = "hearth.dev/device-numbers";
 /// Label on a container: the memory limit that applies if its spec has none.

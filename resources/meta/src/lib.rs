@@ -23,6 +23,7 @@ pub mod problem;
 pub mod schema;
 pub mod schema_types;
 pub mod name;
+pub mod path;
 pub mod quantity;
 pub mod labels;
 pub mod capability;

@@ -120,6 +120,8 @@ reasons! {
     DiskFull: NeedsInput, "Delete files on the disk named in the message, or use a larger one";
     /// The path leads outside its directory, for example through a symbolic link.
     UnsafePath: NeedsInput, "Replace the link with a regular directory";
+    /// Docker gave a new container or network more access than declared, so Hearth does not use it.
+    SandboxWeakened: NeedsInput, "Remove the setting or plugin of Docker that changes the field named in the message, then try again with `hearth reconcile KIND/NAME`";
     /// A step that cannot be repeated safely was interrupted.
     Interrupted: NeedsInput, "Check the state of the machine, then approve the step";
     /// The name, address or share is already used by another object.

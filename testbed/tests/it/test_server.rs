@@ -175,13 +175,18 @@ pub(crate) fn on_faulty_docker(story: impl AsyncFnOnce(&TestServer, &FaultyDocke
 
 /// Runs a story on a Docker daemon of its own, which it may stop.
 pub(crate) fn on_separate_docker(story: impl AsyncFnOnce(&TestServer, &Dockerd)) {
+    on_docker_with(&serde_json::json!({}), story);
+}
+
+/// The same, with this `daemon.json`.
+pub(crate) fn on_docker_with(settings: &serde_json::Value, story: impl AsyncFnOnce(&TestServer, &Dockerd)) {
     let Some(environment) = TestEnvironment::from_env() else { return };
     block_on(async {
         let folder = tempfile::tempdir().unwrap();
         let scope = real_machine::NameScope::take();
         let registry =
             Registry::new(real_machine::connect(&environment.docker).await, &environment, &scope.prefix);
-        let dockerd = Dockerd::start(&environment.registry).await;
+        let dockerd = Dockerd::start(&environment.registry, settings).await;
         let config = Config {
             docker: dockerd.address(),
             caddy_image: Some(registry.image_of(&environment.caddy_image, "caddy:1").await),
@@ -267,11 +272,16 @@ impl TestServer {
 
     /// Starts the server in a runtime of its own, so that it can be aborted.
     pub(crate) async fn start(&self) {
+        self.start_with(&self.config).await;
+    }
+
+    /// The same, with other settings.
+    pub(crate) async fn start_with(&self, config: &Config) {
         let runtime = runtime();
         let began = Instant::now();
         let served = loop {
             let (config, clock, mut backends) =
-                (self.config.clone(), Arc::new(self.clock.clone()), self.machine.backends());
+                (config.clone(), Arc::new(self.clock.clone()), self.machine.backends());
             if self.avahi_bus.is_some() {
                 backends.names = Arc::new(hearth_avahi::Avahi::new(self.avahi_bus.clone()));
             }

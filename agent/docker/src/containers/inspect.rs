@@ -22,6 +22,7 @@ use hearth_backends::containers::{
 use hearth_kinds::container::{ExtraHost, HealthCheck, PublishedPort, Restart, RuntimeOptions, Ulimit};
 use hearth_kinds::permissions::Protocol;
 use hearth_meta::Timestamp;
+use hearth_meta::path::clean;
 
 use super::create::{HOST_NETWORK, NO_NETWORK, NO_NEW_PRIVILEGES, SHM_SIZE};
 use super::unmanaged_settings;
@@ -186,12 +187,6 @@ fn tmpfs_from(host: &HostConfig) -> Vec<TmpfsMount> {
     let mut mounts: Vec<TmpfsMount> = mounts.chain(short).collect();
     mounts.sort();
     mounts
-}
-
-/// Removes trailing slashes, as Docker does.
-fn clean(path: &str) -> String {
-    let trimmed = path.trim_end_matches('/');
-    if trimmed.is_empty() { "/".to_owned() } else { trimmed.to_owned() }
 }
 
 fn restart_from(policy: Option<&RestartPolicy>) -> Option<Restart> {

@@ -175,6 +175,33 @@ fn reports_anonymous_volume_not_declared_by_image() {
 }
 
 #[test]
+fn accepts_log_options_of_daemon_and_volume_with_slash() {
+    let (mut response, mut image) = (response(include_str!("captured/healthy.json")), image());
+    let log = response.host_config.as_mut().unwrap().log_config.as_mut().unwrap();
+    log.config.as_mut().unwrap().insert("compress".to_owned(), "true".to_owned());
+    image.defaults.volumes = vec!["/kept/".to_owned()];
+    assert_eq!(observed_from(&response, &image, "runc").unmanaged_settings, Vec::<String>::new());
+}
+
+#[test]
+fn settings_that_open_the_sandbox_are_recognized() {
+    let mut settings = observed(include_str!("captured/foreign.json")).unmanaged_settings;
+    settings.retain(|setting| !hearth_backends::sandbox::weakens_sandbox(setting));
+    let harmless = [
+        "DNS search domain lan",
+        "DNS server 1.1.1.1",
+        "capability dropped CAP_MKNOD",
+        "cpu shares 100",
+        "log driver local",
+        "memory and swap 67108864",
+        "sysctl net.ipv4.ip_forward=0",
+        "tmpfs /t with options size=1m,mode=700",
+        "variable without a value NOVAL",
+    ];
+    assert_eq!(settings, harmless);
+}
+
+#[test]
 fn parses_empty_response() {
     let observed = observed("{}");
     assert_eq!(

@@ -1,8 +1,8 @@
 //! Finds settings of a container that Hearth never sets, so that a manually replaced or changed container is noticed.
 //!
 //! Settings that come from the daemon's configuration are ignored, since a new container would have them, too: private
-//! cgroups, and `shareable` or `private` IPC. Docker itself sets the swap limit to twice the memory limit, or to -1 if the
-//! machine cannot limit swap.
+//! cgroups, `shareable` or `private` IPC, and further log options. Docker itself sets the swap limit to twice the memory
+//! limit, or to -1 if the machine cannot limit swap.
 
 use std::collections::HashMap;
 use std::fmt::Display;
@@ -10,6 +10,7 @@ use std::fmt::Display;
 use bollard::models::{
     ContainerConfig, ContainerInspectResponse, HostConfig, HostConfigIsolationEnum, MountPoint,
 };
+use hearth_meta::path::clean;
 
 use super::create::{LOG_DRIVER, LOG_MAX_FILE, LOG_MAX_SIZE};
 use super::inspect::{endpoints, is_no_new_privileges, parse_port};
@@ -169,10 +170,7 @@ fn log(unmanaged: &mut UnmanagedSettings, host: &HostConfig) {
     let option = |name: &str| log.config.as_ref().and_then(|config| config.get(name)).map(String::as_str);
     if driver != LOG_DRIVER {
         unmanaged.0.push(format!("log driver {driver}"));
-    } else if option("max-size") != Some(LOG_MAX_SIZE)
-        || option("max-file") != Some(LOG_MAX_FILE)
-        || log.config.as_ref().is_some_and(|config| config.len() != 2)
-    {
+    } else if option("max-size") != Some(LOG_MAX_SIZE) || option("max-file") != Some(LOG_MAX_FILE) {
         unmanaged.0.push("log options".to_owned());
     }
 }
@@ -212,8 +210,8 @@ fn selinux_mode(mount: &MountPoint) -> Option<&String> {
 /// with the container.
 fn is_image_volume(mount: &MountPoint, image: &Image) -> bool {
     let is_anonymous = |name: &str| name.len() == 64 && name.bytes().all(|byte| byte.is_ascii_hexdigit());
-    mount.name.as_deref().is_some_and(is_anonymous)
-        && mount.destination.as_ref().is_some_and(|path| image.defaults.volumes.contains(path))
+    let is_declared = |path: &String| image.defaults.volumes.iter().any(|own| clean(own) == clean(path));
+    mount.name.as_deref().is_some_and(is_anonymous) && mount.destination.as_ref().is_some_and(is_declared)
 }
 
 fn container_settings(unmanaged: &mut UnmanagedSettings, config: &ContainerConfig, image: &Image) {

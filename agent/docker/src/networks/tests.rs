@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, HashMap};
 
-use bollard::models::NetworkInspect;
+use bollard::models::{IpamConfig, NetworkInspect};
 use hearth_backends::networks::NewNetwork;
 
 use super::{observed_from, parse_subnet, request_for};
@@ -48,7 +48,7 @@ fn request_checks_for_duplicate_name() {
     let request: serde_json::Value =
         serde_json::from_slice(&request_for(&config, config.subnet.parse().unwrap()).unwrap()).unwrap();
     let expected = serde_json::json!({
-        "Name": "net", "Driver": "bridge", "Internal": true, "CheckDuplicate": true,
+        "Name": "net", "Driver": "bridge", "Internal": true, "CheckDuplicate": true, "EnableIPv6": false,
         "Labels": { "a": "b" },
         "IPAM": {
             "Config": [{ "Subnet": "10.89.4.0/24", "IPRange": "10.89.4.128/25", "Gateway": "10.89.4.1" }],
@@ -73,4 +73,16 @@ fn reports_network_without_own_range_for_assigned_addresses() {
     let mut response = response();
     response.ipam.as_mut().unwrap().config.as_mut().unwrap()[0].ip_range = None;
     assert_eq!(observed_from(response).unmanaged_settings, ["other address range"]);
+}
+
+#[test]
+fn accepts_default_options_of_daemon() {
+    let mut response = response();
+    let options = [("driver.mtu", "1400"), ("enable_ipv6", "true"), ("bridge.enable_icc", "true")];
+    let option = |(name, value): (&str, &str)| (format!("com.docker.network.{name}"), value.to_owned());
+    response.options = Some(options.map(option).into());
+    let ipv6 = IpamConfig { subnet: Some("fd00:1::/64".to_owned()), ..IpamConfig::default() };
+    response.ipam.as_mut().unwrap().config.as_mut().unwrap().insert(0, ipv6);
+    let observed = observed_from(response);
+    assert_eq!((observed.subnet.as_str(), observed.unmanaged_settings), ("10.213.90.0/24", Vec::new()));
 }

@@ -168,6 +168,26 @@ async fn checks_container_again_at_start() {
 }
 
 #[tokio::test]
+async fn starts_container_with_settings_of_daemon() {
+    let gate = Fixture::recording();
+    let path = "/containers/own_web/json";
+    let mut container = gate.recorder.objects.lock().unwrap()[path].clone();
+    container["HostConfig"] = json!({
+        "CapDrop": ["ALL"], "CapAdd": ["CAP_CHOWN"], "SecurityOpt": ["no-new-privileges:true"],
+        "IpcMode": "shareable", "CgroupnsMode": "host", "Runtime": "nvidia", "Dns": ["192.0.2.1"],
+        "Ulimits": [{ "Name": "core", "Soft": 0, "Hard": 0 }], "DeviceCgroupRules": null,
+        "LogConfig": { "Type": "json-file", "Config": { "max-size": "10m", "max-file": "3", "tag": "x" } },
+    });
+    container["Mounts"] = json!([
+        { "Type": "bind", "Source": gate.path("root/data"), "Destination": "/data", "RW": true, "Propagation": "rslave" },
+        { "Type": "volume", "Source": "/var/lib/docker/volumes/a/_data", "Destination": "/cache", "RW": true },
+    ]);
+    gate.recorder.objects.lock().unwrap().insert(path.into(), container);
+    let response = gate.send(request("POST /containers/own_web/start", "")).await;
+    assert_eq!(gate.take_requests().pop().expect(&response).line, "POST /containers/id-own_web/start");
+}
+
+#[tokio::test]
 async fn temporary_container_only_reads_declared_image() {
     let gate = Fixture::recording();
     let body =

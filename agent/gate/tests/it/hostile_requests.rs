@@ -128,8 +128,8 @@ async fn creates_only_declared_private_bridges() {
     let gate = Fixture::recording();
     let (_, body) = gate.valid_bodies().await;
     let unsupported = r#"Options {"com.docker.network.bridge.name":"eth0"} | IPAM.Driver "x" | IPAM.Config []
-        EnableIPv6 true | ConfigFrom {"Network":"x"} | Scope "swarm" | IPAM.Config.0.AuxiliaryAddresses {}"#;
-    let forbidden = r#"Driver "macvlan" | Driver "host" | Name "hearth-server" | CheckDuplicate false
+        ConfigFrom {"Network":"x"} | Scope "swarm" | IPAM.Config.0.AuxiliaryAddresses {}"#;
+    let forbidden = r#"Driver "macvlan" | Driver "host" | Name "hearth-server" | CheckDuplicate false | EnableIPv6 true
         IPAM.Config.0.Subnet "8.8.8.0/24" | IPAM.Config.0.Subnet "127.0.0.0/24" | IPAM.Config.0.Subnet "10.0.0.0/8""#;
     let undeclared = r#"Internal false | Labels {} | IPAM.Config.0.Subnet "10.89.5.0/24"
         IPAM.Config.0.Gateway "10.89.4.9" | IPAM.Config.0.IPRange "10.89.4.0/24""#;

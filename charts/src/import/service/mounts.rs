@@ -1,7 +1,7 @@
 //! `volumes`, `configs` and `secrets` of a service.
 
 use super::ServiceConverter;
-use crate::admit::has_moved_data;
+use crate::admit::{LOCAL_TIME, has_moved_data};
 use crate::compose::{path, secret};
 use crate::import::mounted_files::{self, find_files};
 use crate::import::report::UnsupportedReason;
@@ -77,12 +77,7 @@ impl ServiceConverter<'_, '_> {
     fn bind(&mut self, mount: Mount<'_>) {
         let Mount { source, target, .. } = mount;
         match volumes::classify(source) {
-            HostPath::TimeZone => {
-                self.change("the variable TZ has the time zone of the machine");
-                render::entries(&mut self.out, "environment", |all| {
-                    all.entry("TZ".to_owned()).or_insert_with(|| render::text(secret::placeholder("TZ")));
-                });
-            }
+            HostPath::TimeZone => self.set_time_zone(mount),
             HostPath::Dispensable => {
                 self.leave_out(format!("apps usually run without `{source}` of the machine"))
             }
@@ -98,6 +93,28 @@ impl ServiceConverter<'_, '_> {
             HostPath::Shared(folder) => self.request_folder(folder, mount),
             HostPath::Own => self.mount_own(mount),
         }
+    }
+
+    /// An image without zone data understands `TZ` only together with the zone file.
+    fn set_time_zone(&mut self, Mount { source, target, .. }: Mount<'_>) {
+        let zone = match source.strip_prefix("/usr/share/zoneinfo/").filter(|_| target == LOCAL_TIME) {
+            Some(zone) => {
+                self.warn(format!("`{source}` became the variable TZ; an image without zone data shows UTC"));
+                render::text(zone)
+            }
+            None => {
+                self.change("the variable TZ and the zone file have the time zone of the machine");
+                let target = if source == LOCAL_TIME { target } else { LOCAL_TIME };
+                let mount = format!("{LOCAL_TIME}:{target}:ro");
+                if !self.out.get("volumes").is_some_and(|mounts| render::texts_of(mounts).contains(&mount)) {
+                    self.push("volumes", render::text(mount));
+                }
+                render::text(secret::placeholder("TZ"))
+            }
+        };
+        render::entries(&mut self.out, "environment", |all| {
+            all.entry("TZ".to_owned()).or_insert(zone);
+        });
     }
 
     fn request_folder(&mut self, folder: &str, Mount { source, target, read_only }: Mount<'_>) {

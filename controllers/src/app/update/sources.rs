@@ -133,7 +133,7 @@ impl Sources {
         let admitted = admit_app(&app, &files, settings).map_err(|problems| join_problems(&problems))?;
         // After admission, which would reject a compose file that lists a revoked device.
         app.spec.permissions = still_granted(app.spec.permissions, &desired.object.spec.permissions);
-        let source = Source::new(Desired { object: Arc::new(app), ..desired.clone() }, admitted);
+        let source = Source::new(Desired { object: Arc::new(app), ..desired.clone() }, admitted, settings);
         Ok((Source { version: version.clone(), is_kept: true, ..source }, files))
     }
 

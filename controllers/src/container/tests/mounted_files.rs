@@ -27,6 +27,7 @@ fn with_file() -> (ContainerSpec, ContainerObservation) {
         gid: 0,
         parts: vec![part],
         of_app: None,
+        base64: None,
     };
     let spec = ContainerSpec { files: vec![file], ..spec() };
     let mut observed = with(|observed| {

@@ -28,6 +28,9 @@ pub struct MountedFile {
     /// File of the App's package to use as content, instead of `parts`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub of_app: Option<AppFile>,
+    /// Content in Base64, instead of `parts`, for a file that is not text.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub base64: Option<String>,
 }
 
 /// A file of an App's package.
@@ -65,6 +68,11 @@ impl MountedFile {
                 self.of_app.is_some() && !self.parts.is_empty(),
                 "ofApp",
                 "cannot be combined with parts; remove one of them".to_owned(),
+            ),
+            (
+                self.base64.is_some() && (self.of_app.is_some() || !self.parts.is_empty()),
+                "base64",
+                "cannot be combined with parts or ofApp; remove one of them".to_owned(),
             ),
         ];
         let wrong = checks.into_iter().filter(|(wrong, _, _)| *wrong);

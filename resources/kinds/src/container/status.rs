@@ -4,6 +4,7 @@ use hearth_meta::{CommonStatus, HasCommonStatus, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::baseline::Baseline;
 use crate::fields::Limits;
 use crate::image::ImageDatabase;
 
@@ -17,6 +18,9 @@ pub struct ContainerStatus {
     /// Docker's ID of the container.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub container_id: Option<String>,
+    /// How Docker changed the request when Hearth created the container.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub baseline: Option<Baseline>,
     /// Docker's ID of the image.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub image_id: Option<String>,

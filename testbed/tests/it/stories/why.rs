@@ -65,6 +65,7 @@ why_tests! {
     why_reports_data_not_writable: DataNotWritable by user_is_changed;
     why_reports_disk_full: DiskFull by disk_is_full;
     why_reports_unsafe_path: UnsafePath by data_is_replaced_by_symlink;
+    why_reports_sandbox_weakened: SandboxWeakened by docker_adds_privileges;
     why_reports_interrupted: Interrupted by dpkg_is_interrupted;
     why_reports_name_conflict: NameConflict by network_name_is_used;
     why_reports_device_missing: DeviceMissing by device_is_unplugged;
@@ -264,6 +265,12 @@ async fn container_creation_fails(server: &TestServer) -> RootCause {
         machine(server)
             .fail_next(Op::CreateContainer, BackendError::Failed("no space left on device".into()));
     }
+    server.apply(&web_app(server, "page").await).await;
+    ("app/page", "container/page-web")
+}
+
+async fn docker_adds_privileges(server: &TestServer) -> RootCause {
+    machine(server).rewrite_containers(Op::CreateContainer, |container| container.no_new_privileges = false);
     server.apply(&web_app(server, "page").await).await;
     ("app/page", "container/page-web")
 }

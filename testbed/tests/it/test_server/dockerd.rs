@@ -9,6 +9,8 @@ use std::path::PathBuf;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
+use serde_json::Value;
+
 use super::test_machine::PageResponse;
 
 pub(crate) struct Dockerd {
@@ -34,8 +36,8 @@ impl Drop for Dockerd {
 }
 
 impl Dockerd {
-    /// Starts the daemon and its registry.
-    pub(super) async fn start(registry: &str) -> Self {
+    /// Starts the daemon, with this `daemon.json`, and its registry.
+    pub(super) async fn start(registry: &str, settings: &Value) -> Self {
         // Not inside the server's directory, which is removed earlier.
         let folder = tempfile::tempdir().unwrap().keep();
         // The shell reaps orphans, so that the next daemon does not take a zombie for a running one.
@@ -48,6 +50,7 @@ impl Dockerd {
         let network_pid = child_of(init_process.id()).await;
         let own = Self { folder, init_process, network_pid };
         own.serve_registry(registry);
+        own.configure(settings);
         own.spawn_daemon();
         own.wait_until_ready().await;
         own
@@ -62,13 +65,31 @@ impl Dockerd {
         curl(self.network_pid, arguments).await
     }
 
+    /// Writes the `daemon.json` for the next start.
+    pub(crate) fn configure(&self, settings: &Value) {
+        fs::write(self.folder.join("daemon.json"), settings.to_string()).unwrap();
+    }
+
+    /// Runs a script in the daemon's namespaces, where `docker` talks to this daemon. It must succeed.
+    pub(crate) fn run(&self, script: &str) {
+        let ended = self.enter().env("DOCKER_HOST", self.address()).args(["bash", "-ec", script]).status();
+        assert!(ended.unwrap().success(), "{script}");
+    }
+
     pub(crate) fn spawn_daemon(&self) {
         let path = |name: &str| self.folder.join(name).display().to_string();
         let log = fs::OpenOptions::new().create(true).append(true).open(path("log")).unwrap();
         let started = self
             .enter()
             .args(["setsid", "dockerd", "--host", &self.address(), "--data-root", &path("data")])
-            .args(["--exec-root", &path("exec"), "--pidfile", &path("pid")])
+            .args([
+                "--exec-root",
+                &path("exec"),
+                "--pidfile",
+                &path("pid"),
+                "--config-file",
+                &path("daemon.json"),
+            ])
             .stdin(Stdio::null())
             .stdout(log.try_clone().unwrap())
             .stderr(log)

@@ -94,6 +94,7 @@ impl Situation<'_> {
             R::ApprovalRequired => vec![self.approve(), self.configure()],
             R::Paused => vec![self.end_pause()],
             R::StepFailed | R::StepHadNoEffect | R::Stalled | R::BackendUnavailable | R::Interrupted => vec![self.retry()],
+            R::SandboxWeakened => vec![self.retry()],
             R::ImagePullFailed => vec![self.retry(), self.configure()],
             R::JobFailed => vec![self.logs(), self.retry(), self.configure()],
             R::HealthCheckFailing | R::HealthDeadlineExceeded | R::Restarting | R::CrashLoopBackOff => vec![self.logs(), self.configure()],

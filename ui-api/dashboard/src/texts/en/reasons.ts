@@ -128,6 +128,11 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `A folder of ${name} leads elsewhere`,
     advice: 'On the server, replace the link named in the exact message with a real folder.',
   },
+  SandboxWeakened: {
+    state: 'would get more access than it should',
+    title: (name) => `${name} would get more access than it should`,
+    advice: 'On the server, remove the setting of Docker that the exact message names, then try again.',
+  },
   Interrupted: {
     state: 'was interrupted',
     title: (name) => `A step of ${name} was interrupted`,

@@ -1,0 +1,33 @@
+//! Which unmanaged settings of a container or network give an app more access than it declares.
+
+/// How these settings begin in `unmanaged_settings`.
+const WEAKENING: &[&str] = &[
+    "privileged",
+    "device ",
+    "masked paths cleared",
+    "read-only paths cleared",
+    "pid namespace ",
+    "uts namespace ",
+    "user namespace ",
+    "ipc namespace host",
+    "ipc namespace container:",
+    "network namespace ",
+    "link ",
+    "volumes from ",
+    "publish all ports",
+    "published port ",
+    // Every port of the network's containers would be open to other machines.
+    "option com.docker.network.bridge.gateway_mode_ipv4=nat-unprotected",
+];
+
+/// Whether an unmanaged setting of a container or network opens the sandbox.
+pub fn weakens_sandbox(setting: &str) -> bool {
+    if let Some(option) = setting.strip_prefix("security option ") {
+        // A named profile of AppArmor or a label of SELinux confines the container.
+        let lifts = ["unconfined", "disable", "spc_t", "writable-cgroups"];
+        return lifts.iter().any(|word| option.contains(word));
+    }
+    let shares_mounts = setting.starts_with("mount at ") && setting.ends_with("shared");
+    let is_volume = setting.starts_with("volume ") && !setting.starts_with("volume driver ");
+    shares_mounts || is_volume || WEAKENING.iter().any(|start| setting.starts_with(start))
+}

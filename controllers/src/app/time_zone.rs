@@ -1,0 +1,31 @@
+//! Gives a copy of the machine's zone file to the services that mount `/etc/localtime`.
+
+use base64::prelude::{BASE64_STANDARD, Engine};
+use hearth_kinds::ContainerSpec;
+use hearth_kinds::container::MountedFile;
+use hearth_meta::path::clean;
+
+use super::settings::AppSettings;
+
+/// Adds the file at `paths`. Programs prefer `TZ` to these, and look its value up in zone data that the image may
+/// lack, so the file is also mounted under its name. A machine without the file has UTC, as an image does by itself.
+pub(super) fn add_zone_files(spec: &mut ContainerSpec, paths: &[String], settings: &AppSettings) {
+    let Some(bytes) = settings.zone_file.as_ref().filter(|_| !paths.is_empty()) else { return };
+    let zone = &settings.time_zone;
+    let is_named =
+        spec.env.iter().any(|variable| variable.name == "TZ" && variable.value.as_ref() == Some(zone));
+    let named = is_named.then(|| clean(&format!("/usr/share/zoneinfo/{zone}")));
+    for path in paths.iter().cloned().chain(named) {
+        if spec.files.iter().all(|file| file.path != path) {
+            spec.files.push(MountedFile {
+                path,
+                mode: "0444".to_owned(),
+                uid: 0,
+                gid: 0,
+                parts: Vec::new(),
+                of_app: None,
+                base64: Some(BASE64_STANDARD.encode(bytes)),
+            });
+        }
+    }
+}

@@ -1,0 +1,103 @@
+//! What Docker makes of a request is not drift.
+//!
+//! The step that creates a container or network reads it back, and records its differences in the status as its
+//! [`Baseline`]. They are reported once and then left out of the comparison, as long as the ID and both values stay the
+//! same. If one of them weakens the sandbox, the container or network is kept but not used.
+//!
+//! Only that step knows that nobody else has touched what it created. If the server dies before the record is written,
+//! the unused container or network is created once more.
+
+use hearth_engine::controller::{Desired, Plan, StepError};
+use hearth_engine::store::{EventKind, NewEvent};
+use hearth_engine::{Key, Object, Store, WriteOptions};
+use hearth_kinds::baseline::{Baseline, Deviation};
+use hearth_meta::labels::RECONCILE_REQUESTED_AT;
+use hearth_meta::{FieldDiff, Reason, Resource};
+use serde::Deserialize as _;
+
+/// The baseline in the store. An object that is only previewed has no status of its own.
+pub(crate) fn load<K: Resource>(store: &Store, desired: &Desired<K>) -> Option<Baseline> {
+    Baseline::deserialize(store.get(&key(desired))?.status().get("baseline")?).ok()
+}
+
+/// Stores a baseline if it changed, and reports its new deviations.
+pub(crate) async fn save<K: Resource>(
+    store: &Store,
+    desired: &Desired<K>,
+    baseline: Option<Baseline>,
+) -> Result<(), StepError> {
+    let before = load(store, desired);
+    if before == baseline {
+        return Ok(());
+    }
+    if let Some(baseline) = &baseline {
+        let known = before.filter(|before| before.id == baseline.id).unwrap_or_default().deviations;
+        let new = baseline.deviations.iter().filter(|deviation| !known.contains(deviation));
+        // Before the status: after a crash in between, a repeated event is merged, a missing one would be lost.
+        report(store, desired, &new.collect::<Vec<_>>()).await;
+    }
+    let (uid, value) = (desired.uid().to_owned(), serde_json::json!(baseline));
+    let change = move |stored: &Object| {
+        let mut status = stored.status().as_object().cloned().unwrap_or_default();
+        if stored.uid() == uid {
+            status.remove("baseline");
+            status.extend((!value.is_null()).then(|| ("baseline".to_owned(), value)));
+        }
+        Ok(status.into())
+    };
+    let written = store.change_status(&key(desired), &WriteOptions::default(), change).await;
+    written.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
+}
+
+async fn report<K: Resource>(store: &Store, desired: &Desired<K>, deviations: &[&Deviation]) {
+    if deviations.is_empty() {
+        return;
+    }
+    let key = key(desired);
+    let event = NewEvent {
+        about: key.reference(),
+        uid: desired.uid().to_owned(),
+        kind: EventKind::Warning,
+        reason: "RequestChanged".to_owned(),
+        message: format!("Docker changed the request: {}", describe(deviations)),
+        reporter: format!("controller/{}", key.kind.to_lowercase()),
+    };
+    store.record_event(event).await;
+}
+
+/// Whether a difference is a deviation that Hearth lives with.
+pub(crate) fn is_accepted(baseline: Option<&Baseline>, difference: &FieldDiff) -> bool {
+    let mut deviations = baseline.iter().flat_map(|baseline| &baseline.deviations);
+    deviations.any(|deviation| !deviation.weakens_sandbox && deviation.matches(difference))
+}
+
+/// The plan for a container or network whose sandbox is weaker than declared. `None` if it is not, or if it is worth
+/// creating again: because it has other differences too, or because a person asked for that.
+pub(crate) fn refusal<K: Resource, S>(
+    desired: &Desired<K>,
+    baseline: Option<&Baseline>,
+    differences: &[FieldDiff],
+) -> Option<Plan<S>> {
+    let baseline = baseline.filter(|baseline| baseline.reconcile_request == reconcile_request(desired))?;
+    let mut weak: Vec<_> = baseline.deviations.iter().filter(|deviation| deviation.weakens_sandbox).collect();
+    // What appears with a start may be invisible while the container is stopped.
+    weak.retain(|weak| baseline.after_start.contains(weak) || differences.iter().any(|it| weak.matches(it)));
+    let is_known = |difference| weak.iter().any(|weak| weak.matches(difference));
+    (!weak.is_empty() && differences.iter().all(is_known)).then(|| {
+        let message =
+            format!("Docker gave it more access than declared, so it is not used: {}", describe(&weak));
+        Plan::blocked(Reason::SandboxWeakened, message)
+    })
+}
+
+pub(crate) fn reconcile_request<K: Resource>(desired: &Desired<K>) -> Option<String> {
+    desired.object.meta().annotations.as_ref()?.get(RECONCILE_REQUESTED_AT).cloned()
+}
+
+fn describe(deviations: &[&Deviation]) -> String {
+    deviations.iter().map(ToString::to_string).collect::<Vec<_>>().join("; ")
+}
+
+pub(crate) fn key<K: Resource>(desired: &Desired<K>) -> Key {
+    Key::new(K::kind(&()), desired.namespace(), desired.name())
+}

@@ -1,0 +1,65 @@
+//! How Docker changed a request for a container or network. Creating it again would give the same result, so these
+//! differences are not drift.
+
+use std::fmt;
+
+use hearth_meta::FieldDiff;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// The differences that a container or network had right after Hearth created it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Baseline {
+    /// Docker's ID of the container or network. The baseline applies to no other.
+    pub id: String,
+    /// The fields that Docker changed.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub deviations: Vec<Deviation>,
+    /// Differences that appeared with the last start. They become deviations if the next container has them too.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub after_start: Vec<Deviation>,
+    /// Hash of the secret variables that the container was created with, if Docker changed one of them.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub secrets_hash: Option<String>,
+    /// The last request for a reconcile at that time. After a newer one, Hearth tries again what it refused.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reconcile_request: Option<String>,
+}
+
+/// A field that Docker did not set as requested.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Deviation {
+    /// Path of the field, such as `spec.workingDir`.
+    pub field: String,
+    /// Requested value; absent if the field should not be set.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub desired: Option<String>,
+    /// Value that Docker reports; absent if the field is not set.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub observed: Option<String>,
+    /// Whether it gives the app more access than declared. The container or network is then not used.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub weakens_sandbox: bool,
+}
+
+impl Deviation {
+    pub fn new(difference: FieldDiff, weakens_sandbox: bool) -> Self {
+        let FieldDiff { field, desired, observed, .. } = difference;
+        Self { field, desired, observed, weakens_sandbox }
+    }
+
+    /// Whether the difference has the same field and the same values.
+    pub fn matches(&self, difference: &FieldDiff) -> bool {
+        self.field == difference.field
+            && self.desired == difference.desired
+            && self.observed == difference.observed
+    }
+}
+
+impl fmt::Display for Deviation {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        FieldDiff::new(&self.field, self.desired.clone(), self.observed.clone()).fmt(f)
+    }
+}
