@@ -85,14 +85,16 @@ impl Client {
         Ok(futures::stream::select(groups.boxed(), service.boxed()).boxed())
     }
 
-    /// Publishes one address record for each interface; returns the path of the new entry group.
+    /// Publishes an A and an AAAA record for each interface; returns the path of the new entry group.
     pub(crate) async fn add_group(&self, host: &str, addresses: &[LanAddress]) -> zbus::Result<String> {
         let path: OwnedObjectPath = self.call("/", SERVER, "EntryGroupNew", &()).await?;
         let path = path.to_string();
         let added = async {
-            for LanAddress { ip, interface } in addresses {
-                let record = (*interface, ANY_PROTOCOL, NO_REVERSE, host, ip.to_string());
-                self.call_raw(&path, ENTRY_GROUP, "AddAddress", &record).await?;
+            for LanAddress { ip, interface, ipv6 } in addresses {
+                for ip in [ip.to_string()].into_iter().chain(ipv6.map(|ip| ip.to_string())) {
+                    let record = (*interface, ANY_PROTOCOL, NO_REVERSE, host, ip);
+                    self.call_raw(&path, ENTRY_GROUP, "AddAddress", &record).await?;
+                }
             }
             self.call_raw(&path, ENTRY_GROUP, "Commit", &()).await
         };

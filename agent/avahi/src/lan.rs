@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 use std::io;
-use std::net::Ipv4Addr;
+use std::net::{Ipv4Addr, Ipv6Addr};
 
 use if_addrs::{IfAddr, Ifv4Addr, Interface};
 use rustix::io::Errno;
@@ -10,23 +10,29 @@ use rustix::net::netlink::SocketAddrNetlink;
 use rustix::net::{AddressFamily, SocketFlags, SocketType, bind, socket_with};
 use tokio::net::UnixDatagram;
 
+use crate::ipv6;
+
 /// Prefixes of interfaces to containers, virtual machines and VPNs. Other devices cannot reach their addresses.
 const VIRTUAL: &str = "cali cni docker flannel lxcbr lxdbr podman tailscale tap veth virbr wg zt";
 
 /// Changes of addresses and of interfaces, from `linux/rtnetlink.h`.
-const GROUPS: u32 = 0x1 | 0x10;
+const GROUPS: u32 = 0x1 | 0x10 | 0x100;
 
 /// An address with the interface that it is published on.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
 pub(crate) struct LanAddress {
     pub(crate) ip: Ipv4Addr,
     pub(crate) interface: i32,
+    pub(crate) ipv6: Option<Ipv6Addr>,
 }
 
 /// One address for each local network, sorted. With Ethernet and Wi-Fi on the same network, the second address would look
 /// like another device that has the same name.
 pub(crate) fn addresses() -> io::Result<Vec<LanAddress>> {
-    Ok(select(&if_addrs::get_if_addrs()?))
+    let table = ipv6::read_table()?;
+    let with_ipv6 =
+        |address: LanAddress| LanAddress { ipv6: ipv6::select(&table, address.interface), ..address };
+    Ok(select(&if_addrs::get_if_addrs()?).into_iter().map(with_ipv6).collect())
 }
 
 /// The addresses that names are published with, whether Avahi runs or not.
@@ -51,7 +57,7 @@ fn select(interfaces: &[Interface]) -> Vec<LanAddress> {
     for (interface, Ifv4Addr { ip, netmask, .. }) in found {
         let is_new_interface = addresses.iter().all(|known: &LanAddress| known.interface != interface);
         if is_new_interface && networks.insert(ip.to_bits() & netmask.to_bits()) {
-            addresses.push(LanAddress { ip: *ip, interface });
+            addresses.push(LanAddress { ip: *ip, interface, ipv6: None });
         }
     }
     addresses.sort_unstable();
@@ -129,7 +135,7 @@ mod tests {
             interface("tun0", 7, [10, 8, 0, 2]),
             interface("wg0", 8, [10, 9, 0, 2]),
         ];
-        let lan = |ip: [u8; 4], interface| LanAddress { ip: ip.into(), interface };
+        let lan = |ip: [u8; 4], interface| LanAddress { ip: ip.into(), interface, ipv6: None };
         assert_eq!(select(&interfaces), [lan([192, 168, 1, 5], 2), lan([192, 168, 7, 3], 9)]);
     }
 }

@@ -1,7 +1,7 @@
 //! Host names on the local network: Avahi, through its D-Bus API. Only this crate knows that API.
 //!
 //! - [`names`]: publishes names, and reports which of them lead to this machine.
-//! - `lan`: the addresses of this machine on local networks, and their changes.
+//! - `lan`, `ipv6`: the addresses of this machine on local networks, and their changes.
 //! - `avahi`: the D-Bus calls.
 //!
 //! # Behaviour of Avahi 0.8
@@ -13,6 +13,7 @@
 #![forbid(unsafe_code)]
 
 mod avahi;
+mod ipv6;
 mod lan;
 pub mod names;
 mod reachable;

@@ -99,7 +99,12 @@ impl Device {
     }
 
     pub(crate) async fn resolve(&self, host: &str) -> Option<String> {
-        let query = (-1, -1, host, 0, 0_u32);
+        self.resolve_with(host, 0).await
+    }
+
+    /// Avahi's number of the protocol is 0 for IPv4 and 1 for IPv6.
+    pub(crate) async fn resolve_with(&self, host: &str, protocol: i32) -> Option<String> {
+        let query = (-1, -1, host, protocol, 0_u32);
         let reply = self.call(("/", "Server"), "ResolveHostName", &query).await;
         let reply: (i32, i32, String, i32, String, u32) = reply.ok()?;
         Some(reply.4)

@@ -35,9 +35,12 @@ while read -r command argument; do
     case $command in
     network) # The interface exists now.
         ip addr add "$address/24" brd + dev eth0
+        # A link-local address would appear at a random moment.
+        ip link set eth0 addrgenmode none
         ip link set eth0 up
         start_avahi
         ;;
+    ipv6) ip addr add "$argument/64" dev eth0 nodad ;;
     restart) stop_avahi && start_avahi ;;
     stop) stop_avahi ;;
     address)

@@ -6,9 +6,11 @@ use std::process::{Command, Stdio};
 use std::time::Duration;
 
 use async_trait::async_trait;
+use futures::StreamExt;
 use hearth_avahi::Avahi;
 use hearth_backends::Names;
 use hearth_backends::contract::names::{NamesFixture, run_test};
+use hearth_backends::names::PublishedName;
 use tempfile::TempDir;
 
 use crate::device::Device;
@@ -96,3 +98,17 @@ macro_rules! tests {
     };
 }
 hearth_backends::names_contract_tests!(tests);
+
+#[tokio::test]
+async fn name_gets_an_ipv6_address_when_the_machine_does() {
+    let Some(Fixture { avahi, machine, phone, _folder }) = fixture().await else { return };
+    let hosts = ["photos.local".to_owned()];
+    avahi.publish(&hosts).await.unwrap();
+    let mut changes = avahi.changes();
+    machine.run("ipv6 fd78::11");
+    tokio::time::timeout(Duration::from_secs(40), changes.next()).await.expect("the change is reported");
+    assert_eq!(avahi.read().await.unwrap().names[&hosts[0]], PublishedName::Published(Vec::new()));
+    avahi.publish(&hosts).await.unwrap();
+    assert_eq!(phone.resolve_with(&hosts[0], 1).await.as_deref(), Some("fd78::11"));
+    assert_eq!(phone.resolve(&hosts[0]).await.as_deref(), Some(machine.address));
+}
