@@ -58,7 +58,7 @@ async function approveAsRoot(server: Box): Promise<void> {
   await server.run('mkdir -p /mnt/films');
   await apply(server, 'Folder', 'films', { path: '/mnt/films' });
   await expectStatus(server, 'folder/films', 'NeedsYou ApprovalRequired');
-  await server.run('hearth agent approve folder/household/films --yes');
+  await server.run('hearth agent approve folder/films --yes');
   await expectStatus(server, 'folder/films', 'Ready');
 
   await apply(server, 'User', 'cleo', { role: 'Admin', allow: ['SSH'], sshKeys: [`${KEY} \u202eevil`] });

@@ -14,7 +14,7 @@ use crate::prompt;
 /// Show the grants that need approval, and approve them one by one.
 #[derive(Debug, Args)]
 pub(crate) struct Approve {
-    /// Only the grants of this object, as the list names it.
+    /// Only the grants of this object, as the list names it. The namespace may be left out.
     #[arg(value_name = "KIND/NAME")]
     object: Option<String>,
     /// Approve the grants of that object without asking, except SSH keys.
@@ -40,7 +40,9 @@ pub(super) async fn approve(args: &Approve, agent: &Client, out: &Output) -> Out
             out.line(&format!("{state}: {}", describe(grant)));
         }
     }
-    pending.retain(|grant| args.object.as_ref().is_none_or(|object| *object == object_name(grant)));
+    if let Some(object) = &args.object {
+        pending = select(object, pending, &approved)?;
+    }
     if pending.is_empty() {
         out.note("Nothing to approve.");
     } else if args.yes && pending.iter().any(Grant::needs_root) {
@@ -81,6 +83,24 @@ pub(super) async fn change_approver(args: &Approver, agent: &Client, out: &Outpu
     Ok(Exit::Done)
 }
 
+/// The waiting grants of the object that a person named, with or without its namespace.
+fn select(name: &str, pending: Vec<Grant>, approved: &[Grant]) -> Result<Vec<Grant>, Failure> {
+    let has_name = |grant: &Grant| {
+        let short = format!("{}/{}", grant.object.kind, grant.object.name);
+        [object_name(grant), short].iter().any(|known| known.eq_ignore_ascii_case(name))
+    };
+    let (selected, others): (Vec<Grant>, Vec<Grant>) = pending.into_iter().partition(has_name);
+    if selected.iter().any(|grant| object_name(grant) != object_name(&selected[0])) {
+        return Err(Failure::usage(format!("{name} waits for approval in several namespaces"))
+            .hint("name it as the list does, with its namespace"));
+    }
+    if selected.is_empty() && !others.is_empty() && !approved.iter().any(has_name) {
+        return Err(Failure::new(Exit::NotFound, format!("no grant of {name} waits for approval"))
+            .hint("name one of the objects that the list shows as waiting"));
+    }
+    Ok(selected)
+}
+
 fn object_name(Grant { object, .. }: &Grant) -> String {
     let namespace = object.namespace.as_ref().map(|namespace| format!("{namespace}/")).unwrap_or_default();
     format!("{}/{namespace}{}", object.kind.to_lowercase(), object.name)
@@ -90,4 +110,35 @@ fn object_name(Grant { object, .. }: &Grant) -> String {
 fn describe(grant: &Grant) -> String {
     let text = format!("{}: {}", object_name(grant), grant.sentence()).escape_default().to_string();
     text.replace("  ", " \\u{20}")
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::{Exit, Grant, select};
+
+    #[test]
+    fn namespace_may_be_left_out_unless_that_is_ambiguous() {
+        let grant = |namespace: &str, name: &str| -> Grant {
+            let object = json!({ "kind": "Container", "namespace": namespace, "name": name });
+            from_value(json!({ "object": object, "uid": name, "privilege": "HostNetwork" })).unwrap()
+        };
+        let pending = vec![grant("household", "lamps"), grant("anna", "vpn"), grant("ben", "vpn")];
+        let approved = [grant("household", "music")];
+        for (name, expected) in [
+            ("container/lamps", Ok(1)),
+            ("container/ben/vpn", Ok(1)),
+            ("container/music", Ok(0)),
+            ("container/vpn", Err(Exit::Usage)),
+            ("container/lamp", Err(Exit::NotFound)),
+        ] {
+            let selected = select(name, pending.clone(), &approved);
+            assert_eq!(
+                selected.map(|grants| grants.len()).map_err(|failure| failure.exit),
+                expected,
+                "{name}"
+            );
+        }
+    }
 }
