@@ -163,6 +163,7 @@ impl Containers for Docker {
 
     async fn engine_info(&self) -> Result<EngineInfo, BackendError> {
         let info = self.read(self.api.info()).await?;
+        let data_root = crate::images::store::data_root(&info);
         let count =
             |number: Option<i64>| number.and_then(|number| u64::try_from(number).ok()).filter(|&n| n > 0);
         let text = |text: Option<String>| text.filter(|text| !text.is_empty());
@@ -178,11 +179,7 @@ impl Containers for Docker {
             memory_bytes: count(info.mem_total),
             unsupported_limits: unsupported.map(|(kind, _)| kind).collect(),
         };
-        Ok(EngineInfo {
-            version: info.server_version.unwrap_or_default(),
-            data_root: info.docker_root_dir.unwrap_or_default(),
-            host,
-        })
+        Ok(EngineInfo { version: info.server_version.unwrap_or_default(), data_root, host })
     }
 }
 

@@ -2,6 +2,7 @@
 
 mod files;
 mod pull;
+pub(crate) mod store;
 mod user;
 #[cfg(test)]
 mod tests;
@@ -60,10 +61,12 @@ impl ImageCache {
 impl Images for Docker {
     async fn inspect(&self, reference: &str) -> Result<Option<ObservedImage>, BackendError> {
         let reference = Reference::parse(reference)?;
-        let response = self.read(self.api.inspect_image(reference.text).map(none_if_absent)).await?;
-        Ok(response
-            .filter(|response| matches_reference(&reference, response))
-            .map(|response| observed_from(&reference, response)))
+        if let Some(response) = self.find_image(reference.text).await? {
+            return Ok(matches_reference(&reference, &response).then(|| observed_from(&reference, response)));
+        }
+        let digest = reference.digest.map(str::to_owned);
+        let nameless = self.find_nameless(&reference).await?;
+        Ok(nameless.map(|response| ObservedImage { digest, ..observed_from(&reference, response) }))
     }
 
     async fn pull(
@@ -83,8 +86,11 @@ impl Images for Docker {
         let mut messages = self.api.create_image(Some(options), None, credentials);
         let mut layers = pull::LayerProgress::default();
         while let Some(message) = messages.next().await {
-            // Report every message, even without a change, since it shows that the pull is still active.
-            progress(layers.update(&message.map_err(pull_error)?));
+            // Any new message shows that the pull is still active, even if it adds no bytes.
+            let message = message.map_err(pull_error)?;
+            if layers.is_new(&message) {
+                progress(layers.update(&message));
+            }
         }
         Ok(())
     }
@@ -100,16 +106,30 @@ impl Images for Docker {
             return Ok(None);
         };
         let local_id = async |name: String| Images::inspect(self, &name).await.map(|image| Some(image?.id));
-        let current_id = local_id(format!("{repository}@{current}")).await?;
-        // An image that was built on this machine is pinned by its id.
-        if current_id.is_none() && local_id(current.to_owned()).await?.is_some() {
+        // In the classic store, only an image that was built on this machine is pinned by its id.
+        if local_id(current.to_owned()).await?.is_some() && !self.has_containerd_store().await? {
             return Ok(None);
         }
+        let current_id = local_id(format!("{repository}@{current}")).await?;
         let found = self.ask_registry((repository, tag.unwrap_or("latest")), current, credentials).await?;
         let Some(digest) = found else { return Ok(None) };
         // An earlier pull may have shown that both digests lead to the same image.
         let is_same = current_id.is_some() && local_id(format!("{repository}@{digest}")).await? == current_id;
         Ok((!is_same).then_some(digest))
+    }
+
+    async fn is_published(
+        &self,
+        reference: &str,
+        digest: &str,
+        credentials: Option<&RegistryCredentials>,
+    ) -> Result<bool, BackendError> {
+        let Some(repository) = Reference::parse(reference)?.repository else { return Ok(false) };
+        let local = self.find_image(Reference::parse(digest)?.text).await?;
+        if local.is_some_and(|image| store::is_made_here(repository, &image)) {
+            return Ok(false);
+        }
+        self.registry_has(repository, digest, credentials).await
     }
 
     async fn run_user(&self, reference: &str, user: Option<&str>) -> Result<Option<RunUser>, BackendError> {
@@ -127,8 +147,9 @@ impl Images for Docker {
         if reference.could_be_id_prefix() && Images::inspect(self, reference.text).await?.is_none() {
             return Ok(());
         }
+        let Some(name) = self.name_to_remove(&reference).await? else { return Ok(()) };
         let options = RemoveImageOptionsBuilder::default().force(false).noprune(false).build();
-        let removal = self.api.remove_image(reference.text, Some(options), None);
+        let removal = self.api.remove_image(name, Some(options), None);
         let result = self.write(WRITE_TIMEOUT, removal.map(none_if_absent)).await.map(drop);
         if matches!(result, Err(BackendError::Conflict(_))) {
             // If a temporary container was left behind and uses the image, the next attempt succeeds.
@@ -194,7 +215,7 @@ fn tcp_ports(exposed: Option<&[String]>) -> Vec<u16> {
     ports
 }
 
-fn image_from(response: &ImageInspect) -> Image {
+pub(crate) fn image_from(response: &ImageInspect) -> Image {
     let config = response.config.clone().unwrap_or_default();
     let mut volumes = config.volumes.clone().unwrap_or_default();
     volumes.sort();

@@ -71,12 +71,46 @@ impl Docker {
             Ok(Err(BackendError::Unavailable(_))) | Err(_) => {}
             Ok(answer) => return answer,
         }
-        let name = format!("{repository}:{tag}");
-        let call = self.api.inspect_registry_image(&name, docker_credentials(repository, credentials));
+        let digest = self.ask_docker(&format!("{repository}:{tag}"), repository, credentials).await?;
+        Ok((digest != current).then_some(digest))
+    }
+
+    /// Whether the repository has a manifest with this digest.
+    pub(crate) async fn registry_has(
+        &self,
+        repository: &str,
+        digest: &str,
+        credentials: Option<&RegistryCredentials>,
+    ) -> Result<bool, BackendError> {
+        let answer = match timeout(TIMEOUT, Session::new(repository, credentials).has_manifest(digest)).await
+        {
+            Ok(Err(BackendError::Unavailable(_))) | Err(_) => self
+                .ask_docker(&format!("{repository}@{digest}"), repository, credentials)
+                .await
+                .map(|_| true),
+            Ok(answer) => answer,
+        };
+        // Docker Hub denies access to a repository that does not exist.
+        let is_anonymous_at_hub = credentials.is_none() && split_registry(repository).0 == DOCKER_HUB;
+        match answer {
+            Err(BackendError::Rejected(why)) if is_anonymous_at_hub || why.contains("manifest unknown") => {
+                Ok(false)
+            }
+            answer => answer,
+        }
+    }
+
+    /// The digest that Docker finds in the registry for a name.
+    async fn ask_docker(
+        &self,
+        name: &str,
+        repository: &str,
+        credentials: Option<&RegistryCredentials>,
+    ) -> Result<String, BackendError> {
+        let call = self.api.inspect_registry_image(name, docker_credentials(repository, credentials));
         let no_answer = || BackendError::Failed("the registry did not answer".into());
         let answer = timeout(TIMEOUT, call).await.map_err(|_| no_answer())?.map_err(pull_error)?;
-        let digest = answer.descriptor.digest.ok_or_else(no_answer)?;
-        Ok((digest != current).then_some(digest))
+        answer.descriptor.digest.ok_or_else(no_answer)
     }
 
     async fn ask_directly(

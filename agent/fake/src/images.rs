@@ -19,8 +19,10 @@ use crate::machine::Machine;
 use crate::state::{State, fingerprint};
 
 mod registry;
+mod store;
 
 pub(crate) use registry::Registry;
+pub use store::ImageStore;
 
 const PULL_STEPS: i64 = 5;
 
@@ -35,6 +37,9 @@ pub(crate) struct Image {
     /// The name and tag under which it was pulled first.
     #[serde(default)]
     origin: String,
+    /// No registry has it.
+    #[serde(default)]
+    is_built: bool,
     defaults: Defaults,
     pub(crate) labels: BTreeMap<String, String>,
 }
@@ -232,8 +237,24 @@ impl Images for Machine {
             return Ok(None);
         }
         self.call(Op::FindNewerImage, reference, |state| {
+            if state.images.get(current).is_some_and(|image| image.is_built && image.digests.is_empty()) {
+                return Ok(None);
+            }
             state.registry.check_available(reference, credentials)?;
             Ok(Some(state.registry.digest_of(&parsed)).filter(|digest| digest != current))
+        })
+        .await
+    }
+
+    async fn is_published(
+        &self,
+        reference: &str,
+        digest: &str,
+        credentials: Option<&RegistryCredentials>,
+    ) -> Result<bool, BackendError> {
+        self.call(Op::FindNewerImage, reference, |state| {
+            state.registry.check_available(reference, credentials)?;
+            Ok(!state.images.get(digest).is_some_and(|image| image.is_built))
         })
         .await
     }
@@ -310,7 +331,10 @@ fn store_image(
     defaults: Option<(Defaults, BTreeMap<String, String>)>,
 ) -> String {
     // All references with the same digest are the same image.
-    let id = format!("sha256:{}", fingerprint(&format!("image {digest}")));
+    let id = match state.image_store {
+        ImageStore::Classic => format!("sha256:{}", fingerprint(&format!("image {digest}"))),
+        ImageStore::Containerd => digest.to_owned(),
+    };
     if reference.digest.is_none() {
         // The tag moves to the new image; the old one remains under its digest.
         for image in state.images.values_mut() {
@@ -323,6 +347,7 @@ fn store_image(
         digests: BTreeMap::new(),
         size_bytes: size_of(digest),
         origin: reference.tagged(),
+        is_built: false,
         defaults: Defaults::of_registry(reference),
         labels: BTreeMap::new(),
     });
@@ -345,6 +370,12 @@ fn remove(state: &mut State, reference: &Reference) -> Result<(), BackendError> 
     let Some(image) = state.images.values().find(|image| image.matches(reference)).cloned() else {
         return Ok(());
     };
+    let is_of_repository = |tag: &&String| tag.starts_with(&format!("{}:", reference.repository));
+    if let Some(tag) = image.tags.iter().find(is_of_repository)
+        && reference.digest.as_ref() == Some(&image.id)
+    {
+        return Err(BackendError::Conflict(format!("it also has the tag {tag}")));
+    }
     let user = state.containers.values().find(|container| container.image_id == image.id);
     let is_last = reference.repository.is_empty() || image.has_single_name();
     if let Some(user) = user.filter(|_| is_last) {

@@ -54,5 +54,6 @@ mod persistence;
 
 pub use faults::{Backend, Latency, Op};
 pub use http::HttpResponse;
+pub use images::ImageStore;
 pub use machine::Machine;
 pub use manual_changes::Behaviour;

@@ -13,7 +13,7 @@ use crate::containers::record::Container;
 use crate::faults::Op;
 use crate::host::HostState;
 use crate::host_config::System;
-use crate::images::{Image, Registry};
+use crate::images::{Image, ImageStore, Registry};
 use crate::manual_changes::Behaviour;
 use crate::names::LocalNetwork;
 use crate::networks::Network;
@@ -30,6 +30,7 @@ pub(crate) struct State {
     pub(crate) networks: BTreeMap<String, Network>,
     /// By id.
     pub(crate) images: BTreeMap<String, Image>,
+    pub(crate) image_store: ImageStore,
     pub(crate) registry: Registry,
     pub(crate) proxy: ProxyState,
     pub(crate) local_network: LocalNetwork,

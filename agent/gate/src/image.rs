@@ -48,7 +48,10 @@ impl ExistingImage {
 
     /// Earlier versions of a declared tag count too.
     pub(crate) fn is_declared(&self, declared: &[String]) -> bool {
-        declared.iter().any(|reference| self.has_pin(reference) || self.is_in(split(reference).0))
+        declared.iter().any(|reference| {
+            let (repository, digest) = split(reference);
+            self.has_pin(reference) || self.id == digest || self.is_in(repository)
+        })
     }
 }
 
@@ -78,7 +81,12 @@ impl Exchange<'_> {
         headers: &HeaderMap,
     ) -> Result<Reply, GateError> {
         let (repository, tag) = split(name);
-        self.require_declared(repository, tag)?;
+        // The digest that a Container is pinned to may be looked up in a declared repository.
+        let declared = self.declarations.images();
+        let is_pin = name.contains('@') && declared.iter().any(|pin| pin == tag);
+        let of_repository =
+            declared.iter().map(|name| split(name)).find(|name| is_pin && name.0 == repository);
+        self.require_declared(repository, of_repository.map_or(tag, |(_, tag)| tag))?;
         let target = format!("/distribution/{name}/json");
         self.docker.send(with_credentials(Method::GET, headers)?, &target, Vec::new()).await
     }
@@ -100,7 +108,9 @@ impl Exchange<'_> {
             false => image.is_in(repository) && split(declared).0 == repository,
         };
         let is_declared = self.declarations.images().iter().any(declares);
-        Rule::Undeclared.require(is_declared, || format!("no Image declares {name}"))?;
+        // In the containerd image store, the earlier version of a tag has no name that could be declared.
+        let is_nameless = image.id == name && image.names().next().is_none();
+        Rule::Undeclared.require(is_declared || is_nameless, || format!("no Image declares {name}"))?;
         self.docker.forward(Method::DELETE, &format!("/images/{name}")).await
     }
 }

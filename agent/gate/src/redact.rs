@@ -16,9 +16,11 @@ use crate::upstream::{MAX_RESPONSE_BYTES, Reply, Upstream, json_reply};
 use crate::{GateError, Labels};
 
 const INFO: &[&str] = &[
+    "Containerd",
     "CpuCfsQuota",
     "DefaultRuntime",
     "DockerRootDir",
+    "DriverStatus",
     "MemTotal",
     "MemoryLimit",
     "NCPU",

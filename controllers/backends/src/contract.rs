@@ -152,6 +152,9 @@ macro_rules! container_contract_tests {
                 cancelled_pull_can_be_repeated
                 find_newer_compares_tag_without_pulling
                 find_newer_reports_errors_of_registry
+                earlier_version_of_tag_is_known_by_its_digest
+                removing_digest_keeps_tag
+                built_image_is_not_published
                 run_user_resolves_names_from_image
                 read_directory_starts_with_directory_itself
                 remove_is_repeatable

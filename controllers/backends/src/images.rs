@@ -9,7 +9,8 @@ use crate::archive::Archive;
 
 #[async_trait]
 pub trait Images: Send + Sync {
-    /// The local image for a reference (tag, `name@digest` or id); `None` if there is none.
+    /// The local image for a reference (tag, `name@digest` or id); `None` if there is none. An earlier version of a tag
+    /// is still found as `name@digest`.
     async fn inspect(&self, reference: &str) -> Result<Option<ObservedImage>, BackendError>;
 
     /// Pulls an image and reports progress. A pull may take long, has no timeout of its own, and is cancelled by dropping
@@ -33,6 +34,15 @@ pub trait Images: Send + Sync {
         credentials: Option<&RegistryCredentials>,
     ) -> Result<Option<String>, BackendError>;
 
+    /// Whether the local image `digest` came from the registry of `reference`. The containerd image store gives every
+    /// image a digest, also one that was built on this machine under a name that belongs to a stranger in the registry.
+    async fn is_published(
+        &self,
+        reference: &str,
+        digest: &str,
+        credentials: Option<&RegistryCredentials>,
+    ) -> Result<bool, BackendError>;
+
     /// User and group id of a container's first process; `None` if the image is absent.
     ///
     /// `user` overrides the image's user, as in `docker run --user`. Names are resolved with the image's `/etc/passwd`
@@ -44,7 +54,7 @@ pub trait Images: Send + Sync {
     async fn read_directory(&self, image_id: &str, path: &str) -> Result<Option<Archive>, BackendError>;
 
     /// Removes a local reference, and the image with its last reference. Returns [`BackendError::Conflict`] while a
-    /// container uses the image.
+    /// container uses the image, and if a digest cannot be removed without a tag.
     async fn remove(&self, reference: &str) -> Result<(), BackendError>;
 }
 
@@ -74,7 +84,8 @@ pub fn split_registry(name: &str) -> (&str, String) {
 pub struct ObservedImage {
     /// `sha256:` and hexadecimal digits.
     pub id: String,
-    /// The manifest digest in the reference's repository; `None` if the image was neither pulled nor pushed.
+    /// The manifest digest in the reference's repository; `None` if the image was neither pulled nor pushed. In the
+    /// containerd image store every image has one, and it equals the id.
     pub digest: Option<String>,
     pub size_bytes: i64,
     /// Paths declared as volumes, sorted. Without a mount, data written there is deleted with the container.

@@ -77,6 +77,12 @@ impl Falsifiable for DataDirState {
     }
 }
 
+impl Falsifiable for bool {
+    fn empty(&self) -> Option<Self> {
+        None
+    }
+}
+
 impl Falsifiable for ObservedShares {
     fn empty(&self) -> Option<Self> {
         None
@@ -299,6 +305,16 @@ impl Images for ScheduledBackends {
     ) -> Result<Option<String>, BackendError> {
         let call = self.machine.find_newer(reference, current, credentials);
         self.read_call(Op::FindNewerImage, reference.to_owned(), call).await
+    }
+
+    async fn is_published(
+        &self,
+        reference: &str,
+        digest: &str,
+        credentials: Option<&RegistryCredentials>,
+    ) -> Result<bool, BackendError> {
+        let call = self.machine.is_published(reference, digest, credentials);
+        self.read_call(Op::FindNewerImage, digest.to_owned(), call).await
     }
 
     async fn run_user(&self, reference: &str, user: Option<&str>) -> Result<Option<RunUser>, BackendError> {

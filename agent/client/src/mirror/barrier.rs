@@ -80,6 +80,9 @@ forward!(Images {
     after delivered: fn find_newer(
         reference: &str, current: &str, credentials: Option<&RegistryCredentials>
     ) -> Result<Option<String>>;
+    after delivered: fn is_published(
+        reference: &str, digest: &str, credentials: Option<&RegistryCredentials>
+    ) -> Result<bool>;
     after delivered: fn run_user(reference: &str, user: Option<&str>) -> Result<Option<RunUser>>;
     after delivered: fn read_directory(image_id: &str, path: &str) -> Result<Option<Archive>>;
     after delivered: fn remove(reference: &str) -> Result<()>;

@@ -10,9 +10,18 @@ use hearth_backends::images::PullProgress;
 #[derive(Debug, Default)]
 pub(super) struct LayerProgress {
     layers: HashMap<String, PullProgress>,
+    /// The last count in the messages, by layer and status.
+    counts: HashMap<(Option<String>, Option<String>), Option<i64>>,
 }
 
 impl LayerProgress {
+    /// Whether a message differs from the last one of its kind. The containerd image store repeats its messages ten times
+    /// a second, also while no byte arrives.
+    pub(super) fn is_new(&mut self, message: &CreateImageInfo) -> bool {
+        let count = message.progress_detail.as_ref().and_then(|detail| detail.current);
+        self.counts.insert((message.id.clone(), message.status.clone()), count) != Some(count)
+    }
+
     /// Adds a message of Docker and returns the progress of all layers.
     pub(super) fn update(&mut self, message: &CreateImageInfo) -> PullProgress {
         if let Some(layer) = &message.id {

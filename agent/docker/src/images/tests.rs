@@ -92,6 +92,19 @@ fn sums_layers_and_restarts_retried_layer() {
 }
 
 #[test]
+fn repeated_message_is_not_new() {
+    let mut layers = LayerProgress::default();
+    let mut is_new = |layer: &str, status: &str, current: i64| {
+        let line =
+            serde_json::json!({ "id": layer, "status": status, "progressDetail": { "current": current } });
+        layers.is_new(&serde_json::from_value(line).unwrap())
+    };
+    assert!(is_new("a", "Downloading", 10) && is_new("b", "Downloading", 10) && is_new("c", "Waiting", 0));
+    assert!(!is_new("a", "Downloading", 10) && !is_new("b", "Downloading", 10) && !is_new("c", "Waiting", 0));
+    assert!(is_new("a", "Downloading", 11) && is_new("a", "Extracting", 1) && is_new("a", "Extracting", 2));
+}
+
+#[test]
 fn image_cache_is_bounded() {
     let cache = ImageCache::default();
     for number in 0..CACHE_CAPACITY + 10 {

@@ -46,6 +46,10 @@ impl<'a> Session<'a> {
         is_digest(digest).then(|| digest.to_owned()).ok_or_else(|| unavailable("the answer has no digest"))
     }
 
+    pub(super) async fn has_manifest(&mut self, digest: &str) -> Result<bool, BackendError> {
+        Ok(self.request_manifest(Method::HEAD, digest).await?.is_some())
+    }
+
     pub(super) async fn find_manifest(&mut self, digest: &str) -> Result<Option<Value>, BackendError> {
         let Some(response) = self.request_manifest(Method::GET, digest).await? else { return Ok(None) };
         read_json(response).await.map(Some)

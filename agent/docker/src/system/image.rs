@@ -10,8 +10,9 @@ use std::time::Duration;
 
 use bollard::query_parameters::ImportImageOptions;
 use bytes::Bytes;
-use futures::{FutureExt, TryStreamExt, stream};
+use futures::{TryStreamExt, stream};
 use hearth_backends::BackendError;
+use hearth_backends::containers::ImageDefaults;
 use serde_json::json;
 use sha2::{Digest, Sha256};
 use tar::{Builder, EntryType, Header};
@@ -20,11 +21,12 @@ use tokio::task::spawn_blocking;
 
 use super::hex;
 use crate::client::Docker;
-use crate::containers::none_if_absent;
+use crate::images::image_from;
 
 /// Enough for a hundred megabytes on a slow memory card.
 const LOAD_TIMEOUT: Duration = Duration::from_secs(300);
 const CHUNK_BYTES: usize = 64 * 1024;
+const PATH: &str = "/usr/bin";
 
 #[derive(Clone, Debug)]
 pub struct LocalImage {
@@ -46,12 +48,18 @@ struct Archive {
 }
 
 impl Docker {
-    /// Loads an image and returns its id. A name proves nothing, so an existing image is used only if its id fits.
+    /// Loads an image and returns its id. A name proves nothing, so an existing image is used only if its files and
+    /// settings fit. Its id cannot be predicted: the containerd image store derives it from a manifest of its own.
     pub async fn ensure_image(&self, image: LocalImage) -> Result<String, BackendError> {
         let archive = spawn_blocking(|| Archive::new(image)).await.map_err(failed)?.map_err(failed)?;
         let (name, layer) = (archive.name.clone(), archive.layer_digest.clone());
-        let expected = format!("sha256:{}", hex(&Sha256::digest(&archive.config)));
-        if let Some(id) = self.find_image_id(&name, &layer).await?.filter(|id| *id == expected) {
+        let settings = ImageDefaults {
+            command: archive.image.command.clone(),
+            env: [("PATH".into(), PATH.into())].into(),
+            labels: archive.image.labels.clone(),
+            ..ImageDefaults::default()
+        };
+        if let Some(id) = self.find_image_id(&name, &layer, &settings).await? {
             return Ok(id);
         }
         let (sender, mut chunks) = mpsc::channel(2);
@@ -61,11 +69,17 @@ impl Docker {
         let options = ImportImageOptions { quiet: true, ..ImportImageOptions::default() };
         self.write(LOAD_TIMEOUT, self.api.import_image(options, body, None).try_collect::<Vec<_>>()).await?;
         writing.await.map_err(failed)?.map_err(failed)?;
-        self.find_image_id(&name, &layer).await?.ok_or_else(|| failed(format!("Docker did not load {name}")))
+        let id = self.find_image_id(&name, &layer, &settings).await?;
+        id.ok_or_else(|| failed(format!("Docker did not load {name}")))
     }
 
-    async fn find_image_id(&self, name: &str, layer: &str) -> Result<Option<String>, BackendError> {
-        let image = self.read(self.api.inspect_image(name).map(none_if_absent)).await?;
+    async fn find_image_id(
+        &self,
+        name: &str,
+        layer: &str,
+        settings: &ImageDefaults,
+    ) -> Result<Option<String>, BackendError> {
+        let image = self.find_image(name).await?.filter(|image| image_from(image).defaults == *settings);
         Ok(image.and_then(|image| if image.root_fs?.layers? == [layer] { image.id } else { None }))
     }
 }
@@ -84,7 +98,7 @@ impl Archive {
             "os": "linux",
             "architecture": architecture,
             "created": "1970-01-01T00:00:00Z",
-            "config": { "Cmd": image.command, "Env": ["PATH=/usr/bin"], "Labels": image.labels },
+            "config": { "Cmd": image.command, "Env": [format!("PATH={PATH}")], "Labels": image.labels },
             "rootfs": { "type": "layers", "diff_ids": [layer_digest] },
         })
         .to_string();

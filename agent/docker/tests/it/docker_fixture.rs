@@ -118,6 +118,21 @@ impl DockerFixture {
         reference
     }
 
+    async fn build_random_image(&self, reference: &str) {
+        let mut random = RandomBytes::of(&format!("{reference} {}", self.next()));
+        let config =
+            ContainerConfig { env: Some(vec!["PATH=/bin".to_owned()]), ..ContainerConfig::default() };
+        self.build_image(reference, Some(tar_of("layer", &random.bytes(LAYER_BYTES))), config).await;
+    }
+
+    async fn push_and_remove(&self, reference: &str) {
+        let (name, tag) = reference.rsplit_once(':').unwrap();
+        let options = PushImageOptionsBuilder::default().tag(tag).build();
+        let push = self.raw.push_image(name, Some(options), Some(DockerCredentials::default()));
+        push.try_collect::<Vec<_>>().await.unwrap();
+        Images::remove(&self.docker, reference).await.unwrap();
+    }
+
     /// Creates an image from the base image with another file and other defaults.
     async fn build_image(&self, reference: &str, file: Option<Vec<u8>>, config: ContainerConfig) {
         self.pull_base().await;
@@ -201,17 +216,20 @@ impl ContainerFixture for DockerFixture {
     }
 
     async fn pullable_image(&self) -> String {
+        let reference = self.built_image().await;
+        self.push_and_remove(&reference).await;
+        reference
+    }
+
+    async fn publish_again(&self, reference: &str) {
+        self.build_random_image(reference).await;
+        self.push_and_remove(reference).await;
+    }
+
+    async fn built_image(&self) -> String {
         let reference = format!("{}/{}/image-{}:1", self.registry, self.prefix, self.next());
-        let layer = tar_of("layer", &RandomBytes::of(&reference).bytes(LAYER_BYTES));
-        let config =
-            ContainerConfig { env: Some(vec!["PATH=/bin".to_owned()]), ..ContainerConfig::default() };
-        self.build_image(&reference, Some(layer), config).await;
+        self.build_random_image(&reference).await;
         self.pushed_images.lock().unwrap().push(reference.clone());
-        let (name, tag) = reference.rsplit_once(':').unwrap();
-        let options = PushImageOptionsBuilder::default().tag(tag).build();
-        let push = self.raw.push_image(name, Some(options), Some(DockerCredentials::default()));
-        push.try_collect::<Vec<_>>().await.unwrap();
-        Images::remove(&self.docker, &reference).await.unwrap();
         reference
     }
 

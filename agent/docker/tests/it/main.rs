@@ -4,4 +4,5 @@
 
 mod docker_fixture;
 mod real_docker;
+mod platforms;
 mod mock_docker;

@@ -19,7 +19,7 @@ use hearth_backends::snapshots::{SnapshotId, Snapshots};
 use hearth_backends::volumes::{DataDir, MountedFile};
 use hearth_backends::{Containers, Events, Images, Networks, Proxy, Volumes};
 use hearth_engine::{Clock, ManualClock};
-use hearth_fake::{Backend, Latency, Machine};
+use hearth_fake::{Backend, ImageStore, Latency, Machine};
 use hearth_kinds::permissions::Protocol;
 use hearth_meta::Timestamp;
 
@@ -43,6 +43,14 @@ fn fixture() -> Fixture {
     machine.set_latency(Latency::NONE);
     add_test_images(&machine);
     Fixture { machine, clock, counter: AtomicU32::new(0), has_automatic_clock: false }
+}
+
+fn containerd_fixture() -> Fixture {
+    let fixture = fixture();
+    fixture.machine.lose_docker_state();
+    fixture.machine.set_image_store(ImageStore::Containerd);
+    add_test_images(&fixture.machine);
+    fixture
 }
 
 /// Calls have their usual latency; the clock advances automatically.
@@ -123,6 +131,16 @@ impl ContainerFixture for Fixture {
 
     async fn pullable_image(&self) -> String {
         format!("registry.example/new/{}:1", self.next_number())
+    }
+
+    async fn publish_again(&self, reference: &str) {
+        self.machine.publish(reference).unwrap();
+    }
+
+    async fn built_image(&self) -> String {
+        let reference = self.pullable_image().await;
+        self.machine.build_image(&reference).unwrap();
+        reference
     }
 
     fn unknown_image(&self) -> String {
@@ -307,6 +325,11 @@ macro_rules! container_tests {
                 #[tokio::test]
                 async fn without_latency() {
                     run_test(&crate::fake::fixture(), NAME).await;
+                }
+
+                #[tokio::test]
+                async fn with_containerd_store() {
+                    run_test(&crate::fake::containerd_fixture(), NAME).await;
                 }
 
                 #[tokio::test]

@@ -166,6 +166,24 @@ async fn changes_only_declared_images_and_never_the_agents() {
 }
 
 #[tokio::test]
+async fn reaches_by_digest_only_pinned_and_nameless_images() {
+    let gate = Fixture::recording();
+    let [pinned, private, nameless] = ['a', 'c', 'd'].map(image_id);
+    gate.state().images.push(pinned.clone());
+    for line in [
+        format!("DELETE /images/{private}"),
+        format!("GET /distribution/web@{private}/json"),
+        format!("GET /distribution/10.0.0.1/web@{pinned}/json"),
+    ] {
+        gate.assert_refused(&request(&line, ""), Rule::Undeclared).await;
+    }
+    for line in [format!("DELETE /images/{nameless}"), format!("GET /distribution/web@{pinned}/json")] {
+        let response = gate.send(request(&line, "")).await;
+        assert_eq!(gate.take_requests().pop().expect(&response).line, line);
+    }
+}
+
+#[tokio::test]
 async fn refused_server_reads_but_changes_nothing() {
     let gate = Fixture::recording();
     gate.state().is_server_refused = true;

@@ -68,6 +68,8 @@ impl Recorder {
                 objects.insert(format!("/images/{name}/json"), image.clone());
             }
         }
+        let nameless = json!({ "Id": image_id('d'), "RepoTags": [], "RepoDigests": [] });
+        objects.insert(format!("/images/{}/json", image_id('d')), nameless);
         Self { objects: objects.into(), ..Self::default() }
     }
 

@@ -39,6 +39,10 @@ pub trait ContainerFixture: Send + Sync {
     /// The reference (`name:tag`) of an image that is in a registry but not local, a different one for each call. The
     /// fixture removes it from both.
     async fn pullable_image(&self) -> String;
+    /// Publishes another image under the tag of a [`ContainerFixture::pullable_image`]. The local tag may be lost.
+    async fn publish_again(&self, reference: &str);
+    /// The reference of an image that was built on this machine under a name of the registry, and never pushed.
+    async fn built_image(&self) -> String;
     /// A reference that its registry does not know.
     fn unknown_image(&self) -> String;
     /// A reference whose registry cannot be reached.

@@ -130,6 +130,41 @@ pub(super) async fn find_newer_reports_errors_of_registry(context: &TestContext<
     assert!(matches!(result, Err(BackendError::Failed(_))), "{result:?}");
 }
 
+pub(super) async fn earlier_version_of_tag_is_known_by_its_digest(context: &TestContext<'_>) {
+    let (reference, earlier) = pull_new_image(context).await;
+    let (images, exact) = (context.images(), pinned(&reference, &earlier));
+    context.fixture.publish_again(&reference).await;
+    context.pull_image(&reference).await.0.expect("pull_image succeeds");
+    let newest = find(context, &reference).await.expect("pulled image exists");
+    assert_ne!(newest.id, earlier.id);
+    assert_eq!(find(context, &exact).await.as_ref(), Some(&earlier));
+    let digest = earlier.digest.as_deref().expect("pulled image has a digest");
+    assert_eq!(images.find_newer(&reference, digest, None).await.as_ref(), Ok(&newest.digest));
+    assert_eq!(images.is_published(&reference, digest, None).await, Ok(true));
+    images.remove(&exact).await.expect("remove succeeds");
+    assert_eq!(find(context, &earlier.id).await, None);
+    assert_eq!(find(context, &reference).await, Some(newest));
+}
+
+pub(super) async fn removing_digest_keeps_tag(context: &TestContext<'_>) {
+    let (reference, observed) = pull_new_image(context).await;
+    let result = context.images().remove(&pinned(&reference, &observed)).await;
+    assert!(matches!(result, Ok(()) | Err(BackendError::Conflict(_))), "{result:?}");
+    assert_eq!(find(context, &reference).await.map(|found| found.id), Some(observed.id));
+}
+
+pub(super) async fn built_image_is_not_published(context: &TestContext<'_>) {
+    let reference = context.fixture.built_image().await;
+    let observed = find(context, &reference).await.expect("built image exists");
+    match &observed.digest {
+        Some(digest) => {
+            assert_eq!(*digest, observed.id);
+            assert_eq!(context.images().is_published(&reference, digest, None).await, Ok(false));
+        }
+        None => assert_eq!(context.images().find_newer(&reference, &observed.id, None).await, Ok(None)),
+    }
+}
+
 pub(super) async fn run_user_resolves_names_from_image(context: &TestContext<'_>) {
     let image = context.fixture.local_image().await;
     let cases = [

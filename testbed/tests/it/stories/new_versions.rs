@@ -6,6 +6,7 @@ use std::time::Duration;
 
 use hearth_backends::BackendError;
 use hearth_engine::{Object, WriteOptions};
+use hearth_fake::ImageStore;
 use hearth_meta::labels::{CHECK_REQUESTED_AT, PULL_REQUESTED_AT};
 use serde_json::{Value, json};
 
@@ -83,6 +84,27 @@ fn long_real_private_multi_platform_image_is_updated() {
         server.cli(&["delete", "app/notes", "--yes"]).await;
         server.wait_until_deleted("App", "notes").await;
     });
+}
+
+#[test]
+fn fake_image_built_here_is_never_replaced_by_a_strangers() {
+    for store in [ImageStore::Classic, ImageStore::Containerd] {
+        on_fake(async |server| {
+            let machine = server.machine.fake().unwrap();
+            machine.set_image_store(store);
+            machine.build_image("anna/notes:1").unwrap();
+            let pulled_by_hand = server.machine.pulled_image("db:1").await;
+            let web = json!({ "image": "anna/notes:1", "expose": ["8080"] });
+            server.install(&app("notes", &json!({ "web": web, "db": { "image": pulled_by_hand } }))).await;
+            assert_eq!(check(server).await, (Value::Null, String::new()), "{store:?}");
+
+            machine.publish(&pulled_by_hand).unwrap();
+            let (available, _) = check(server).await;
+            let services: Vec<_> =
+                available["images"].as_array().unwrap().iter().map(|it| &it["service"]).collect();
+            assert_eq!(services, ["db"], "{store:?}");
+        });
+    }
 }
 
 #[test]

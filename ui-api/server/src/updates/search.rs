@@ -148,7 +148,25 @@ impl Updater {
             return Err(BackendError::Failed("the registries answered too slowly".into()));
         }
         let credentials = find_credentials(&self.store, &pull_secrets(app), &image.reference)?;
-        self.backends.images.find_newer(&image.reference, &image.digest, credentials.as_ref()).await
+        let (images, credentials) = (&self.backends.images, credentials.as_ref());
+        // The registry's image of that name could be a stranger's.
+        if self.may_be_built_here(&image.reference)
+            && !images.is_published(&image.reference, &image.digest, credentials).await?
+        {
+            return Ok(None);
+        }
+        images.find_newer(&image.reference, &image.digest, credentials).await
+    }
+
+    /// In the containerd image store, where digest and id are the same, a digest does not prove a pull.
+    fn may_be_built_here(&self, reference: &str) -> bool {
+        let images = self.store.list(&Query::of("Image")).items;
+        images.iter().filter(|image| image.spec()["reference"] == reference).any(|image| {
+            let status = image.status();
+            status["digest"].is_string()
+                && status["digest"] == status["imageId"]
+                && status["pulledAt"].is_null()
+        })
     }
 
     async fn refresh_package(&self, answer: &mut Answer<AvailableUpdate>, app: &App, packages: &Packages) {

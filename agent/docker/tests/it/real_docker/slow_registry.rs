@@ -13,6 +13,7 @@ use tokio::net::{TcpListener, TcpStream};
 use super::with_docker;
 
 const MANIFEST: &str = "application/vnd.docker.distribution.manifest.v2+json";
+const TLS_HANDSHAKE: u8 = 0x16;
 const CONFIG_DIGEST: &str = "9f69d3c7b96340d70f405d54a189e295e756f0c049c515e07beacf3b341dfdb1";
 
 /// Requests to a registry that sends an image very slowly.
@@ -20,10 +21,16 @@ const CONFIG_DIGEST: &str = "9f69d3c7b96340d70f405d54a189e295e756f0c049c515e07be
 struct RegistryState {
     started: AtomicU32,
     aborted: AtomicU32,
+    /// It sends the beginning of the layer, and then nothing.
+    is_stuck: bool,
 }
 
 async fn serve(stream: TcpStream, state: Arc<RegistryState>) -> std::io::Result<()> {
     let mut stream = BufReader::new(stream);
+    // containerd tries TLS first, and goes on without it only after an answer in plain HTTP.
+    if stream.fill_buf().await?.first() == Some(&TLS_HANDSHAKE) {
+        return stream.write_all(b"HTTP/1.1 400 Bad Request\r\n\r\n").await;
+    }
     loop {
         let mut line = String::new();
         if stream.read_line(&mut line).await? == 0 {
@@ -38,12 +45,16 @@ async fn serve(stream: TcpStream, state: Arc<RegistryState>) -> std::io::Result<
             }
         }
         let body = if request.contains("/manifests/") {
-            manifest()
+            manifest(state.is_stuck)
         } else if request.contains(CONFIG_DIGEST) {
             config()
         } else if request.contains("/blobs/") {
             state.started.fetch_add(1, Ordering::SeqCst);
             stream.write_all(b"HTTP/1.1 200 OK\r\nContent-Length: 1000000000\r\n\r\n").await?;
+            if state.is_stuck {
+                stream.write_all(&vec![0; 2 << 20]).await?;
+                std::future::pending::<()>().await;
+            }
             // Until Docker closes the connection; the whole image would take hours.
             while stream.write_all(&[0; 4096]).await.is_ok() {
                 tokio::time::sleep(Duration::from_millis(50)).await;
@@ -68,12 +79,14 @@ fn config() -> String {
     )
 }
 
-fn manifest() -> String {
+/// Docker downloads a layer only once at a time, so each kind of registry has its own.
+fn manifest(is_stuck: bool) -> String {
+    let layer = if is_stuck { "c" } else { "b" }.repeat(64);
     let entry = |kind: &str, size: usize, digest: &str| {
         format!(r#"{{"mediaType":"application/vnd.docker.{kind}","size":{size},"digest":"sha256:{digest}"}}"#)
     };
     let config = entry("container.image.v1+json", config().len(), CONFIG_DIGEST);
-    let layer = entry("image.rootfs.diff.tar.gzip", 1_000_000_000, &"b".repeat(64));
+    let layer = entry("image.rootfs.diff.tar.gzip", 1_000_000_000, &layer);
     format!(r#"{{"schemaVersion":2,"mediaType":"{MANIFEST}","config":{config},"layers":[{layer}]}}"#)
 }
 
@@ -87,18 +100,23 @@ async fn wait_until(what: &str, condition: impl Fn() -> bool) {
     panic!("timed out after 15 s waiting until {what}");
 }
 
+/// Returns the reference of its image.
+async fn start_registry(state: Arc<RegistryState>) -> String {
+    let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
+    let reference = format!("127.0.0.1:{}/slow:1", listener.local_addr().unwrap().port());
+    tokio::spawn(async move {
+        while let Ok((stream, _)) = listener.accept().await {
+            tokio::spawn(serve(stream, Arc::clone(&state)));
+        }
+    });
+    reference
+}
+
 #[tokio::test]
 async fn dropped_pull_is_aborted_by_docker() {
     with_docker(async |fixture, _| {
-        let listener = TcpListener::bind("127.0.0.1:0").await.unwrap();
-        let reference = format!("127.0.0.1:{}/slow:1", listener.local_addr().unwrap().port());
         let state = Arc::<RegistryState>::default();
-        let registry = Arc::clone(&state);
-        tokio::spawn(async move {
-            while let Ok((stream, _)) = listener.accept().await {
-                tokio::spawn(serve(stream, Arc::clone(&registry)));
-            }
-        });
+        let reference = start_registry(Arc::clone(&state)).await;
         let docker = fixture.docker().clone();
         let pull = tokio::spawn(async move { docker.pull(&reference, None, &|_| {}).await });
         wait_until("Docker requests the image", || state.started.load(Ordering::SeqCst) > 0).await;
@@ -108,6 +126,35 @@ async fn dropped_pull_is_aborted_by_docker() {
             state.aborted.load(Ordering::SeqCst) == state.started.load(Ordering::SeqCst)
         })
         .await;
+    })
+    .await;
+}
+
+/// The engine cancels a pull that reports no progress.
+#[tokio::test]
+async fn stuck_pull_reports_no_progress() {
+    with_docker(async |fixture, _| {
+        let state = Arc::new(RegistryState { is_stuck: true, ..RegistryState::default() });
+        let reference = start_registry(Arc::clone(&state)).await;
+        let reports = AtomicU32::new(0);
+        let report = |_| {
+            reports.fetch_add(1, Ordering::SeqCst);
+        };
+        let becomes_silent = async {
+            wait_until("Docker requests the image", || state.started.load(Ordering::SeqCst) > 0).await;
+            for _ in 0..15 {
+                let before = reports.load(Ordering::SeqCst);
+                tokio::time::sleep(Duration::from_secs(1)).await;
+                if reports.load(Ordering::SeqCst) == before {
+                    return true;
+                }
+            }
+            false
+        };
+        tokio::select! {
+            result = fixture.docker().pull(&reference, None, &report) => panic!("the pull ended: {result:?}"),
+            is_silent = becomes_silent => assert!(is_silent, "the pull keeps reporting progress"),
+        }
     })
     .await;
 }
