@@ -26,22 +26,25 @@ const LONG = { tag: ['@real', '@box', '@long'] };
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 test.describe.configure({ timeout: 15 * 60_000 });
 
-test('the package installs, isolates and heals', QUICK, ({ launchOptions }) =>
-  withInstalledHome(launchOptions, async (home) => {
-    const { server } = home;
-    await test.step('an app is isolated', () => probeFromApp(server));
-    await test.step('the server is isolated', () => probeFromServer(server));
-    await test.step('runc follows no link in /dev', () => probeRunc(server));
-    await disturbAgent(home, 'agent restarted', 'systemctl restart hearth-agent');
-    await disturbAgent(home, 'agent killed', `kill -KILL ${AGENT_PID}`);
-    await heals(home, "app's container removed", () => server.run(`docker rm --force ${containersOf('diary')}`));
-    await heals(home, 'Avahi restarted', async () => {
-      await restartAvahi(home);
-      await expectSignInRequired(home.laptop);
-    });
-    await heals(home, "server's container removed", () => server.run('docker rm --force hearth-server'));
-  }),
-);
+for (const [platform, tags] of Object.entries({ 'docker-28': QUICK, 'debian-13': LONG, 'debian-12': LONG })) {
+  test(`the package installs, isolates and heals on ${platform}`, tags, ({ launchOptions }) =>
+    withBoxes(launchOptions, ['--platform', platform], async (boxes) => {
+      const home = await installHome(boxes);
+      const { server } = home;
+      await test.step('an app is isolated', () => probeFromApp(server));
+      await test.step('the server is isolated', () => probeFromServer(server));
+      await test.step('runc follows no link in /dev', () => probeRunc(server));
+      await disturbAgent(home, 'agent restarted', 'systemctl restart hearth-agent');
+      await disturbAgent(home, 'agent killed', `kill -KILL ${AGENT_PID}`);
+      await heals(home, "app's container removed", () => server.run(`docker rm --force ${containersOf('diary')}`));
+      await heals(home, 'Avahi restarted', async () => {
+        await restartAvahi(home);
+        await expectSignInRequired(home.laptop);
+      });
+      await heals(home, "server's container removed", () => server.run('docker rm --force hearth-server'));
+    }),
+  );
+}
 
 test('a bare Debian becomes a server that survives outages', LONG, ({ launchOptions }) =>
   withBoxes(launchOptions, ['--bare'], async (boxes) => {

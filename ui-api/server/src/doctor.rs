@@ -9,6 +9,7 @@ use serde_json::{Value, json};
 mod agent;
 mod backends;
 mod disk_space;
+mod firewall;
 mod certificates;
 mod clock;
 mod store;

@@ -8,6 +8,7 @@ use hearth_kinds::permissions::Protocol;
 use super::if_exists;
 
 const ANYWHERE: &str = "0.0.0.0/0";
+const MDNS_PORT: u16 = 5353;
 
 pub(super) fn is_closed(port: u16, protocol: Protocol) -> io::Result<bool> {
     let read = |path: &str| if_exists(fs::read_to_string(path)).map(Option::unwrap_or_default);
@@ -15,8 +16,18 @@ pub(super) fn is_closed(port: u16, protocol: Protocol) -> io::Result<bool> {
     if !Path::new("/usr/sbin/ufw").try_exists()? || !has_setting(&read("/etc/ufw/ufw.conf")?, "ENABLED=yes") {
         return Ok(false);
     }
+    if (port, protocol) == (MDNS_PORT, Protocol::Udp) && allows_mdns(&read("/etc/ufw/before.rules")?) {
+        return Ok(false);
+    }
     let default = has_setting(&read("/etc/default/ufw")?, "DEFAULT_INPUT_POLICY=ACCEPT");
     Ok(!is_allowed(&read("/etc/ufw/user.rules")?, port, protocol).unwrap_or(default))
+}
+
+/// As installed, ufw admits multicast DNS before it looks at any rule of the admin.
+fn allows_mdns(rules: &str) -> bool {
+    rules
+        .lines()
+        .any(|line| line.starts_with("-A ufw-before-input") && line.contains("--dport 5353 -j ACCEPT"))
 }
 
 fn has_setting(file: &str, setting: &str) -> bool {

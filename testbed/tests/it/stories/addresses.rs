@@ -23,6 +23,12 @@ fn fake_app_keeps_its_port() {
         let has_warning =
             || server.get("App", "page")["status"]["warnings"].to_string().contains("ufw allow");
         server.wait_for("the firewall is reported", async || has_warning().then_some(())).await;
+        server.machine.fake().unwrap().set_firewalled_ports(&[445, port]);
+        let checks = server.try_cli(&["doctor", "-o", "json"]).await.stdout;
+        assert!(
+            checks.contains(&format!("`sudo ufw allow 445/tcp && sudo ufw allow {port}/tcp`")),
+            "{checks}"
+        );
 
         let mut other = web_app(server, "other").await;
         other["spec"]["webPort"] = port.into();

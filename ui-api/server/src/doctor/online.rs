@@ -45,6 +45,9 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
         checks.extend([proxy, names, objects::check_app_port(store, &addresses.list(), *http_port)]);
         checks.extend(disk_space::check_docker_disk(observed, &*backends.file_systems).await);
     }
+    if let Some(machine) = machine {
+        checks.extend(super::firewall::check_firewall(machine, store).await);
+    }
     checks.push(disk_space::check_disk("disk", data_dir));
     if let Some(MachineAccess { backends: Backends { volumes, file_systems, .. }, .. }) = machine {
         checks.extend(disk_space::check_data_disks(&**volumes, &**file_systems, data_dir).await);

@@ -111,6 +111,7 @@ impl Controllers {
             mirror: self.mirror.clone(),
             naming: Naming::new(&config.name_prefix),
             http_port: config.edge_http_port,
+            https_port: config.edge_https_port,
         }
     }
 

@@ -35,6 +35,7 @@ pub struct MachineAccess {
     pub naming: Naming,
     /// The HTTP port of the apps.
     pub http_port: u16,
+    pub https_port: u16,
 }
 
 /// The reasons of Volumes whose data is missing or not theirs.
