@@ -3,7 +3,7 @@
 //! - **Reads** the directory, its disk and its mounts, and which Containers and Shares use it.
 //! - **Owns** the mounts. It creates the directory of a Folder without `spec.path`, once.
 //! - **Triggered by** changes of the Folder and of the folders that they use. Disks are checked once a minute.
-//! - **Never** deletes files, changes their owners, or replaces a missing directory by an empty one.
+//! - **Never** deletes files, changes owners at a `spec.path`, or replaces a missing directory by an empty one.
 //! - **When the directory or its disk is missing** the Folder is `Waiting`, and its apps are stopped until it is back.
 
 use std::collections::BTreeSet;
@@ -154,6 +154,7 @@ impl Controller for FolderController {
         let Some(folder) = desired.first().map(|desired| folder_ref(&desired.object)) else { return Ok(()) };
         match step {
             FolderStep::Create(_) => self.folders.create(&folder, &first_subfolders(&folder.name)).await,
+            FolderStep::HandOver(_) => self.folders.hand_over(&folder).await,
             FolderStep::Protect(_) => self.folders.protect(&folder).await,
             FolderStep::Mount(reference) => self.folders.mount(&folder, split_reference(reference).1).await,
             FolderStep::Unmount(reference) => {

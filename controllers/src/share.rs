@@ -11,7 +11,7 @@ use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use hearth_backends::folders::FolderRef;
+use hearth_backends::folders::{FileSystem, FolderRef, share_path};
 use hearth_backends::shares::{ObservedShares, SambaState, ShareConfig};
 use hearth_backends::{Folders, Shares};
 use hearth_engine::controller::{
@@ -52,6 +52,17 @@ pub struct ShareObservation {
     folder_wait: Option<Wait>,
 }
 
+/// What a Share needs to know about its directory.
+#[derive(Default)]
+struct SharedDirectory {
+    /// Why it cannot be opened.
+    wait: Option<Wait>,
+    /// `None` while its disk is missing or unreadable.
+    file_system: Option<FileSystem>,
+    /// Whether it is mounted for containers, but not for shares.
+    lacks_share_path: bool,
+}
+
 impl ShareController {
     pub fn new(store: Store, shares: Arc<dyn Shares>, folders: Arc<dyn Folders>, host: String) -> Self {
         Self { store, typed: TypedObjects::default(), shares, folders, host }
@@ -63,14 +74,15 @@ impl ShareController {
         Ok(users.iter().filter(|user| can_use_shares(user)).map(|user| user.name().to_owned()).collect())
     }
 
-    async fn check_folder(&self, desired: &Desired<Share>) -> Result<Option<Wait>, Unavailable> {
+    async fn check_folder(&self, desired: &Desired<Share>) -> Result<SharedDirectory, Unavailable> {
         let (name, subfolder) = split_reference(&desired.object.spec.folder);
+        let unknown = |wait| Ok(SharedDirectory { wait, ..SharedDirectory::default() });
         let Some(folder) = self.store.get(&Key::new("Folder", desired.namespace(), name)) else {
             let message = format!(
                 "There is no Folder {name} in {}; create it, or change spec.folder",
                 desired.namespace()
             );
-            return Ok(Some(Wait::new(Reason::FolderMissing, message)));
+            return unknown(Some(Wait::new(Reason::FolderMissing, message)));
         };
         let folder = self.typed.read::<Folder>(&folder)?;
         let wait = |reason, message| wait_for_machine(reason, message, desired.now);
@@ -79,21 +91,22 @@ impl ShareController {
         {
             Ok(observed) => observed,
             // An unreadable disk must not keep Hearth from taking access away.
-            Err(error) => return Ok(wait_for_folder(Reason::DependencyNotReady, error.to_string())),
+            Err(error) => return unknown(wait_for_folder(Reason::DependencyNotReady, error.to_string())),
         };
-        Ok(match find_problem(&folder, &observed) {
-            Some(problem) => wait_for_folder(problem.reason, problem.message),
-            None if observed.mounts.get(subfolder) == Some(&true) => None,
-            None if observed.subfolders.is_empty() && folder.summary() == Some(Summary::Ready) => {
-                let message =
-                    format!("Folder {name} has no directory {subfolder}; create it, or change spec.folder");
-                Some(wait(Reason::FolderMissing, message))
-            }
-            None => wait_for_folder(
-                Reason::DependencyNotReady,
-                format!("Waiting for folder {name} to be mounted"),
-            ),
-        })
+        if let Some(problem) = find_problem(&folder, &observed) {
+            return unknown(wait_for_folder(problem.reason, problem.message));
+        }
+        let lacks_share_path = observed.incomplete_mounts.contains(subfolder);
+        let wait = if observed.mounts.get(subfolder) == Some(&true) && !lacks_share_path {
+            None
+        } else if observed.subfolders.is_empty() && folder.summary() == Some(Summary::Ready) {
+            let message =
+                format!("Folder {name} has no directory {subfolder}; create it, or change spec.folder");
+            Some(wait(Reason::FolderMissing, message))
+        } else {
+            wait_for_folder(Reason::DependencyNotReady, format!("Waiting for folder {name} to be mounted"))
+        };
+        Ok(SharedDirectory { wait, file_system: Some(observed.file_system), lacks_share_path })
     }
 }
 
@@ -140,9 +153,10 @@ impl Controller for ShareController {
         if self.store.list(&Query::of("Share")).items.is_empty() {
             return Ok(Vec::new());
         }
-        let ObservedShares { samba, shares, .. } = self.shares.read().await.map_err(unavailable)?;
+        let ObservedShares { samba, shares, has_time_machine, has_outdated_guest_rules, .. } =
+            self.shares.read().await.map_err(unavailable)?;
         let resources = shares.into_iter().map(|(name, share)| ExternalResource {
-            fingerprint: format!("{samba:?} {share:?}"),
+            fingerprint: format!("{samba:?} {has_time_machine} {has_outdated_guest_rules} {share:?}"),
             uid: share.config.uid,
             lineage: share.config.lineage,
             name,
@@ -161,21 +175,28 @@ impl Controller for ShareController {
             FolderRef { namespace: desired.namespace().to_owned(), name: name.to_owned(), path: None };
         // A section with this UID is ours even if another store wrote it, such as an earlier one of the agent.
         let own = machine.shares.get(desired.name()).filter(|share| share.config.uid == desired.uid());
+        let directory = self.check_folder(desired).await?;
+        let mount = self.folders.mount_path(&folder, subfolder);
+        // A share on the mount for containers keeps working there, without a bin, until it has a mount of its own.
+        let stays = directory.lacks_share_path && own.is_some_and(|share| share.config.path == mount);
+        let file_system = directory.file_system.or_else(|| own?.config.extensions).unwrap_or_default();
         let config = ShareConfig {
             uid: desired.uid().to_owned(),
             lineage: own.map_or(self.store.lineage(), |share| &share.config.lineage).to_owned(),
-            path: self.folders.mount_path(&folder, subfolder),
+            path: if stays { mount } else { share_path(&mount) },
             read: &read - &write,
             write,
             time_machine: spec.time_machine && machine.has_time_machine,
+            recycle_bin: spec.has_recycle_bin() && machine.has_time_machine && !stays,
+            extensions: machine.has_time_machine.then_some(file_system),
         };
-        Ok(ShareObservation { machine, config, folder_wait: self.check_folder(desired).await? })
+        Ok(ShareObservation { machine, config, folder_wait: directory.wait })
     }
 
     /// Disabling a person changes the desired state, so it does not wait for a decision about drift.
     fn desired_hash(&self, _desired: &Desired<Share>, observed: &ShareObservation) -> Option<String> {
-        let ShareConfig { path, read, write, time_machine, .. } = &observed.config;
-        Some(spec_hash(&(path, read, write, time_machine)))
+        let ShareConfig { path, read, write, time_machine, recycle_bin, extensions, .. } = &observed.config;
+        Some(spec_hash(&(path, read, write, time_machine, recycle_bin, extensions)))
     }
 
     fn is_diff_complete(&self, _desired: &Desired<Share>, observed: &ShareObservation) -> bool {

@@ -300,6 +300,10 @@ impl Folders for RemoteFolders {
         read_only()
     }
 
+    async fn hand_over(&self, _: &FolderRef) -> Result<()> {
+        read_only()
+    }
+
     async fn protect(&self, _: &FolderRef) -> Result<()> {
         read_only()
     }

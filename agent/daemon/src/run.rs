@@ -46,6 +46,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     let config = &agent.config;
     finish_deletions(config);
     tokio::spawn(disk::prepare(&agent).await);
+    hearth_linux::shares::Upkeep::new(config.folder_mounts()).start();
     if config.launches_server
         && let Err(error) = hearth_linux::LinuxAccounts::forbid_ssh_passwords().await
     {

@@ -4,7 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use async_trait::async_trait;
-use hearth_backends::folders::{FolderRef, FolderState, ObservedFolder};
+use hearth_backends::folders::{FileSystem, FolderRef, FolderState, ObservedFolder};
 use hearth_backends::{BackendError, Folders};
 use serde::{Deserialize, Serialize};
 
@@ -21,6 +21,11 @@ pub(crate) struct SharedFolders {
     /// Mount points of further disks.
     disks: BTreeSet<String>,
     protected: BTreeSet<String>,
+    /// Mount points of disks with exFAT.
+    fat_disks: BTreeSet<String>,
+    owned_by_root: BTreeSet<String>,
+    /// The names of the mounts that have no second one for shares.
+    pub(crate) incomplete_mounts: BTreeSet<String>,
     /// The id of the mounted directory, by the name of the mount.
     pub(crate) mounts: BTreeMap<String, String>,
 }
@@ -55,7 +60,18 @@ impl SharedFolders {
             let subfolder = name.strip_prefix(&folder.mount_name(""))?;
             Some((subfolder.to_owned(), self.directory_id(folder, subfolder).as_ref() == Some(id)))
         });
-        ObservedFolder { path, state, subfolders: subfolders.cloned().collect(), mounts: mounts.collect() }
+        let incomplete =
+            self.incomplete_mounts.iter().filter_map(|name| name.strip_prefix(&folder.mount_name("")));
+        let is_fat = self.fat_disks.contains(self.disk(&path));
+        ObservedFolder {
+            subfolders: subfolders.cloned().collect(),
+            mounts: mounts.collect(),
+            incomplete_mounts: incomplete.map(str::to_owned).collect(),
+            needs_hand_over: folder.path.is_none() && self.owned_by_root.contains(&path),
+            file_system: if is_fat { FileSystem::Fat } else { FileSystem::Full },
+            path,
+            state,
+        }
     }
 }
 
@@ -71,6 +87,30 @@ impl Machine {
             state.disk.shared.directories.insert(mount_point.to_owned());
             state.disk.shared.disks.insert(mount_point.to_owned());
         });
+    }
+
+    pub fn format_disk_with_fat(&self, mount_point: &str) {
+        self.update(|state| state.disk.shared.fat_disks.insert(mount_point.to_owned()));
+    }
+
+    /// Leaves all folders as a version does that neither hands them over nor mounts them a second time.
+    pub fn downgrade_folders(&self) {
+        self.update(|state| {
+            let folders = &mut state.disk.shared;
+            folders.owned_by_root.clone_from(&folders.directories);
+            folders.incomplete_mounts = folders.mounts.keys().cloned().collect();
+        });
+    }
+
+    /// The directories that [`Self::downgrade_folders`] left to root and that were not handed over, without subfolders.
+    pub fn folders_owned_by_root(&self) -> Vec<String> {
+        self.read_state(|state| {
+            let folders = &state.disk.shared;
+            let is_subfolder = |path: &str| {
+                path.rsplit_once('/').is_some_and(|(parent, _)| folders.directories.contains(parent))
+            };
+            folders.owned_by_root.iter().filter(|path| !is_subfolder(path)).cloned().collect()
+        })
     }
 
     /// Its mount point stays, as an empty directory.
@@ -113,6 +153,12 @@ impl Folders for Machine {
         })
     }
 
+    async fn hand_over(&self, folder: &FolderRef) -> Result<(), BackendError> {
+        self.update_folders(|folders| {
+            folders.owned_by_root.remove(&path_of(&FolderRef { path: None, ..folder.clone() }, ""));
+        })
+    }
+
     async fn protect(&self, folder: &FolderRef) -> Result<(), BackendError> {
         self.update_folders(|folders| folders.protected.extend([path_of(folder, "")]))
     }
@@ -122,6 +168,7 @@ impl Folders for Machine {
             let absent = || BackendError::NotFound(format!("{} is no directory", path_of(folder, subfolder)));
             let id = folders.directory_id(folder, subfolder).ok_or_else(absent)?;
             folders.mounts.insert(folder.mount_name(subfolder), id);
+            folders.incomplete_mounts.remove(&folder.mount_name(subfolder));
             Ok(())
         })?
     }

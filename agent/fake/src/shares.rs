@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use async_trait::async_trait;
+use hearth_backends::folders::{FileSystem, SHARE_MOUNT_PREFIX};
 use hearth_backends::shares::{
     ChangedSetting, Connection, ObservedShare, ObservedShares, SambaState, ShareConfig,
 };
@@ -20,6 +21,7 @@ pub(crate) struct Samba {
     is_stopped: bool,
     sections: BTreeMap<String, Section>,
     foreign: BTreeSet<String>,
+    has_outdated_guest_rules: bool,
 }
 
 #[derive(Clone, Default, Serialize, Deserialize)]
@@ -31,6 +33,8 @@ struct Section {
     read: BTreeSet<String>,
     write: BTreeSet<String>,
     time_machine: bool,
+    recycle_bin: bool,
+    extensions: Option<FileSystem>,
     admits_guests: bool,
     /// Since when each user is connected.
     connected: BTreeMap<String, String>,
@@ -38,11 +42,12 @@ struct Section {
 
 impl Section {
     fn observed(&self) -> ObservedShare {
-        let Self { uid, lineage, path, read, write, time_machine, .. } = self.clone();
+        let Self { uid, lineage, path, read, write, time_machine, recycle_bin, extensions, .. } =
+            self.clone();
         let guests =
             || ChangedSetting { name: "guest ok".into(), desired: "no".into(), observed: Some("yes".into()) };
         ObservedShare {
-            config: ShareConfig { uid, lineage, path, read, write, time_machine },
+            config: ShareConfig { uid, lineage, path, read, write, time_machine, recycle_bin, extensions },
             changed_settings: self.admits_guests.then(guests).into_iter().collect(),
             is_in_effect: true,
         }
@@ -59,6 +64,7 @@ impl Samba {
             has_time_machine: true,
             shares: self.sections.iter().map(|(name, section)| (name.clone(), section.observed())).collect(),
             foreign: self.foreign.clone(),
+            has_outdated_guest_rules: self.has_outdated_guest_rules,
         }
     }
 }
@@ -78,9 +84,21 @@ impl Shares for Machine {
             let section = state.samba.sections.entry(name.to_owned()).or_default();
             let (old, mut connected) = (section.observed(), section.connected.clone());
             connected.retain(|user, _| old.keeps_connection(share, user));
-            let ShareConfig { uid, lineage, path, read, write, time_machine } = share.clone();
-            *section =
-                Section { uid, lineage, path, read, write, time_machine, admits_guests: false, connected };
+            let ShareConfig { uid, lineage, path, read, write, time_machine, recycle_bin, extensions } =
+                share.clone();
+            *section = Section {
+                uid,
+                lineage,
+                path,
+                read,
+                write,
+                time_machine,
+                recycle_bin,
+                extensions,
+                admits_guests: false,
+                connected,
+            };
+            state.samba.has_outdated_guest_rules = false;
             Ok(())
         })
         .await
@@ -115,7 +133,13 @@ impl Machine {
     pub fn connect_to_share(&self, name: &str, user: &str) -> Option<bool> {
         self.update(|state| {
             let section = state.samba.sections.get_mut(name).filter(|_| !state.samba.is_stopped)?;
-            state.disk.shared.mounts.get(section.path.strip_prefix(MOUNT_DIR)?)?;
+            let (folders, mount) = (&state.disk.shared, section.path.strip_prefix(MOUNT_DIR)?);
+            match mount.strip_prefix(SHARE_MOUNT_PREFIX) {
+                Some(mount) => {
+                    folders.mounts.get(mount).filter(|_| !folders.incomplete_mounts.contains(mount))?
+                }
+                None => folders.mounts.get(mount)?,
+            };
             section.read.get(user).or(section.write.get(user))?;
             section.connected.insert(user.to_owned(), state.now.wall.0.to_string());
             Some(section.write.contains(user))
@@ -132,6 +156,24 @@ impl Machine {
 
     pub fn add_foreign_share(&self, name: &str) {
         self.update(|state| state.samba.foreign.insert(name.to_owned()));
+    }
+
+    pub fn add_guest_share(&self, name: &str) {
+        self.add_foreign_share(name);
+        self.update(|state| state.samba.has_outdated_guest_rules = true);
+    }
+
+    /// What Samba has now, whatever calls fail.
+    pub fn observed_shares(&self) -> ObservedShares {
+        self.read_state(|state| state.samba.observed())
+    }
+
+    /// Leaves a share as a version does that has neither extensions nor a recycle bin.
+    pub fn downgrade_share(&self, name: &str) {
+        self.edit_share(name, |section| {
+            section.path = section.path.replace(SHARE_MOUNT_PREFIX, "");
+            (section.recycle_bin, section.extensions) = (false, None);
+        });
     }
 
     pub fn add_writer_to_share(&self, name: &str, user: &str) {

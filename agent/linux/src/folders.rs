@@ -1,7 +1,8 @@
 //! [`Folders`] on this machine.
 //!
 //! Hearth's own folders are `folders/NAMESPACE/NAME` in the data directory. Only root may enter their parents; inside, a
-//! default ACL lets every app change and hard-link the files of the others, whichever user it runs as.
+//! default ACL lets every app change and hard-link the files of the others, whichever user it runs as. They belong to
+//! the user that most apps run as, which Samba passes on to new files.
 
 use std::collections::BTreeSet;
 use std::os::unix::fs::MetadataExt;
@@ -9,7 +10,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use hearth_backends::folders::{FolderRef, FolderState, ObservedFolder};
+use hearth_backends::folders::{FileSystem, FolderRef, FolderState, ObservedFolder};
 use hearth_backends::{BackendError, Folders};
 use hearth_meta::name::check_dns_label;
 use rustix::fs::{Mode, XattrFlags};
@@ -21,6 +22,7 @@ use crate::volumes::directory::{Directory, Lookup};
 use crate::volumes::error::{ReadResultExt, WriteResultExt};
 
 mod mounts;
+mod owner;
 mod system_directories;
 
 use mounts::Mounts;
@@ -103,15 +105,27 @@ impl LinuxFolders {
         };
         let own_path = || self.parent(folder).join(&folder.name).display().to_string();
         let path = folder.path.clone().unwrap_or_else(own_path);
-        let mut observed = ObservedFolder { path, state, subfolders: [].into(), mounts: [].into() };
+        let directory = opened.as_ref().ok();
+        let mut observed = ObservedFolder {
+            path,
+            state,
+            subfolders: [].into(),
+            mounts: [].into(),
+            incomplete_mounts: [].into(),
+            needs_hand_over: folder.path.is_none() && directory.map_or(Ok(false), owner::needs_hand_over)?,
+            file_system: directory.map(file_system_of).transpose()?.unwrap_or_default(),
+        };
         for subfolder in requested {
             observed.subfolders.extend(find_subfolder(&opened, &subfolder)?.map(|_| subfolder));
         }
         for subfolder in self.mounts.list(&folder.mount_name(""))? {
-            let source = find_subfolder(&opened, &subfolder)?;
-            let is_current =
-                source.is_some_and(|source| self.mounts.shows(&folder.mount_name(&subfolder), &source));
-            observed.mounts.insert(subfolder, is_current);
+            let name = folder.mount_name(&subfolder);
+            let shown =
+                find_subfolder(&opened, &subfolder)?.filter(|source| self.mounts.shows(&name, source));
+            if shown.as_ref().is_some_and(|source| !self.mounts.shows_to_shares(&name, source)) {
+                observed.incomplete_mounts.insert(subfolder.clone());
+            }
+            observed.mounts.insert(subfolder, shown.is_some());
         }
         Ok(observed)
     }
@@ -148,6 +162,13 @@ impl Folders for LinuxFolders {
     async fn create(&self, folder: &FolderRef, subfolders: &[String]) -> Result<(), BackendError> {
         let subfolders = subfolders.to_vec();
         self.run(folder, move |folders, folder| folders.create_directory(folder, &subfolders)).await
+    }
+
+    async fn hand_over(&self, folder: &FolderRef) -> Result<(), BackendError> {
+        if let Some(path) = &folder.path {
+            return Err(BackendError::Rejected(format!("the files in {path} keep their owners")));
+        }
+        self.run(folder, |folders, folder| owner::hand_over(&folders.open_existing(folder, "")?)).await
     }
 
     async fn protect(&self, folder: &FolderRef) -> Result<(), BackendError> {
@@ -240,6 +261,18 @@ fn state_of(directory: &Directory, folder: &FolderRef) -> Result<FolderState, Ba
     Ok(FolderState::Present { disk: disk.display().to_string(), is_protected })
 }
 
+fn file_system_of(directory: &Directory) -> Result<FileSystem, BackendError> {
+    /// The types of FAT, exFAT and FUSE, through which older systems mount exFAT.
+    const FAT_TYPES: [u32; 3] = [0x4d44, 0x2011_bab0, 0x6573_5546];
+    match rustix::fs::fgetxattr(directory.fd(), "user.hearth.probe", &mut [0_u8; 0][..]) {
+        Err(Errno::NOTSUP) => {}
+        _ => return Ok(FileSystem::Full),
+    }
+    let found = rustix::fs::fstatfs(directory.fd()).map_read_error("stat", directory.path())?;
+    let is_fat = u32::try_from(found.f_type).is_ok_and(|found| FAT_TYPES.contains(&found));
+    Ok(if is_fat { FileSystem::Fat } else { FileSystem::WithoutAttributes })
+}
+
 /// Creates a directory in which every user may change everything.
 fn create_open(parent: &Directory, name: &str) -> Result<Directory, BackendError> {
     let path = parent.path_of(name);
@@ -253,6 +286,7 @@ fn create_open(parent: &Directory, name: &str) -> Result<Directory, BackendError
         Err(Errno::NOTSUP) => {}
         other => other.map_write_error("set the ACL of", &path)?,
     }
+    owner::give_to_apps(&directory)?;
     directory.sync()?;
     Ok(directory)
 }

@@ -27,6 +27,7 @@ pub mod ports;
 mod program;
 pub mod shares;
 pub mod transient;
+mod tree;
 pub mod volumes;
 
 pub use accounts::LinuxAccounts;

@@ -1,6 +1,7 @@
 //! [`Shares`] in the registry of Samba 4.17 or later.
 //!
 //! `section` has the settings of a share, `config_file` makes Samba load them, and `connections` reads who is connected.
+//! `extensions` has the settings for Apple's devices and the recycle bin, and [`Upkeep`] does what they need besides.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
@@ -12,11 +13,17 @@ use hearth_backends::{BackendError, Shares};
 use crate::file_systems::run_blocking;
 use crate::program;
 
+mod announcement;
 mod config_file;
 mod connections;
+mod extensions;
+mod names;
+mod recycle_bin;
 mod section;
+mod upkeep;
 
 use section::Sections;
+pub use upkeep::Upkeep;
 
 /// `net conf` replaces a section atomically only from a file.
 const IMPORT_FILE: &str = "/run/hearth-share.conf";
@@ -43,6 +50,10 @@ impl Shares for Samba {
             if configuration.observed.is_taken(&name, &share.lineage) {
                 return Err(BackendError::Conflict(format!("Samba has another share named {name}")));
             }
+            let old = configuration.observed.shares.get(&name);
+            if announcement::is_affected(old, &share) {
+                announcement::request()?;
+            }
             configuration.replace(&name, &share)?;
             run(&["net", "conf", "delparm", &name, section::UNFINISHED]).map(drop)
         })
@@ -54,6 +65,9 @@ impl Shares for Samba {
         change(move |configuration| {
             let shares = &configuration.observed.shares;
             let Some(old) = shares.get(&name).filter(|share| share.config.uid == uid) else { return Ok(()) };
+            if old.config.time_machine {
+                announcement::request()?;
+            }
             // Running processes remember a deleted share, so it is closed to everybody first.
             configuration
                 .replace(&name, &ShareConfig { read: [].into(), write: [].into(), ..old.config.clone() })?;
@@ -108,15 +122,17 @@ impl Configuration {
         // The registry overrides a section that was added to smb.conf later, so that share stays Hearth's.
         let foreign = files.keys().filter(|name| !is_placeholder(name) && !registry.contains_key(*name));
         observed.foreign.extend(foreign.cloned());
-        Ok(Self { registry, files, observed })
+        let mut configuration = Self { registry, files, observed };
+        configuration.observed.has_outdated_guest_rules = !configuration.observed.shares.is_empty()
+            && config_file::refuses_guests()? == configuration.has_guests();
+        Ok(configuration)
     }
 
     /// Leaves the section marked as unfinished, so that after a crash nobody stays connected with an old right.
     fn replace(&self, name: &str, share: &ShareConfig) -> Result<(), BackendError> {
-        config_file::save(
-            Path::new(IMPORT_FILE),
-            section::render(name, share, self.registry.get(name)).as_bytes(),
-        )?;
+        let text = section::render(name, share, self.registry.get(name), self.files.get("global"));
+        config_file::save(Path::new(IMPORT_FILE), text.as_bytes())?;
+        names::notice_change();
         run(&["net", "conf", "import", IMPORT_FILE, name])?;
         let names = self.observed.shares.keys().map(String::as_str).chain([name]);
         config_file::ensure(&names.collect(), self.has_guests())?;

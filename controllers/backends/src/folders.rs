@@ -13,6 +13,19 @@ use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 
+/// The user and group that most apps run as. Only the owner of a file may set its mode and its times.
+pub const APP_USER: u32 = 1000;
+
+/// What the name of a mount for shares starts with. No namespace contains a dot.
+pub const SHARE_MOUNT_PREFIX: &str = "smb.";
+
+/// The second mount of the directory at `mount_path`, in which the kernel follows no link. Samba runs as root, and its
+/// recycle bin would otherwise create directories wherever a link leads.
+pub fn share_path(mount_path: &str) -> String {
+    let (directory, name) = mount_path.rsplit_once('/').unwrap_or((".", mount_path));
+    format!("{directory}/{SHARE_MOUNT_PREFIX}{name}")
+}
+
 #[async_trait]
 pub trait Folders: Send + Sync {
     /// Reads a folder, all its mounts, and which of these subfolders exist.
@@ -25,10 +38,14 @@ pub trait Folders: Send + Sync {
     /// Creates the directory of a folder without a path, atomically. Every app may change all that is created in it.
     async fn create(&self, folder: &FolderRef, subfolders: &[String]) -> Result<(), BackendError>;
 
+    /// Gives a folder without a path to [`APP_USER`], with those of root's files in it that everybody may change already.
+    async fn hand_over(&self, folder: &FolderRef) -> Result<(), BackendError>;
+
     /// Disables setuid programs and device files in the directory until the next reboot.
     async fn protect(&self, folder: &FolderRef) -> Result<(), BackendError>;
 
-    /// Mounts a directory at its [`Folders::mount_path`]. Returns [`BackendError::NotFound`] if it is absent or a link.
+    /// Mounts a directory at its [`Folders::mount_path`] and its [`share_path`]. Returns [`BackendError::NotFound`] if it
+    /// is absent or a link.
     async fn mount(&self, folder: &FolderRef, subfolder: &str) -> Result<(), BackendError>;
 
     async fn unmount(&self, folder: &FolderRef, subfolder: &str) -> Result<(), BackendError>;
@@ -61,6 +78,26 @@ pub struct ObservedFolder {
     pub subfolders: BTreeSet<String>,
     /// By subfolder: whether the mount still shows the directory that is at its path now.
     pub mounts: BTreeMap<String, bool>,
+    /// The current mounts whose [`share_path`] is missing. Mounting again adds it, and disturbs no app.
+    #[serde(default)]
+    pub incomplete_mounts: BTreeSet<String>,
+    /// Whether it is a directory of the backend that still belongs to root.
+    #[serde(default)]
+    pub needs_hand_over: bool,
+    /// Only known while the directory is present.
+    #[serde(default)]
+    pub file_system: FileSystem,
+}
+
+/// What a file system can store.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub enum FileSystem {
+    #[default]
+    Full,
+    /// No extended attributes.
+    WithoutAttributes,
+    /// Neither extended attributes nor names with `:` or `?`, like exFAT.
+    Fat,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -6,6 +6,7 @@ use async_trait::async_trait;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
+use crate::folders::FileSystem;
 
 #[async_trait]
 pub trait Shares: Send + Sync {
@@ -33,17 +34,26 @@ pub struct ShareConfig {
     pub read: BTreeSet<String>,
     pub write: BTreeSet<String>,
     pub time_machine: bool,
+    /// Needs `extensions`.
+    #[serde(default)]
+    pub recycle_bin: bool,
+    /// The file system that streams, names and Apple's extensions are set up for. `None` for a share without them.
+    #[serde(default)]
+    pub extensions: Option<FileSystem>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct ObservedShares {
     pub samba: SambaState,
-    /// Whether the modules for Time Machine are installed.
+    /// Whether the modules for Time Machine, the other extensions and the recycle bin are installed.
     pub has_time_machine: bool,
     /// The shares that a Hearth server created, by name.
     pub shares: BTreeMap<String, ObservedShare>,
     /// The names of all other shares, in lower case.
     pub foreign: BTreeSet<String>,
+    /// Whether the first guest share was added, or the last one removed, since a share was written. Any write repairs it.
+    #[serde(default)]
+    pub has_outdated_guest_rules: bool,
 }
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
@@ -114,6 +124,8 @@ impl ObservedShare {
         let could_write = self.config.write.contains(user) || !self.changed_settings.is_empty();
         self.is_in_effect
             && self.config.path == new.path
+            // A connection keeps the modules that it began with.
+            && (self.config.recycle_bin, self.config.extensions) == (new.recycle_bin, new.extensions)
             && (new.write.contains(user) || new.read.contains(user) && !could_write)
     }
 }

@@ -1,20 +1,25 @@
 //! Plans the directory and the mounts of a Folder.
 
 use std::path::Path;
+use std::time::Duration;
 
-use hearth_backends::folders::{FolderState, ObservedFolder};
-use hearth_engine::controller::{Blocked, Desired, Plan, Step, Wait};
+use hearth_backends::folders::{APP_USER, FolderState, ObservedFolder};
+use hearth_engine::controller::{Blocked, DEFAULT_STEP_TIMEOUT, Desired, Plan, Step, Wait};
 use hearth_kinds::{Folder, FolderStatus};
 use hearth_meta::{Reason, SignedDuration, Timestamp};
 
 use crate::typed::ResourceExt;
 
 const RECHECK_INTERVAL: SignedDuration = SignedDuration::from_secs(10);
+/// Enough for millions of files on a slow disk. The next attempt continues the work.
+const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum FolderStep {
     /// Creates the directory at this path.
     Create(String),
+    /// Gives the files at this path to the user that apps run as.
+    HandOver(String),
     /// Disables setuid programs at this path.
     Protect(String),
     /// Mounts `media` or `media/movies` for containers and shares.
@@ -47,7 +52,9 @@ pub(super) fn plan(desired: &Desired<Folder>, observed: &ObservedFolder) -> Plan
         FolderState::Present { .. } | FolderState::Unsafe(_) | FolderState::Unapproved(_) => {}
     }
     let unmounted = observed.subfolders.iter().filter(|subfolder| !observed.mounts.contains_key(*subfolder));
-    steps.extend(unmounted.map(reference).map(FolderStep::Mount));
+    steps.extend(unmounted.chain(&observed.incomplete_mounts).map(reference).map(FolderStep::Mount));
+    // Last, because it may take long and no app has to wait for it.
+    steps.extend(observed.needs_hand_over.then(|| FolderStep::HandOver(observed.path.clone())));
     Plan::steps(steps)
 }
 
@@ -96,15 +103,27 @@ impl Step for FolderStep {
     fn description(&self) -> String {
         match self {
             Self::Create(path) => format!("Create directory {path}"),
+            Self::HandOver(path) => format!("Give {path} to user {APP_USER}, which apps run as"),
             Self::Protect(path) => format!("Disable setuid programs in {path}"),
             Self::Mount(folder) => format!("Mount folder {folder}"),
             Self::Unmount(folder) => format!("Unmount folder {folder}"),
         }
     }
 
+    fn is_slow(&self) -> bool {
+        matches!(self, Self::HandOver(_))
+    }
+
+    fn timeout(&self) -> Duration {
+        if self.is_slow() { HAND_OVER_TIMEOUT } else { DEFAULT_STEP_TIMEOUT }
+    }
+
     fn event(&self) -> (&'static str, String) {
         match self {
             Self::Create(path) => ("Created", format!("Created directory {path}")),
+            Self::HandOver(path) => {
+                ("HandedOver", format!("Gave {path} to user {APP_USER}, which apps run as"))
+            }
             Self::Protect(path) => ("Protected", format!("Disabled setuid programs in {path}")),
             Self::Mount(folder) => ("Mounted", format!("Mounted folder {folder}")),
             Self::Unmount(folder) => ("Unmounted", format!("Unmounted folder {folder}")),

@@ -35,6 +35,13 @@ pub(super) fn compare(desired: &Desired<Share>, observed: &ShareObservation) -> 
         &config.time_machine,
         &share.config.time_machine,
     );
+    FieldDiff::compare(&mut differences, "spec.recycleBin", &config.recycle_bin, &share.config.recycle_bin);
+    FieldDiff::compare_json(
+        &mut differences,
+        "samba[extensions]",
+        &config.extensions,
+        &share.config.extensions,
+    );
     FieldDiff::compare(&mut differences, "samba[path]", &config.path, &share.config.path);
     differences.extend(share.changed_settings.iter().cloned().map(|setting| {
         FieldDiff::new(format!("samba[{}]", setting.name), Some(setting.desired), setting.observed)
@@ -55,6 +62,10 @@ pub(super) fn accept(
         "spec.read" => "read",
         "spec.write" => "write",
         "spec.timeMachine" => return accept_field(spec, difference),
+        "spec.recycleBin" => {
+            spec["recycleBin"] = (difference.observed.as_deref() == Some("true")).into();
+            return Ok(());
+        }
         _ => return Err("a Share cannot have this setting; put it back instead".into()),
     };
     let observed: Vec<&str> = difference.observed.iter().flat_map(|people| people.split(", ")).collect();

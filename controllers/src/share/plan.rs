@@ -1,5 +1,6 @@
 //! Plans the section of a Share.
 
+use hearth_backends::folders::share_path;
 use hearth_backends::shares::{SambaState, ShareConfig};
 use hearth_engine::controller::{Comparison, Desired, Plan, Step};
 use hearth_kinds::Share;
@@ -19,7 +20,8 @@ pub enum ShareStep {
 pub(super) fn plan(desired: &Desired<Share>, observed: &ShareObservation) -> Plan<ShareStep> {
     let name = desired.name().to_owned();
     let current = observed.machine.shares.get(&name);
-    let is_unfinished = current.is_some_and(|share| !share.is_in_effect);
+    let is_unfinished =
+        current.is_some_and(|share| !share.is_in_effect) || observed.machine.has_outdated_guest_rules;
     match compare(desired, observed) {
         Comparison::Owned(_) if desired.deleting => {
             Plan::steps(vec![ShareStep::Remove { name, uid: desired.uid().to_owned() }])
@@ -42,7 +44,7 @@ pub(super) fn plan(desired: &Desired<Share>, observed: &ShareObservation) -> Pla
 fn only_revokes(old: &ShareConfig, new: &ShareConfig) -> bool {
     let people = |config: &ShareConfig| &config.read | &config.write;
     (&old.read, &old.write) != (&new.read, &new.write)
-        && old.path == new.path
+        && (old.path == new.path || share_path(&old.path) == new.path)
         && new.write.is_subset(&old.write)
         && people(new).is_subset(&people(old))
 }
@@ -53,6 +55,12 @@ fn wait_until_usable(desired: &Desired<Share>, observed: &ShareObservation) -> P
         SambaState::Stopped => "Samba does not run; start it with `systemctl start smbd`",
         SambaState::Running if desired.object.spec.time_machine && !observed.machine.has_time_machine => {
             "Samba lacks the modules for Time Machine; install them with `apt-get install samba-vfs-modules`"
+        }
+        SambaState::Running
+            if desired.object.spec.has_recycle_bin() && !observed.machine.has_time_machine =>
+        {
+            "Samba lacks the modules for the recycle bin and for iPhones; install them with `apt-get install \
+             samba-vfs-modules`"
         }
         SambaState::Running => return observed.folder_wait.clone().map_or_else(Plan::nothing, Plan::wait),
     };

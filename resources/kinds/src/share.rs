@@ -44,6 +44,10 @@ pub struct ShareSpec {
     /// Whether Macs may keep their Time Machine backups in it.
     #[serde(default)]
     pub time_machine: bool,
+    /// Whether files that people delete are kept for 30 days, or until the disk is short of space. Defaults to true,
+    /// except for Time Machine.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub recycle_bin: Option<bool>,
     /// What happens when the share is changed outside Hearth.
     #[serde(default = "DriftPolicy::report")]
     pub drift_policy: DriftPolicy,
@@ -56,8 +60,16 @@ impl Default for ShareSpec {
             read: Vec::new(),
             write: Vec::new(),
             time_machine: false,
+            recycle_bin: None,
             drift_policy: DriftPolicy::Report,
         }
+    }
+}
+
+impl ShareSpec {
+    /// Time Machine deletes old backups to make room, which a bin would undo.
+    pub fn has_recycle_bin(&self) -> bool {
+        self.recycle_bin.unwrap_or(!self.time_machine)
     }
 }
 

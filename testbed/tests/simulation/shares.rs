@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use hearth_backends::shares::SambaState;
+use hearth_backends::folders::FileSystem;
+use hearth_backends::shares::{SambaState, ShareConfig};
 use hearth_meta::FieldDiff;
 use hearth_meta::labels::{PAUSED_UNTIL, PUT_BACK_AT};
 use hearth_simulation::crash::{Change, crash_everywhere};
@@ -58,6 +59,10 @@ fn expect(simulation: &mut Simulation, state: &str, rights: [Option<bool>; 2]) {
 
 fn status(simulation: &Simulation, kind: &str) -> Value {
     simulation.store().get(&key(kind, "films")).unwrap().status().clone()
+}
+
+fn section(simulation: &Simulation) -> ShareConfig {
+    simulation.machine.observed_shares().shares["films"].config.clone()
 }
 
 /// The spec after a decision to keep the change.
@@ -147,6 +152,65 @@ fn share_waits_for_disk_and_for_samba() {
     expect(&mut simulation, "Degraded BackendUnavailable", [None, None]);
     simulation.machine.set_samba(SambaState::Running);
     expect(&mut simulation, "Ready InSync", [WRITES, None]);
+}
+
+#[test]
+fn share_has_a_bin_unless_it_is_for_time_machine() {
+    let mut simulation = sharing();
+    assert!(section(&simulation).recycle_bin);
+    for (spec, expected) in [
+        (json!({ "timeMachine": true }), false),
+        (json!({ "timeMachine": true, "recycleBin": true }), true),
+        (json!({ "recycleBin": false }), false),
+    ] {
+        simulation.apply(&with(films(), &spec));
+        expect(&mut simulation, "Ready InSync", [WRITES, READS]);
+        assert_eq!(section(&simulation).recycle_bin, expected, "{spec}");
+    }
+}
+
+#[test]
+fn share_follows_file_system_without_a_decision() {
+    let mut simulation = sharing();
+    assert_eq!(section(&simulation).extensions, Some(FileSystem::Full));
+    simulation.machine.unmount_disk("/mnt/films");
+    expect(&mut simulation, "Waiting FolderMissing", [None, None]);
+    simulation.machine.format_disk_with_fat("/mnt/films");
+    simulation.machine.mount_disk("/mnt/films");
+    expect(&mut simulation, "Ready InSync", [WRITES, READS]);
+    simulation.machine.unmount_disk("/mnt/films");
+    expect(&mut simulation, "Waiting FolderMissing", [None, None]);
+    assert_eq!(section(&simulation).extensions, Some(FileSystem::Fat));
+}
+
+#[test]
+fn older_folder_and_share_work_during_their_upgrade() {
+    let mut simulation = sharing();
+    let upgraded = section(&simulation);
+    let mut paused = object("Folder", "films", &json!({ "path": "/mnt/films" }));
+    let mut resumed = paused.clone();
+    paused["metadata"]["annotations"][PAUSED_UNTIL] =
+        json!(simulation.store().clock().now() + Duration::from_secs(600));
+    simulation.apply(&paused);
+    simulation.machine.downgrade_folders();
+    simulation.machine.downgrade_share("films");
+    expect(&mut simulation, "Waiting DependencyNotReady", [WRITES, READS]);
+    assert!(!section(&simulation).recycle_bin);
+
+    resumed["spec"] = json!({ "path": "/mnt/films", "description": "Films" });
+    simulation.apply(&resumed);
+    simulation.wait(Duration::from_secs(600)).unwrap();
+    expect(&mut simulation, "Ready InSync", [WRITES, READS]);
+    assert_eq!(section(&simulation), upgraded);
+    assert_eq!(simulation.machine.folders_owned_by_root(), ["/mnt/films"]);
+}
+
+#[test]
+fn guest_share_added_by_hand_is_noticed() {
+    let mut simulation = sharing();
+    simulation.machine.add_guest_share("visitors");
+    expect(&mut simulation, "Ready InSync", [WRITES, READS]);
+    assert!(!simulation.machine.observed_shares().has_outdated_guest_rules);
 }
 
 #[test]

@@ -40,6 +40,9 @@ pub(super) struct Share {
     /// Let Macs keep their backups in it.
     #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
     time_machine: Option<bool>,
+    /// Keep deleted files for 30 days, or until the disk is short of space [default: true, except for Time Machine].
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
+    recycle_bin: Option<bool>,
     /// Print the change as a manifest.
     #[arg(long)]
     show: bool,
@@ -67,7 +70,12 @@ impl Share {
             kept.chain(added.iter().map(String::as_str)).collect::<BTreeSet<_>>()
         });
         let time_machine = self.time_machine.unwrap_or(before["timeMachine"] == true);
-        json!({ "folder": self.folder, "read": read, "write": write, "timeMachine": time_machine })
+        let mut spec =
+            json!({ "folder": self.folder, "read": read, "write": write, "timeMachine": time_machine });
+        if let Some(recycle_bin) = self.recycle_bin.or(before["recycleBin"].as_bool()) {
+            spec["recycleBin"] = recycle_bin.into();
+        }
+        spec
     }
 }
 

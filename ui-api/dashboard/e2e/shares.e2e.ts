@@ -27,6 +27,11 @@ test('an admin adds a folder and shares it, and a member sees only their part', 
   await right(page, 'Anna', 'Change').click();
   await right(page, 'Ben', 'Read').click();
   await expect(heading(page)).toHaveText('2 people can open Family papers.');
+  const bin = page.getByLabel('Keep deleted files in a recycle bin');
+  await expect(bin).toBeChecked();
+  await bin.click();
+  await expect.poll(() => server.cli('get', 'share/family-papers', '-o', 'yaml')).toContain('recycleBin: false');
+  await expect(bin).not.toBeChecked();
   await page.getByRole('button', { name: 'Windows' }).click();
   await expect(page.getByText('\\\\hearth.local\\family-papers')).toBeVisible();
   await page.setViewportSize(PHONE);

@@ -181,6 +181,7 @@ impl RunningServer {
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
         let backends = wiring::connect_backends(config, &clock)?;
         let running = Self::start_with(config, clock, backends).await?;
+        wiring::start_share_upkeep(config);
         // Until it is accepted, a store that may be wrong deletes no data.
         if running.store.observe_only().is_none() {
             wiring::finish_deletions(config);

@@ -45,6 +45,10 @@ impl Folders for GuardedFolders {
         self.inner.create(folder, subfolders).await
     }
 
+    async fn hand_over(&self, folder: &FolderRef) -> Result<(), BackendError> {
+        self.inner.hand_over(folder).await
+    }
+
     async fn protect(&self, folder: &FolderRef) -> Result<(), BackendError> {
         self.check(folder)?;
         self.inner.protect(folder).await

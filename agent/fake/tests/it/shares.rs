@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hearth_backends::contract::shares::{self, ShareFixture};
-use hearth_backends::folders::FolderRef;
+use hearth_backends::folders::{FolderRef, share_path};
 use hearth_backends::shares::SambaState;
 use hearth_backends::{Folders, Shares};
 use hearth_engine::ManualClock;
@@ -21,7 +21,7 @@ impl ShareFixture for Fixture {
     }
 
     fn path(&self) -> String {
-        self.0.mount_path(&media(), "")
+        share_path(&self.0.mount_path(&media(), ""))
     }
 
     fn connect(&self, share: &str, user: &str) -> Option<bool> {
@@ -35,6 +35,10 @@ impl ShareFixture for Fixture {
 
     fn add_foreign_share(&self, name: &str) {
         self.0.add_foreign_share(name);
+    }
+
+    fn add_guest_share(&self, name: &str) {
+        self.0.add_guest_share(name);
     }
 
     fn set_running(&self, is_running: bool) {

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
 use hearth_backends::BackendError;
+use hearth_backends::folders::SHARE_MOUNT_PREFIX;
 use rustix::fs::{Mode, OFlags, StatVfsMountFlags};
 use rustix::io::Errno;
 
@@ -18,6 +19,9 @@ use crate::volumes::directory::Directory;
 use crate::volumes::error::WriteResultExt;
 
 const PROTECTED: &str = "remount,bind,nosuid,nodev";
+const WITHOUT_LINKS: &str = "remount,bind,nosuid,nodev,nosymfollow";
+/// `ST_NOSYMFOLLOW`, which rustix has no name for.
+const NO_SYMLINK_FOLLOW: StatVfsMountFlags = StatVfsMountFlags::from_bits_retain(0x2000);
 
 pub(super) struct Mounts {
     root: PathBuf,
@@ -51,12 +55,28 @@ impl Mounts {
         (mounted.st_dev, mounted.st_ino) == (source.st_dev, source.st_ino) && is_protected(&path)
     }
 
+    /// Whether the second mount, in which no link is followed, is complete too.
+    pub(super) fn shows_to_shares(&self, name: &str, source: &Directory) -> bool {
+        let name = share_name(name);
+        self.shows(&name, source)
+            && rustix::fs::statvfs(host_path(&self.path(&name)))
+                .is_ok_and(|found| found.f_flag.contains(NO_SYMLINK_FOLLOW))
+    }
+
+    /// The mount for shares is added last and removed first, so that it never exists alone.
     pub(super) fn ensure(&self, name: &str, source: &Directory) -> Result<(), BackendError> {
-        if self.shows(name, source) {
-            return Ok(());
+        if !self.shows(name, source) {
+            self.bind(name, source, PROTECTED)?;
         }
+        if !self.shows_to_shares(name, source) {
+            self.bind(&share_name(name), source, WITHOUT_LINKS)?;
+        }
+        Ok(())
+    }
+
+    fn bind(&self, name: &str, source: &Directory, options: &str) -> Result<(), BackendError> {
         self.ensure_root()?;
-        self.remove(name)?;
+        self.unbind(name)?;
         let path = self.path(name);
         create_root(&host_path(&path))?;
         let opened = reopen_on_host(source)?;
@@ -64,10 +84,15 @@ impl Mounts {
         let source = descriptor_path(&opened);
         // Private, so that removing it never unmounts anything at the source.
         run("mount", &["--no-canonicalize", "--bind", "--make-private", &source], &path)?;
-        run("mount", &["-o", PROTECTED], &path)
+        run("mount", &["-o", options], &path)
     }
 
     pub(super) fn remove(&self, name: &str) -> Result<(), BackendError> {
+        self.unbind(&share_name(name))?;
+        self.unbind(name)
+    }
+
+    fn unbind(&self, name: &str) -> Result<(), BackendError> {
         let path = self.path(name);
         if mount_points()?.contains(&path) {
             run("umount", &["--no-canonicalize", "--lazy"], &path)?;
@@ -86,6 +111,10 @@ impl Mounts {
         create_root(&self.root)?;
         run("mount", &["-t", "tmpfs", "-o", "mode=0700,size=64k", "hearth"], &self.root)
     }
+}
+
+fn share_name(name: &str) -> String {
+    format!("{SHARE_MOUNT_PREFIX}{name}")
 }
 
 /// The kernel binds a directory only in the mount namespace in which it was opened.

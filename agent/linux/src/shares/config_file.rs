@@ -13,9 +13,19 @@ use super::section::Settings;
 const MAIN_FILE: &str = "/etc/samba/smb.conf";
 const OWN_FILE: &str = "/etc/samba/hearth.conf";
 const PLACEHOLDER: &str = "hearth:placeholder";
+const NO_GUESTS: &str = "map to guest = never\n";
 
 pub(super) fn is_placeholder(settings: &Settings) -> bool {
     settings.contains_key(PLACEHOLDER)
+}
+
+/// Whether the file turns away the guests of all shares.
+pub(super) fn refuses_guests() -> Result<bool, BackendError> {
+    match fs::read_to_string(OWN_FILE) {
+        Ok(text) => Ok(text.contains(NO_GUESTS)),
+        Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(false),
+        Err(error) => Err(BackendError::Unavailable(format!("cannot read {OWN_FILE}: {error}"))),
+    }
 }
 
 pub(super) fn ensure(shares: &BTreeSet<&str>, has_guests: bool) -> Result<(), BackendError> {
@@ -40,9 +50,10 @@ fn render(shares: &BTreeSet<&str>, has_guests: bool) -> String {
             .map(|name| format!("[{name}]\npath = /nonexistent\navailable = no\n{PLACEHOLDER} = yes\n")),
     );
     text.push_str("[global]\nregistry shares = yes\n");
-    if !has_guests {
+    // Without a share, Hearth would not notice that somebody adds one for guests.
+    if !has_guests && !shares.is_empty() {
         // Windows first tries its own account. Admitted as a guest, it shows an error instead of asking for a password.
-        text.push_str("map to guest = never\n");
+        text.push_str(NO_GUESTS);
         // Otherwise anybody on the network can list the names of all people.
         text.push_str("restrict anonymous = 2\n");
     }

@@ -4,6 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_backends::shares::{ChangedSetting, ObservedShare, ShareConfig};
 
+use super::extensions;
+
 pub(super) type Settings = BTreeMap<String, String>;
 /// By name in lower case, since Samba ignores case.
 pub(super) type Sections = BTreeMap<String, Settings>;
@@ -15,8 +17,7 @@ pub(super) const UNFINISHED: &str = "hearth:unfinished";
 
 /// The SID that no account has. An empty `valid users` would admit everybody.
 const NOBODY: &str = "S-1-0-0";
-const TIME_MACHINE: &str = "fruit:time machine";
-const TIME_MACHINE_MODULES: &str = "catia fruit streams_xattr";
+pub(super) const TIME_MACHINE: &str = "fruit:time machine";
 
 /// Defaults are spelled out too, because `[global]` may change them.
 const FIXED: [(&str, &str); 13] = [
@@ -53,13 +54,18 @@ pub(super) fn parse(text: &str) -> Sections {
 }
 
 /// Keeps the settings of `existing` that Hearth does not manage, such as `hosts allow`.
-pub(super) fn render(name: &str, share: &ShareConfig, existing: Option<&Settings>) -> String {
+pub(super) fn render(
+    name: &str,
+    share: &ShareConfig,
+    existing: Option<&Settings>,
+    global: Option<&Settings>,
+) -> String {
     let join = |people: &BTreeSet<String>| Vec::from_iter(people.iter().map(String::as_str)).join(" ");
     let (people, writers) = (join(&(&share.read | &share.write)), join(&share.write));
     let existing = existing.filter(|settings| settings.get(UID) == Some(&share.uid)).into_iter().flatten();
-    let mut settings: BTreeMap<&str, &str> = existing.map(|(name, value)| (&**name, &**value)).collect();
-    settings.extend(FIXED);
-    settings.extend([
+    let mut settings: Settings = existing.map(|(name, value)| (name.clone(), value.clone())).collect();
+    extensions::apply(&mut settings, share, global);
+    let own = FIXED.into_iter().chain([
         (UID, share.uid.as_str()),
         (LINEAGE, &share.lineage),
         (UNFINISHED, "yes"),
@@ -68,10 +74,7 @@ pub(super) fn render(name: &str, share: &ShareConfig, existing: Option<&Settings
         ("write list", &writers),
         (TIME_MACHINE, if share.time_machine { "yes" } else { "no" }),
     ]);
-    // The modules stay when Time Machine is switched off, because Macs have stored metadata through them.
-    if share.time_machine && !has_fruit(settings.get("vfs objects").unwrap_or(&"")) {
-        settings.insert("vfs objects", TIME_MACHINE_MODULES);
-    }
+    settings.extend(own.map(|(name, value)| (name.to_owned(), value.to_owned())));
     let lines: Vec<_> = settings.iter().map(|(name, value)| format!("{name} = {value}\n")).collect();
     format!("[{name}]\n{}", lines.concat())
 }
@@ -103,8 +106,11 @@ pub(super) fn observe(settings: &Settings, is_loaded: bool) -> Option<ObservedSh
             .into_iter()
             .filter(|name| is_open || valid.contains(name) || name.contains(['@', '+', '&', '%', '\\', '"']))
             .collect(),
-        time_machine: is_enabled(settings, TIME_MACHINE) && has_fruit(value("vfs objects")),
+        time_machine: is_enabled(settings, TIME_MACHINE) && extensions::has_module(settings, "fruit"),
+        recycle_bin: extensions::has_recycle_bin(settings),
+        extensions: extensions::file_system(settings),
     };
+    let changed = changed.chain(extensions::find_changes(settings, &config));
     let is_in_effect = is_loaded && !settings.contains_key(UNFINISHED);
     Some(ObservedShare { config, changed_settings: changed.collect(), is_in_effect })
 }
@@ -113,8 +119,4 @@ pub(super) fn is_enabled(settings: &Settings, name: &str) -> bool {
     settings
         .get(name)
         .is_some_and(|value| ["yes", "true", "on", "1"].contains(&value.to_lowercase().as_str()))
-}
-
-fn has_fruit(modules: &str) -> bool {
-    modules.split([' ', ',']).any(|module| module == "fruit")
 }

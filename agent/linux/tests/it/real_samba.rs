@@ -6,11 +6,15 @@ use std::process::{Child, Command, Stdio};
 use std::sync::Mutex;
 
 use hearth_backends::contract::shares::{self, ShareFixture, config, expect_connected, write};
-use hearth_backends::folders::FolderRef;
+use hearth_backends::folders::{FolderRef, share_path};
 use hearth_backends::{Folders, Shares};
 use hearth_linux::{LinuxFolders, Samba};
 
 use crate::private_host;
+
+mod extensions;
+mod owners;
+mod recycle_bin;
 
 struct Fixture {
     folders: LinuxFolders,
@@ -29,6 +33,25 @@ impl Fixture {
         folders.mount(&folder, "").await.unwrap();
         Self { folders, folder, clients: Mutex::default() }
     }
+
+    /// With the folders on a small disk of their own, which has extended attributes on every kernel.
+    async fn on_ext4() -> Self {
+        shell(
+            "truncate -s 32M /run/disk; mkfs.ext4 -qm 0 -I 256 /run/disk; mkdir /run/data; mount -o loop /run/disk /run/data",
+        );
+        Self::new().await
+    }
+
+    /// The mount that containers get.
+    fn app_path(&self) -> String {
+        self.folders.mount_path(&self.folder, "")
+    }
+
+    /// Runs a script in the folder, as an app with this user ID.
+    fn app(&self, user: u32, script: &str) -> String {
+        let path = self.app_path();
+        shell(&format!("cd {path}; setpriv --reuid {user} --regid {user} --clear-groups sh -ec '{script}'"))
+    }
 }
 
 fn shell(script: &str) -> String {
@@ -43,13 +66,21 @@ fn smbclient(user: &str, commands: &str) -> String {
     shell(&format!("smbclient //127.0.0.1/media -U {user}%pw -c '{commands}' || true"))
 }
 
+/// Runs commands that must succeed, as Anna.
+#[track_caller]
+fn anna(commands: &str) -> String {
+    let output = smbclient("anna", commands);
+    assert!(!output.contains("NT_STATUS"), "{commands}: {output}");
+    output
+}
+
 impl ShareFixture for Fixture {
     fn shares(&self) -> &dyn Shares {
         &Samba
     }
 
     fn path(&self) -> String {
-        self.folders.mount_path(&self.folder, "")
+        share_path(&self.app_path())
     }
 
     fn connect(&self, share: &str, user: &str) -> Option<bool> {
@@ -84,6 +115,10 @@ impl ShareFixture for Fixture {
         shell(&format!("printf '[{}]\\npath = /srv\\n' >>/etc/samba/smb.conf", name.to_uppercase()));
     }
 
+    fn add_guest_share(&self, name: &str) {
+        shell(&format!("printf '[{name}]\\npath = /srv\\nguest ok = yes\\n' >>/etc/samba/smb.conf"));
+    }
+
     fn set_running(&self, is_running: bool) {
         shell(if is_running { "host-service start smbd" } else { "host-service stop smbd" });
     }
@@ -103,9 +138,7 @@ async fn people_reach_files_of_apps_and_nothing_else() {
     }
     let fixture = Fixture::new().await;
     let path = fixture.path();
-    let app = |script: &str| {
-        shell(&format!("cd {path}; setpriv --reuid 911 --regid 911 --clear-groups sh -ec '{script}'"))
-    };
+    let app = |script: &str| fixture.app(911, script);
     write(&fixture, "media", config(&fixture, &["ben"], &["anna"])).await;
     app(
         "mkdir -m 700 closed; echo app >closed/old; chmod 600 closed/old; ln -s /etc etc; ln -s /etc/passwd link",
@@ -129,6 +162,33 @@ async fn people_reach_files_of_apps_and_nothing_else() {
 
     fixture.folders.unmount(&fixture.folder, "").await.unwrap();
     assert_eq!(fixture.connect("media", "anna"), None);
+}
+
+#[tokio::test]
+async fn long_guest_share_added_by_hand_admits_strangers() {
+    if !private_host::enter(&["--smbd"]) {
+        return;
+    }
+    let fixture = Fixture::new().await;
+    let share = config(&fixture, &[], &["anna"]);
+    write(&fixture, "media", share.clone()).await;
+    assert_eq!(fixture.connect("media", "anna"), Some(true));
+    fixture.add_guest_share("visitors");
+    assert_eq!(fixture.connect("visitors", "stranger"), None);
+    assert!(Samba.read().await.unwrap().has_outdated_guest_rules);
+
+    write(&fixture, "media", share.clone()).await;
+    assert_eq!(["visitors", "media"].map(|share| fixture.connect(share, "stranger")), [Some(false), None]);
+    expect_connected(&fixture, "media", &["anna"]).await;
+
+    shell("sed -i '/^.visitors/,$d' /etc/samba/smb.conf");
+    assert!(Samba.read().await.unwrap().has_outdated_guest_rules);
+    write(&fixture, "media", share).await;
+    assert!(smbclient("stranger", "ls").contains("LOGON_FAILURE"));
+
+    Samba.remove("media", "uid").await.unwrap();
+    fixture.add_guest_share("visitors");
+    assert_eq!(fixture.connect("visitors", "stranger"), Some(false), "no share of Hearth is left");
 }
 
 #[tokio::test]

@@ -40,6 +40,7 @@ async fn mounts_subfolder_but_never_a_link(fixture: &dyn FolderFixture) {
     assert!(matches!(observed.state, FolderState::Present { is_protected: true, .. }), "{observed:?}");
     assert_eq!(observed.subfolders, BTreeSet::from(["movies".into()]));
     assert_eq!(observed.mounts, BTreeMap::from([("movies".into(), true)]));
+    assert!(observed.incomplete_mounts.is_empty() && !observed.needs_hand_over, "{observed:?}");
 
     fixture.replace_with_link(&format!("{}/movies", observed.path));
     let observed = inspect(folders, &media).await;

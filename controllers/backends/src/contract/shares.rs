@@ -2,6 +2,7 @@
 
 use std::collections::BTreeSet;
 
+use crate::folders::FileSystem;
 use crate::shares::{ObservedShare, ObservedShares, SambaState, ShareConfig};
 use crate::{BackendError, Shares};
 
@@ -9,7 +10,7 @@ use crate::{BackendError, Shares};
 pub trait ShareFixture: Sync {
     fn shares(&self) -> &dyn Shares;
 
-    /// The mount of a folder.
+    /// The mount of a folder for shares.
     fn path(&self) -> String;
 
     /// Connects and stays connected. Returns whether the user can write, or `None` if Samba refuses.
@@ -19,6 +20,8 @@ pub trait ShareFixture: Sync {
     fn edit_by_hand(&self, share: &str);
 
     fn add_foreign_share(&self, name: &str);
+
+    fn add_guest_share(&self, name: &str);
 
     fn set_running(&self, is_running: bool);
 }
@@ -32,6 +35,7 @@ pub async fn run_tests(fixture: &dyn ShareFixture) {
     leaves_foreign_shares_alone(fixture).await;
     rejects_lines_macros_and_groups(fixture).await;
     writes_while_samba_is_stopped(fixture).await;
+    reports_new_guest_share_until_next_write(fixture).await;
 }
 
 /// A share of the fixture's folder.
@@ -44,6 +48,8 @@ pub fn config(fixture: &dyn ShareFixture, read: &[&str], write: &[&str]) -> Shar
         read,
         write,
         time_machine: false,
+        recycle_bin: true,
+        extensions: Some(FileSystem::Full),
     }
 }
 
@@ -122,6 +128,14 @@ async fn rejects_lines_macros_and_groups(fixture: &dyn ShareFixture) {
         let written = fixture.shares().write(name, &share).await;
         assert!(matches!(written, Err(BackendError::Rejected(_))), "{name} {share:?}");
     }
+}
+
+async fn reports_new_guest_share_until_next_write(fixture: &dyn ShareFixture) {
+    assert!(!read(fixture).await.has_outdated_guest_rules);
+    fixture.add_guest_share("visitors");
+    assert!(read(fixture).await.has_outdated_guest_rules);
+    write(fixture, "media", config(fixture, &[], &[])).await;
+    assert!(!read(fixture).await.has_outdated_guest_rules);
 }
 
 async fn writes_while_samba_is_stopped(fixture: &dyn ShareFixture) {

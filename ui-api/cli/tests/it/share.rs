@@ -15,6 +15,7 @@ async fn share_changes_rights_of_named_people_only() {
     }
     for (line, exit) in [
         ("share media/movies --write anna,ben,carl", Exit::Done),
+        ("share media/movies --recycle-bin=false", Exit::Done),
         ("share media/movies --read ben --remove carl", Exit::Done),
         ("share media/movies --read ben --write ben", Exit::Usage),
         ("share media/movies --read bem", Exit::NotFound),
@@ -26,6 +27,7 @@ async fn share_changes_rights_of_named_people_only() {
         assert_eq!(output.exit, exit, "{line}: {output:?}");
     }
     server.until(&["events", "share/movies"], "write: anna; read: ben").await;
+    server.until(&["get", "share/movies", "-o", "yaml"], "recycleBin: false").await;
     server.until(&["get", "share/movies"], "smb://hearth.local/movies").await;
 
     server.until(&["get", "shares", "-n", "ben"], "smb://hearth.local/ben").await;

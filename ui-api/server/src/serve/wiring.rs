@@ -223,6 +223,13 @@ pub(super) fn finish_deletions(config: &Config) {
     });
 }
 
+/// Empties recycle bins in the background, unless the agent does.
+pub(super) fn start_share_upkeep(config: &Config) {
+    if !config.fake && config.agent.is_none() {
+        hearth_linux::shares::Upkeep::new(folder_mounts(config)).start();
+    }
+}
+
 /// The directory in which shared folders are mounted for containers.
 pub fn folder_mounts(config: &Config) -> PathBuf {
     Path::new("/run/hearth-folders").join(&config.name_prefix)

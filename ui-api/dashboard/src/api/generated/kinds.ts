@@ -2834,6 +2834,11 @@ export interface components {
                 /** @description Names of the Users who may read the files. */
                 read?: string[];
                 /**
+                 * @description Whether files that people delete are kept for 30 days, or until the disk is short of space. Defaults to true,
+                 *     except for Time Machine.
+                 */
+                recycleBin?: boolean | null;
+                /**
                  * @description Whether Macs may keep their Time Machine backups in it.
                  * @default false
                  */

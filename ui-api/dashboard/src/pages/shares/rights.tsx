@@ -22,6 +22,7 @@ export function Rights({ entry }: { entry: Entry }) {
   const people = [...new Set([...names.keys(), ...peopleOf(entry)])].sort();
   const unavailable = useConnectionReason();
   const backups = useAction((timeMachine: boolean) => changeShare(entry, () => ({ timeMachine })));
+  const bin = useAction((recycleBin: boolean) => changeShare(entry, () => ({ recycleBin })));
   return (
     <section>
       <h2>{texts.who}</h2>
@@ -35,6 +36,15 @@ export function Rights({ entry }: { entry: Entry }) {
           {people.length > 0 ? texts.rightsHint : texts.noPeople}{' '}
           {!isMember() && <a href={paths.people}>{texts.addPerson}</a>}
         </p>
+        {bin.error && <Failure title={texts.changeFailed} error={bin.error} />}
+        {entry.share && (
+          <Tick
+            label={texts.recycleBin}
+            hint={texts.recycleBinHint}
+            checked={entry.share.spec.recycleBin ?? !entry.share.spec.timeMachine}
+            onChange={bin.run}
+          />
+        )}
         {backups.error && <Failure title={texts.changeFailed} error={backups.error} />}
         {entry.share && (
           <Tick

@@ -39,6 +39,9 @@ export const shares = {
   noPeople: 'Nobody has an account yet. Everybody opens folders with their own name and password.',
   addPerson: 'Invite a person',
   changeFailed: 'The change was not saved',
+  recycleBin: 'Keep deleted files in a recycle bin',
+  recycleBinHint:
+    'Files deleted from a computer or a phone stay in “#recycle” for 30 days, or until the disk is nearly full. Everybody who may read this folder can see them.',
   timeMachine: 'Let Macs back up here with Time Machine',
   timeMachineHint:
     'Best in a folder of its own. Backups grow until the disk is full, unless you set a limit on the Mac.',

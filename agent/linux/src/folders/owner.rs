@@ -1,0 +1,65 @@
+//! Gives Hearth's own folders to the user that apps run as.
+//!
+//! An account of the machine with the same ID gains no way in, because only root may enter the parents and the mounts.
+
+use std::os::fd::{AsFd, BorrowedFd};
+
+use hearth_backends::BackendError;
+use hearth_backends::folders::APP_USER;
+use rustix::fs::{AtFlags, FileType, Gid, Mode, OFlags, Stat, Uid};
+use rustix::io::Errno;
+
+use crate::tree;
+use crate::volumes::directory::Directory;
+use crate::volumes::error::WriteResultExt;
+
+pub(super) fn needs_hand_over(folder: &Directory) -> Result<bool, BackendError> {
+    Ok(rustix::process::geteuid().is_root() && is_open_and_roots(&folder.stat()?))
+}
+
+/// The folder itself changes last, so that an interrupted walk is repeated.
+pub(super) fn hand_over(folder: &Directory) -> Result<(), BackendError> {
+    walk(folder.fd(), 0).map_write_error("change the owner of files in", folder.path())?;
+    give_to_apps(folder)
+}
+
+pub(super) fn give_to_apps(directory: &Directory) -> Result<(), BackendError> {
+    if !needs_hand_over(directory)? {
+        return Ok(());
+    }
+    change_owner(directory.fd()).map_write_error("change the owner of", directory.path())
+}
+
+fn walk(directory: BorrowedFd<'_>, depth: usize) -> Result<(), Errno> {
+    for entry in tree::list(directory)? {
+        // The file that is checked must be the one that is changed, whatever an app renames meanwhile.
+        let flags = OFlags::PATH | OFlags::NOFOLLOW | OFlags::CLOEXEC;
+        let file = match rustix::fs::openat(directory, entry.name(), flags, Mode::empty()) {
+            Err(Errno::NOENT) => continue,
+            other => other?,
+        };
+        if is_open_and_roots(&rustix::fs::fstat(&file)?) {
+            match change_owner(file.as_fd()) {
+                // An immutable file stays as it is.
+                Err(Errno::PERM) => {}
+                other => other?,
+            }
+        }
+        if let Some(inner) = entry.enter(directory, depth)? {
+            walk(inner.as_fd(), depth + 1)?;
+        }
+    }
+    Ok(())
+}
+
+/// What an app that runs as root keeps to itself must stay closed to the others.
+fn is_open_and_roots(stat: &Stat) -> bool {
+    let is_plain =
+        matches!(FileType::from_raw_mode(stat.st_mode), FileType::RegularFile | FileType::Directory);
+    is_plain && stat.st_uid == 0 && stat.st_mode & 0o006 == 0o006
+}
+
+fn change_owner(file: BorrowedFd<'_>) -> Result<(), Errno> {
+    let (user, group) = (Uid::from_raw(APP_USER), Gid::from_raw(APP_USER));
+    rustix::fs::chownat(file, "", Some(user), Some(group), AtFlags::EMPTY_PATH)
+}

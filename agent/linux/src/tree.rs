@@ -1,0 +1,57 @@
+//! Walks through directories that people and apps may change meanwhile. No link is followed and no mount is entered.
+
+use std::ffi::{CStr, CString};
+use std::os::fd::{AsFd, OwnedFd};
+
+use rustix::fs::{Dir, FileType, Mode, OFlags, ResolveFlags};
+use rustix::io::Errno;
+
+/// Each level holds a directory open, so a walk leaves out what lies deeper.
+pub(crate) const MAX_DEPTH: usize = 128;
+
+/// Opens a subdirectory. `None` if it is absent, a link, a file or a mount point.
+pub(crate) fn enter(parent: impl AsFd, name: impl rustix::path::Arg) -> Result<Option<OwnedFd>, Errno> {
+    let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
+    let resolve = ResolveFlags::NO_SYMLINKS | ResolveFlags::NO_XDEV | ResolveFlags::BENEATH;
+    match rustix::fs::openat2(parent, name, flags, Mode::empty(), resolve) {
+        Ok(directory) => Ok(Some(directory)),
+        Err(Errno::NOENT | Errno::NOTDIR | Errno::LOOP | Errno::XDEV) => Ok(None),
+        Err(errno) => Err(errno),
+    }
+}
+
+pub(crate) struct Entry {
+    name: CString,
+    /// Some file systems do not list the type.
+    may_be_directory: bool,
+}
+
+impl Entry {
+    pub(crate) fn name(&self) -> &CStr {
+        &self.name
+    }
+
+    /// Opens the entry if it is a directory that a walk at this depth may enter.
+    pub(crate) fn enter(&self, parent: impl AsFd, depth: usize) -> Result<Option<OwnedFd>, Errno> {
+        if self.may_be_directory && depth < MAX_DEPTH { enter(parent, self.name()) } else { Ok(None) }
+    }
+}
+
+/// All entries but `.` and `..`. A directory that was deleted meanwhile has none.
+pub(crate) fn list(directory: impl AsFd) -> Result<Vec<Entry>, Errno> {
+    let read = || -> Result<Vec<Entry>, Errno> {
+        let mut entries = Vec::new();
+        for entry in Dir::read_from(&directory)? {
+            let entry = entry?;
+            if ![c".", c".."].contains(&entry.file_name()) {
+                let may_be_directory = matches!(entry.file_type(), FileType::Directory | FileType::Unknown);
+                entries.push(Entry { name: entry.file_name().to_owned(), may_be_directory });
+            }
+        }
+        Ok(entries)
+    };
+    match read() {
+        Err(Errno::NOENT) => Ok(Vec::new()),
+        other => other,
+    }
+}
