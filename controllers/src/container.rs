@@ -13,7 +13,7 @@
 //!   completed job again, or removes a container before its replacement can be created.
 //! - **When it cannot continue** the status says what the container waits for. It is `NeedsYou` if a secret,
 //!   the data or the name is the problem, `Degraded` with the last log lines in a crash loop, and `Failed` if
-//!   the container did not become healthy in time or a job exited with an error.
+//!   the container did not become healthy or answer in time, or a job exited with an error or did not end in time.
 
 use std::sync::{Arc, OnceLock};
 
@@ -21,7 +21,7 @@ use async_trait::async_trait;
 use futures::stream::BoxStream;
 use hearth_backends::containers::HostInfo;
 use hearth_backends::{
-    BackendEvent, Containers, Events, FileSystems, Folders, Host, Images, Networks, Volumes,
+    BackendEvent, Containers, Events, FileSystems, Folders, Host, Images, Networks, Probes, Volumes,
 };
 use hearth_engine::Store;
 use hearth_engine::controller::{
@@ -45,6 +45,8 @@ mod user;
 mod limits;
 mod crashes;
 mod runs;
+mod readiness;
+mod deadlines;
 mod diff;
 mod sandbox;
 mod deviations;
@@ -66,6 +68,7 @@ pub struct ContainerController {
 #[derive(Clone)]
 pub struct ContainerBackends {
     pub containers: Arc<dyn Containers>,
+    pub probes: Arc<dyn Probes>,
     pub networks: Arc<dyn Networks>,
     pub images: Arc<dyn Images>,
     pub volumes: Arc<dyn Volumes>,

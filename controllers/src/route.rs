@@ -37,6 +37,7 @@ use crate::typed::TypedObjects;
 pub(crate) mod app_access;
 mod describe;
 mod listeners;
+mod proxy_start;
 mod splash;
 
 use describe::{describe, describe_change};
@@ -239,7 +240,9 @@ impl Controller for RouteController {
         observed: Result<&RouteObservation, &Unavailable>,
         outcome: &Outcome<RouteStep>,
     ) -> StatusReport<Route> {
-        report(desired, observed, outcome)
+        let mut report = report(desired, observed, outcome);
+        proxy_start::excuse(&mut report, desired, &self.store);
+        report
     }
 }
 

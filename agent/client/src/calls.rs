@@ -70,6 +70,14 @@ pub enum Read {
         name: String,
         id: String,
     },
+    /// Runs the health check that the container has. The server cannot name a command.
+    HealthCheck {
+        id: String,
+    },
+    IsListening {
+        id: String,
+        port: u16,
+    },
     Folder {
         folder: FolderRef,
         subfolders: BTreeSet<String>,

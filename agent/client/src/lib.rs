@@ -3,6 +3,7 @@
 
 pub mod approvals;
 mod backends;
+mod probes;
 pub mod calls;
 mod client;
 pub mod mirror;

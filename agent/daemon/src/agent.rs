@@ -3,7 +3,8 @@
 use std::sync::Arc;
 
 use hearth_backends::{
-    Accounts, Containers, FileSystems, Folders, Host, HostConfig, Names, Networks, Shares, Snapshots, Volumes,
+    Accounts, Containers, FileSystems, Folders, Host, HostConfig, Names, Networks, Probes, Shares, Snapshots,
+    Volumes,
 };
 use hearth_engine::Store;
 
@@ -38,6 +39,7 @@ impl Agent {
 #[derive(Clone)]
 pub struct Backends {
     pub containers: Arc<dyn Containers>,
+    pub probes: Arc<dyn Probes>,
     pub networks: Arc<dyn Networks>,
     pub names: Arc<dyn Names>,
     pub volumes: Arc<dyn Volumes>,
@@ -60,6 +62,7 @@ impl Backends {
         );
         Ok(Self {
             containers: docker.clone(),
+            probes: docker.clone(),
             networks: docker,
             names: Arc::new(hearth_avahi::Avahi::new(None)),
             volumes: volumes.clone(),
@@ -80,6 +83,7 @@ impl Backends {
     pub fn simulated<M>(machine: M) -> Self
     where
         M: Containers
+            + Probes
             + Networks
             + Names
             + Volumes
@@ -95,6 +99,7 @@ impl Backends {
         let machine = Arc::new(machine);
         Self {
             containers: machine.clone(),
+            probes: machine.clone(),
             networks: machine.clone(),
             names: machine.clone(),
             volumes: machine.clone(),

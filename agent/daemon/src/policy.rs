@@ -9,6 +9,7 @@ use crate::approvals::Approvals;
 mod accounts;
 mod folders;
 pub(crate) mod paths;
+pub(crate) mod probes;
 mod throttle;
 
 pub(crate) use throttle::Throttle;

@@ -15,6 +15,7 @@ use hearth_backends::BackendError;
 use crate::error::Call;
 use crate::images::ImageCache;
 use crate::networks::host_routes;
+use crate::probes::Checks;
 use crate::registry::PlatformDigests;
 use crate::transport::Transport;
 
@@ -37,6 +38,7 @@ pub struct Docker {
     pub(crate) image_cache: Arc<ImageCache>,
     pub(crate) platform_digests: Arc<PlatformDigests>,
     pub(crate) host_routes: host_routes::Source,
+    pub(crate) checks: Arc<Checks>,
 }
 
 impl Docker {
@@ -60,6 +62,7 @@ impl Docker {
             transport,
             image_cache: Arc::default(),
             platform_digests: Arc::default(),
+            checks: Arc::default(),
             host_routes: Arc::new(|| Box::pin(async { host_routes::read() })),
         })
     }

@@ -7,7 +7,7 @@
 //! - `transport`: one connection for each request, and the negotiation of the API version.
 //! - `error`: converts Docker's errors to `BackendError`.
 //! - `names`: validates names and image references.
-//! - `containers`, `networks`, `images`, `events`: one capability each.
+//! - `containers`, `networks`, `images`, `events`, `probes`: one capability each.
 //! - `registry`, [`https`]: ask registries for newer images.
 //! - [`system`]: Hearth's own images and the server's container.
 //!
@@ -22,6 +22,7 @@ mod containers;
 mod networks;
 mod images;
 mod events;
+mod probes;
 mod registry;
 pub mod https;
 pub mod system;

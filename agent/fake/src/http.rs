@@ -157,10 +157,12 @@ fn forward(state: &State, address: &str) -> HttpResponse {
     }
 }
 
-fn is_unresponsive(state: &State, container: &Container) -> bool {
+pub(crate) fn is_unresponsive(state: &State, container: &Container) -> bool {
     let is_affected = |name_or_tag: &str| state.matches_name(container, name_or_tag);
-    state
-        .behaviours
-        .iter()
-        .any(|(name_or_tag, behaviour)| *behaviour == Behaviour::Unresponsive && is_affected(name_or_tag))
+    let age = state.now.elapsed.saturating_sub(container.run.running_since);
+    state.behaviours.iter().any(|(name_or_tag, behaviour)| match behaviour {
+        Behaviour::Unresponsive => is_affected(name_or_tag),
+        Behaviour::ListensAfter { after } => age < *after && is_affected(name_or_tag),
+        _ => false,
+    })
 }

@@ -40,6 +40,7 @@ mod rewrites;
 mod images;
 mod families;
 mod events;
+mod probes;
 mod proxy;
 mod names;
 mod volumes;

@@ -35,6 +35,8 @@ pub enum Behaviour {
     },
     /// It runs but does not respond to requests.
     Unresponsive,
+    /// It does not respond, and its health check fails, until it has run this long.
+    ListensAfter { after: Duration },
 }
 
 /// Changes of containers.

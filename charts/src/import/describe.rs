@@ -72,6 +72,7 @@ pub(super) fn package(conversion: &Conversion<'_>, services: &Map, compose: &str
         access: catalogue.access,
         memory: format!("{}Mi", 256 * services.len()),
         health_deadline_seconds: Some(HEALTH_DEADLINE_SECONDS),
+        migration_deadline_seconds: None,
         permissions: conversion.permissions.clone(),
         questions,
         secrets: values.secrets.values().filter(|secret| used.contains(&secret.name)).cloned().collect(),

@@ -45,6 +45,10 @@ pub struct PackageSpec {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(range(min = 1, max = 86400))]
     pub health_deadline_seconds: Option<u32>,
+    /// How long a new version may take to migrate the data when it first starts, and how long a job may run, in seconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 2_592_000))]
+    pub migration_deadline_seconds: Option<u32>,
     /// What the app needs outside its sandbox.
     #[serde(default)]
     pub permissions: RequestedPermissions,

@@ -2,9 +2,10 @@
 
 use hearth_charts::import::most_likely_port;
 use hearth_engine::Object;
+use hearth_kinds::container::PortState;
 use hearth_kinds::route::{RouteMode, Splash};
 use hearth_kinds::{App, Container, Image, Power, Route};
-use hearth_meta::Summary;
+use hearth_meta::{Reason, Summary};
 
 use super::children::Children;
 use super::render::Rendering;
@@ -46,6 +47,12 @@ pub(super) fn declared_route(rendering: &Rendering<'_>, children: &Children) -> 
     let status = container.and_then(|container| container.status.as_ref());
     let is_running = status.is_some_and(|status| status.state.as_deref() == Some("running"));
     let is_served = children.routes.iter().any(|route| route.spec.mode == RouteMode::Upstream);
+    // A page that is requested now might arrive when the new container already answers, and close it again.
+    let is_being_replaced = status.is_some_and(|status| {
+        (status.common.summary, status.common.reason) == (Some(Summary::Progressing), Some(Reason::Applying))
+    });
+    let is_port_closed =
+        status.and_then(|status| status.port).is_some_and(|port| port.state == PortState::Closed);
     let is_reachable = match (rendering.app().spec.state, container.and_then(ResourceExt::summary)) {
         (Power::Stopped, _) => false,
         (Power::Running, Some(Summary::Ready)) => true,
@@ -56,7 +63,12 @@ pub(super) fn declared_route(rendering: &Rendering<'_>, children: &Children) -> 
             !container.is_some_and(is_crashing)
         }
         // An app that is served and still running stays reachable while its container waits for something.
-        (Power::Running, summary) => is_served && is_running && summary != Some(Summary::Failed),
+        (Power::Running, summary) => {
+            is_served
+                && (is_running || is_being_replaced)
+                && !is_port_closed
+                && summary != Some(Summary::Failed)
+        }
     };
     let mode = if is_reachable { RouteMode::Upstream } else { RouteMode::Splash };
     rendering.route(mode, waiting_page(rendering, children))

@@ -92,6 +92,7 @@ impl Source {
             subnet,
             granted_hosts: &[],
             closed_services: &[],
+            is_migrating: false,
             main_image: None,
             image_mounts: BTreeMap::new(),
         };
@@ -109,7 +110,8 @@ impl AppObservation {
 
     pub(super) fn render<'a>(&'a self, source: &'a Source) -> Rendering<'a> {
         let (granted_hosts, closed_services) = (&self.granted_hosts, &self.updates.closed_services);
-        Rendering { granted_hosts, closed_services, ..source.rendering(&self.children) }
+        let is_migrating = self.updates.journal.is_migrating();
+        Rendering { granted_hosts, closed_services, is_migrating, ..source.rendering(&self.children) }
     }
 
     /// The source that runs once a pending update has succeeded.

@@ -41,6 +41,8 @@ pub(super) struct Rendering<'a> {
     pub(super) granted_hosts: &'a [String],
     /// The services whose granted ports are not published yet.
     pub(super) closed_services: &'a [String],
+    /// Whether a new version starts for the first time, and may be migrating the data.
+    pub(super) is_migrating: bool,
     /// The Image of the main service, if it exists.
     pub(super) main_image: Option<&'a Image>,
     pub(super) image_mounts: ImageMounts,
@@ -246,12 +248,14 @@ pub(super) fn child_metadata(app: &Desired<App>, name: &str) -> ObjectMeta {
 }
 
 /// The fields that belong to a version of the app. Stopping and starting it creates no new revision, and neither
-/// do closed ports or another subnet.
+/// do closed ports, the port and time that Hearth waits for, or another subnet.
 pub(super) fn versioned_spec(container: &Object) -> serde_json::Value {
     let mut spec = container.spec().clone();
     if let Some(fields) = spec.as_object_mut() {
         fields.remove("power");
         fields.remove("portsClosed");
+        fields.remove("readinessPort");
+        fields.remove("migrationDeadlineSeconds");
         let networks = fields.get_mut("networks").and_then(|networks| networks.as_array_mut());
         for network in networks.into_iter().flatten().filter_map(|network| network.as_object_mut()) {
             network.remove("address");

@@ -18,6 +18,7 @@ use hearth_kinds::fields::{Label, Limits, SecretKeyRef};
 use hearth_kinds::network::Subnet;
 use hearth_kinds::{App, Container, ContainerSpec};
 
+use super::address::MainPort;
 use super::render::Rendering;
 
 /// Docker's defaults for health checks.
@@ -70,6 +71,11 @@ pub(super) fn container(rendering: &Rendering<'_>, service: &Service, pin: Strin
         init: service.init.unwrap_or(false),
         hostname: service.hostname.clone(),
         health_deadline_seconds: app.spec.health_deadline_seconds,
+        migration_deadline_seconds: app
+            .spec
+            .migration_deadline_seconds
+            .filter(|_| service.job || rendering.is_migrating),
+        readiness_port: readiness_port(rendering, service),
         drift_policy: app.spec.drift_policy,
         ..ContainerSpec::default()
     };
@@ -86,6 +92,12 @@ pub(super) fn ignored_settings(service: &Service) -> Vec<String> {
         }
         _ => Vec::new(),
     }
+}
+
+/// The port that the app's address leads to.
+fn readiness_port(rendering: &Rendering<'_>, service: &Service) -> Option<i32> {
+    let MainPort::Known(port) = rendering.main_port() else { return None };
+    (rendering.has_route() && !service.job && rendering.main()?.name == service.name).then_some(port)
 }
 
 /// The proxy calls the main service at an address that no other container can get.

@@ -33,6 +33,8 @@ pub(super) fn job_hash(spec: &ContainerSpec) -> String {
         depends_on: Vec::new(),
         drift_policy: DriftPolicy::Enforce,
         health_deadline_seconds: 0,
+        migration_deadline_seconds: None,
+        readiness_port: None,
         networks: Vec::new(),
         ports_closed: false,
         ..spec.clone()

@@ -19,6 +19,7 @@ use super::ContainerController;
 use super::crashes::{CrashHistory, crash_history};
 use super::grants::ResolvedGrants;
 use super::mounted_files::{Blocker, MountedFilesState};
+use super::readiness::Readiness;
 use super::runs::may_complete;
 use super::user::UserProblem;
 use crate::app::Journal;
@@ -63,6 +64,7 @@ pub struct ContainerObservation {
     pub(super) user_problem: Option<UserProblem>,
     pub(super) host: HostInfo,
     pub(super) crashes: CrashHistory,
+    pub(super) readiness: Readiness,
     /// How the last run ended; only for containers that may complete.
     pub(super) last_run: Option<LastRun>,
     /// For a container that may complete and whose status does not say that it did: its entry in the instance folder.
@@ -126,6 +128,8 @@ impl ContainerController {
         // The container of an earlier object with this name mounts its files from the same place.
         let exists =
             matches!(ownership, Ownership::Current | Ownership::Previous) || !renamed_containers.is_empty();
+        let probed = container.as_mut().filter(|_| ownership == Ownership::Current);
+        let readiness = self.observe_readiness(desired, probed).await?;
         let own_container = container.as_ref().filter(|_| ownership == Ownership::Current);
         let has_image =
             own_container.zip(image.as_ref()).is_some_and(|(own, image)| own.image_id == image.id);
@@ -133,7 +137,9 @@ impl ContainerController {
             let message = "Its data belongs to another version of the app";
             volumes.values_mut().for_each(|volume| *volume = Err(message.to_owned()));
         }
-        let crashes = own_container.map(|container| crash_history(desired, container)).unwrap_or_default();
+        let mut crashes =
+            own_container.map(|container| crash_history(desired, container)).unwrap_or_default();
+        crashes.is_recovering &= readiness.awaited_port().is_none();
         Ok(ContainerObservation {
             last_run: self.last_run(desired, own_container).await?,
             replaced_mounts: self.find_replaced_mounts(own_container).await,
@@ -154,6 +160,7 @@ impl ContainerController {
             hidden_variables,
             renamed_containers,
             crashes,
+            readiness,
             recorded_completion: self.recorded_completion(desired, own_container).await?,
             container,
         })

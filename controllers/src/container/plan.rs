@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hearth_backends::containers::{Health, ObservedContainer};
+use hearth_backends::containers::ObservedContainer;
 use hearth_engine::controller::{DEFAULT_STEP_TIMEOUT, Desired, Plan, Step, Wait};
 use hearth_kinds::container::{ContainerType, DependencyCondition};
 use hearth_kinds::{Container, Power, SYSTEM};
@@ -11,6 +11,7 @@ use hearth_meta::{ObjectRef, Reason, SignedDuration, Timestamp};
 
 use super::act::{allowed_grace, grace};
 use super::crashes::STABLE_AFTER;
+use super::deadlines::{probe_again, wait_for_job, wait_for_service};
 use super::diff;
 use super::mounts::replaced_mounts;
 use super::observe::{ContainerObservation, UnmetDependency};
@@ -49,6 +50,10 @@ pub enum ContainerAction {
 /// Until then the finalizer stays.
 pub(super) fn plan(desired: &Desired<Container>, observed: &ContainerObservation) -> Plan<ContainerAction> {
     let plan = plan_container(desired, observed);
+    let plan = match &observed.container {
+        Some(container) if observed.readiness.needs_probe => probe_again(plan, desired, container),
+        _ => plan,
+    };
     // Creating the container replaces the leftover files.
     let replaces_files =
         plan.steps.first() == Some(&ContainerAction::Create) && !desired.object.spec.files.is_empty();
@@ -176,7 +181,12 @@ fn plan_running(
         "running" | "restarting" if observed.crashes.looping_since.is_some() => {
             wait_for_crash_loop(desired, observed, container)
         }
-        "running" => wait_for_health(desired, container),
+        "running" if desired.object.spec.r#type == ContainerType::Job => {
+            wait_for_job(desired, container, || {
+                wait_for_requirements(desired, observed).unwrap_or_else(|| stop_and_remove(container))
+            })
+        }
+        "running" => wait_for_health(desired, observed, container),
         // Docker restarts it, so Hearth must not.
         "restarting" => Plan::wait(Wait::new(Reason::Restarting, restart_message(container))),
         "exited" if desired.object.spec.r#type == ContainerType::Job => {
@@ -278,46 +288,22 @@ fn plan_networks(
     })
 }
 
-fn wait_for_health(desired: &Desired<Container>, container: &ObservedContainer) -> Plan<ContainerAction> {
-    let was_healthy = desired.object.status.as_ref().is_some_and(|status| {
-        status.waiting_since.is_none() && matches!(status.health.as_deref(), Some("healthy" | "unhealthy"))
-    });
-    match container.state.health {
-        // Without a health check, a restarted container counts as running only after a while.
-        None if container.state.restarts > 0 && stable_at(container).is_some_and(|at| desired.now < at) => {
-            let until = stable_at(container).unwrap_or(desired.now);
-            Plan::wait(Wait::new(Reason::Restarting, restart_message(container)).until(until))
-        }
-        None | Some(Health::Healthy) => Plan::nothing(),
-        Some(Health::Unhealthy) if was_healthy => {
-            // Docker does not restart unhealthy containers, and neither does Hearth: it may be busy.
-            Plan::wait(Wait::new(Reason::HealthCheckFailing, "The health check is failing"))
-        }
-        Some(Health::Starting | Health::Unhealthy) => {
-            let deadline = health_deadline(desired);
-            if desired.now >= deadline {
-                // The container keeps running and may still become healthy.
-                let seconds = desired.object.spec.health_deadline_seconds;
-                let message = format!("The container is not healthy after {seconds} s");
-                return Plan::wait(Wait::new(Reason::HealthDeadlineExceeded, message));
-            }
-            Plan::wait(Wait::new(Reason::Starting, "Waiting for the health check to pass").until(deadline))
-        }
+fn wait_for_health(
+    desired: &Desired<Container>,
+    observed: &ContainerObservation,
+    container: &ObservedContainer,
+) -> Plan<ContainerAction> {
+    // Without a health check, a restarted container counts as running only after a while.
+    let is_on_trial = container.state.health.is_none() && container.state.restarts > 0;
+    match stable_at(container).filter(|at| is_on_trial && desired.now < *at) {
+        Some(until) => Plan::wait(Wait::new(Reason::Restarting, restart_message(container)).until(until)),
+        None => wait_for_service(desired, &observed.readiness, container),
     }
 }
 
 /// When a restarted container starts to count as running.
 fn stable_at(container: &ObservedContainer) -> Option<Timestamp> {
     container.state.started_at?.saturating_add(STABLE_AFTER).ok()
-}
-
-/// The deadline counts from `waitingSince` in the status, so that a restart of the server does not extend it.
-fn health_deadline(desired: &Desired<Container>) -> Timestamp {
-    let status = desired.object.status.as_ref();
-    let waiting_since = status.and_then(|status| status.waiting_since.as_ref());
-    let timeout = SignedDuration::from_secs(desired.object.spec.health_deadline_seconds);
-    let since = waiting_since.map_or(desired.now, |time| time.0);
-    since.saturating_add(timeout).unwrap_or(Timestamp::MAX)
 }
 
 /// Waits for the first requirement that is not met before the container can be created or started; `None` if

@@ -4,18 +4,14 @@ use hearth_backends::containers::{Health, ObservedContainer};
 use hearth_engine::controller::{Desired, Outcome, StatusReport, Unavailable};
 use hearth_kinds::container::{Address, ContainerType, CrashLoop, NetworkLink};
 use hearth_kinds::{Container, ContainerStatus, Power};
-use hearth_meta::{CommonStatus, Condition, ConditionStatus, Reason, SignedDuration, Summary, Time};
+use hearth_meta::{CommonStatus, Condition, ConditionStatus, Reason, Summary, Time};
 
 use super::ContainerStep;
 use super::observe::ContainerObservation;
 use super::runs::{RunResult, may_complete, run_result};
 use super::{deviations, diff, limits};
 use crate::database::find_database;
-use crate::database::migration::is_migration;
 use crate::naming::Ownership;
-
-/// A job that runs longer may be a service that was declared with `restart: "no"`.
-const LONG_JOB: SignedDuration = SignedDuration::from_secs(600);
 
 pub(super) fn report(
     desired: &Desired<Container>,
@@ -44,6 +40,8 @@ pub(super) fn report(
         },
         last_run: observed.last_run.clone(),
         baseline: before.baseline.clone(),
+        early_check: observed.readiness.early_check.clone(),
+        port: observed.readiness.port,
         ..observed_status(desired, container, observed)
     };
     status.waiting_since = waiting_since(desired, &before, outcome);
@@ -96,6 +94,7 @@ fn observed_status(
             .into_iter()
             .chain(missing_secret(observed))
             .chain(deviations::warnings(desired, observed))
+            .chain(observed.readiness.warning(desired))
             .collect(),
         ..ContainerStatus::default()
     }
@@ -163,21 +162,12 @@ fn refine_summary(
         return;
     }
     let spec = &desired.object.spec;
-    let is_active_job = spec.r#type == ContainerType::Job && spec.power == Power::Running;
     match (outcome, common.reason) {
         (
             Outcome::Waiting(_),
             Some(Reason::HealthCheckFailing | Reason::Restarting | Reason::CrashLoopBackOff),
         ) => common.summary = Some(Summary::Degraded),
         (Outcome::Waiting(_), Some(Reason::HealthDeadlineExceeded)) => common.summary = Some(Summary::Failed),
-        // A running job is as declared, but it has not completed.
-        (Outcome::InSync, _)
-            if is_active_job && container.is_some_and(|container| container.state.running) =>
-        {
-            common.summary = Some(Summary::Progressing);
-            common.reason = Some(Reason::Starting);
-            common.message = Some(running_job_message(desired, container));
-        }
         // Nobody wrote that it is a job.
         (Outcome::InSync, Some(Reason::Completed)) if spec.r#type == ContainerType::Service => {
             common.message = Some(
@@ -194,14 +184,6 @@ fn refine_summary(
         let message = common.message.take().map(|message| format!("{message}. ")).unwrap_or_default();
         common.message = Some(format!("{message}It was killed because it used too much memory"));
     }
-}
-
-fn running_job_message(desired: &Desired<Container>, container: Option<&ObservedContainer>) -> String {
-    let started_at = container.and_then(|container| container.state.started_at).unwrap_or(desired.now);
-    if desired.now.duration_since(started_at) < LONG_JOB || is_migration(&desired.object.spec) {
-        return "The job is running".into();
-    }
-    "The job is still running; if it never ends, it is a service: set `restart: unless-stopped`".into()
 }
 
 fn conditions(status: &ContainerStatus, container: Option<&ObservedContainer>) -> Vec<Condition> {

@@ -128,6 +128,7 @@ pub(super) fn observed() -> ContainerObservation {
         user_problem: None,
         host: Default::default(),
         crashes: CrashHistory::default(),
+        readiness: Default::default(),
         last_run: None,
         recorded_completion: None,
     }
@@ -448,6 +449,10 @@ fn waits_for_health_check_until_deadline() {
     let mut late = status("starting", Some(Timestamp::UNIX_EPOCH));
     late.now = Timestamp::from_second(61).unwrap();
     assert_eq!(waits(&late, Health::Starting), Some(Reason::HealthDeadlineExceeded));
+    // A check that is slow, or that Hearth cannot run ahead of Docker, still gets its turn.
+    let mut unchecked = unwell(Health::Starting);
+    unchecked.readiness.is_unchecked = true;
+    assert_eq!(plan(&late, &unchecked).wait.map(|wait| wait.reason), Some(Reason::Starting));
 }
 
 #[test]

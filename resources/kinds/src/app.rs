@@ -102,6 +102,11 @@ pub struct AppSpec {
     #[serde(default = "default_health_deadline")]
     #[schemars(range(min = 1, max = 86400))]
     pub health_deadline_seconds: i64,
+    /// How long a migration may take, in seconds: the first start of a new version, and each job. By default a new version
+    /// has `healthDeadlineSeconds`, and a job has six hours.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 2_592_000))]
+    pub migration_deadline_seconds: Option<i64>,
     /// Classes of the data directories. One that is not listed has the class that its package gives it, or else State.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub data: Vec<AppData>,

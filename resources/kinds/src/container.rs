@@ -7,11 +7,13 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 mod mounted_file;
+mod readiness;
 mod rules;
 mod runtime_options;
 mod status;
 
 pub use mounted_file::{AppFile, MountedFile};
+pub use readiness::{EarlyCheck, PortState, PortStatus};
 pub use rules::is_reserved;
 pub(crate) use rules::validate;
 pub(crate) use runtime_options::default;
@@ -133,6 +135,15 @@ pub struct ContainerSpec {
     #[serde(default = "default_health_deadline")]
     #[schemars(range(min = 1, max = 86400))]
     pub health_deadline_seconds: i64,
+    /// How long a job may run, in seconds; six hours by default. A service may take this long to become healthy, and an App
+    /// sets it for a service only during an update.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 2_592_000))]
+    pub migration_deadline_seconds: Option<i64>,
+    /// TCP port that has to accept a connection before a service without a health check is ready.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 65535))]
+    pub readiness_port: Option<i32>,
     /// What happens when the container is changed outside Hearth.
     #[serde(default)]
     pub drift_policy: DriftPolicy,

@@ -36,6 +36,7 @@ mod pause;
 mod orphans;
 mod crash_loops;
 mod jobs;
+mod readiness;
 mod manifests;
 mod imported;
 mod sandbox;

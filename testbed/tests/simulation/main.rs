@@ -4,6 +4,7 @@
 //! - `settling`, `crash`, `faults`: objects become ready and stay so, whatever crashes and fails.
 //! - `app_changes`, `edits`: every field of an app is changed, also to invalid values, in any order.
 //! - `updates`: updates and rollbacks lose no data, whatever interrupts them.
+//! - `readiness`: an app is ready when it works, and what has a deadline.
 //! - `initial_states`, `restored_store`: the server starts with any combination of store and machine.
 //! - `mounted_files`, `replaced_resources`, `jobs`, `people`: single guarantees. `budgets`, `overload`: the cost of
 //!   changes.
@@ -38,6 +39,7 @@ mod mounted_files;
 mod nightly;
 mod overload;
 mod people;
+mod readiness;
 mod replaced_resources;
 mod restored_store;
 mod schedule;

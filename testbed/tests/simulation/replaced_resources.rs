@@ -39,6 +39,7 @@ fn container_controller(simulation: &Simulation) -> ContainerController {
     let machine = Arc::new(simulation.machine.clone());
     let backends = ContainerBackends {
         containers: machine.clone(),
+        probes: machine.clone(),
         networks: machine.clone(),
         images: machine.clone(),
         volumes: machine.clone(),

@@ -1,5 +1,5 @@
 /** What an admin does with apps, against a real server over a simulated machine. */
-import { expect, test } from './browser';
+import { expect, test, tile } from './browser';
 import { webApp } from './server';
 
 const COMPOSE = `services:\n  notes:\n    image: joplin/server:3\n    ports: ["22300:22300"]\n    environment: { TOKEN: "\${TOKEN}" }\n`;
@@ -79,6 +79,24 @@ test('a restart stops the app and starts it again', async ({ ownHome }) => {
   await page.getByRole('button', { name: 'Restart Notes' }).click();
   await expect(page.getByRole('dialog')).toBeHidden();
   await expect.poll(status).toMatchObject({ state: 'running', startedAt: expect.not.stringContaining(startedAt) });
+});
+
+test('an app that failed to start is tried again from its tile', async ({ ownHome }) => {
+  const compose = 'services: { web: { image: "example/notes:1", expose: ["80"] } }';
+  const spec = { compose, healthDeadlineSeconds: 1 };
+  const manifests = JSON.stringify({ apiVersion: 'hearth.dev/v1', kind: 'App', metadata: { name: 'notes' }, spec });
+  const machine = { behaviours: { 'example/notes:1': 'Unresponsive' } };
+  const { page, server } = await ownHome({ manifests, machine, ready: [] });
+  const status = async () => JSON.parse(await server.cli('get', 'container', 'notes-web', '-o', 'json')).status;
+  await expect(tile(page, 'Notes')).toContainText(/takes too long to start/i);
+  const { startedAt } = await status();
+
+  await page.getByRole('button', { name: 'More for Notes' }).click();
+  await page.getByRole('menuitem', { name: 'Restart' }).click();
+  await page.getByRole('button', { name: 'Restart Notes' }).click();
+  await expect.poll(status).toMatchObject({ state: 'running', startedAt: expect.not.stringContaining(startedAt) });
+  await server.editMachine((machine) => Object.assign(machine, { behaviours: {} }));
+  await expect(tile(page, 'Notes').getByRole('link')).toHaveAttribute('target', '_blank');
 });
 
 test('two people change the same app, and nothing is lost', async ({ page, home }) => {

@@ -124,6 +124,7 @@ impl ScheduledBackends {
             file_systems: Arc::new(machine.clone()),
             folders: Arc::new(machine.clone()),
             host: Arc::new(machine.clone()),
+            probes: Arc::new(machine.clone()),
             host_config: Some(Arc::new(machine.clone())),
             names: Arc::new(machine.clone()),
         }

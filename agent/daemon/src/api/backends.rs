@@ -14,7 +14,7 @@ use serde::Serialize;
 
 use super::{ApiError, Reply};
 use crate::gate::proxy;
-use crate::policy::paths;
+use crate::policy::{paths, probes};
 use crate::{Agent, Backends};
 
 pub(super) fn routes() -> Router<Arc<Agent>> {
@@ -62,6 +62,8 @@ async fn read(State(agent): State<Arc<Agent>>, Json(call): Json<Read>) -> Result
             Some(container) if container.id == id => reply(file_systems.replaced_mounts(&container).await),
             _ => Err(BackendError::Unavailable(format!("container {name} was removed meanwhile")).into()),
         },
+        Read::HealthCheck { id } => reply(probes::run_health_check(&agent, &id).await),
+        Read::IsListening { id, port } => reply(probes::is_listening(&agent, &id, port).await),
         Read::Folder { folder, subfolders } => reply(folders.inspect(&folder, &subfolders).await),
         Read::DiskUsage => reply(hearth_linux::disk_usage::measure(&agent.config.data_dir).await),
         Read::Shares => reply(shares.read().await),

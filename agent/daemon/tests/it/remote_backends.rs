@@ -11,17 +11,22 @@ use std::time::Duration;
 use futures::{StreamExt, stream};
 use hearth_agent::{Agent, Backends, Config, api, socket};
 use hearth_agent_client::approvals::{APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange};
-use hearth_agent_client::calls::{CHANGE_PATH, Change, NewDataDir};
+use hearth_agent_client::calls::{CHANGE_PATH, Change, NewDataDir, READ_PATH};
 use hearth_agent_client::mirror::messages::{ADOPT, PRUNE};
 use hearth_agent_client::{Client, MAX_BODY_BYTES, is_agent_away};
 use hearth_backends::archive::{Archive, empty_directory};
+use hearth_backends::containers::{ImageDefaults, NewContainer, ObservedContainer};
 use hearth_backends::contract::host::HostFixture;
 use hearth_backends::host::Listener;
+use hearth_backends::probes::CheckResult;
 use hearth_backends::volumes::{DataDir, DataDirState};
-use hearth_backends::{BackendError, FileSystems, Host, Volumes, contract};
+use hearth_backends::{BackendError, Containers, FileSystems, Host, Images, Probes, Volumes, contract};
+use hearth_controllers::Naming;
 use hearth_engine::SystemClock;
 use hearth_fake::{Latency, Machine, Op};
+use hearth_kinds::container::HealthCheck;
 use hearth_kinds::permissions::Protocol;
+use hearth_meta::labels;
 use serde_json::json;
 use tempfile::TempDir;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
@@ -119,6 +124,37 @@ async fn refuses_other_paths_of_the_host() {
     assert!(matches!(client.read_package("/etc/ssh").await, Err(BackendError::Rejected(_))));
     assert!(matches!(client.find_devices("/root/*").await, Err(BackendError::Rejected(_))));
     assert!(matches!(client.space("/root").await, Err(BackendError::Rejected(_))));
+}
+
+#[tokio::test]
+async fn probes_only_containers_of_the_server() {
+    let folder = TempDir::new().unwrap();
+    let Served { client, machine } = serve(folder.path(), None).await;
+    let check = HealthCheck { test: vec!["CMD".into(), "check".into()], ..HealthCheck::disabled() };
+    let defaults =
+        ImageDefaults { command: vec!["run".into()], health_check: Some(check), ..Default::default() };
+    machine.add_image("web:1", defaults, [].into()).unwrap();
+    let image = Images::inspect(&machine, "web:1").await.unwrap().unwrap();
+    let run = async |name: &str, label: &str| {
+        let labels = [(label.to_owned(), MARKER.to_owned())].into();
+        let new = NewContainer { labels, ..NewContainer::new(name, &image.id, "web:1") };
+        Containers::start(&machine, &Containers::create(&machine, &new).await.unwrap()).await.unwrap();
+        Containers::inspect(&machine, name).await.unwrap().unwrap()
+    };
+    let naming = Naming::new(&Config::in_folder(folder.path()).name_prefix);
+    let own = run(&naming.backend_name("household", "notes-web"), labels::UID).await;
+    assert_eq!(client.run_health_check(&own).await, Ok(CheckResult::Passed));
+    assert_eq!(client.is_listening(&own, 80).await, Ok(true));
+
+    let unlabelled = run(&naming.backend_name("household", "other"), "other").await;
+    for foreign in [unlabelled, run("backup", labels::UID).await] {
+        // What the server says about a container does not count.
+        let forged = ObservedContainer { id: foreign.id, ..own.clone() };
+        assert!(matches!(client.run_health_check(&forged).await, Err(BackendError::Rejected(_))));
+        assert!(matches!(client.is_listening(&forged, 80).await, Err(BackendError::Rejected(_))));
+    }
+    let with_command = json!({ "HealthCheck": { "id": own.id, "command": ["true"] } });
+    assert!(client.post::<_, CheckResult>(READ_PATH, &with_command).await.is_err());
 }
 
 fn padded_archive(mebibytes: usize) -> Archive {

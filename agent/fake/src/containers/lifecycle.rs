@@ -327,15 +327,11 @@ fn run_health_check(state: &mut State, name: &str) {
     let behaviour = behaviour_of(state, container);
     let now = state.now.elapsed;
     let Some(container) = state.containers.get_mut(name) else { return };
+    container.run.next_health_check = None;
+    let Some((passes, output)) = test_health(container, behaviour.as_ref(), now) else { return };
+    let Some(check) = container.settings.health.as_ref() else { return };
     let run = &mut container.run;
-    run.next_health_check = None;
-    let Some(check) = container.settings.health.as_ref().and_then(enabled_check) else { return };
     let age = now.saturating_sub(run.running_since);
-    let (passes, output) = match behaviour {
-        Some(Behaviour::Unhealthy) => (false, "connection refused".to_owned()),
-        Some(Behaviour::HealthyAfter { after }) => (age >= after, "connection refused".to_owned()),
-        _ => run_health_test(&check.test, &container.settings),
-    };
     run.health_output = if passes { String::new() } else { output };
     let before = run.health;
     if passes {
@@ -349,7 +345,7 @@ fn run_health_check(state: &mut State, name: &str) {
             run.health = HealthStatus::Unhealthy;
         }
         let may_still_change = run.health != HealthStatus::Unhealthy
-            || matches!(behaviour, Some(Behaviour::HealthyAfter { .. }));
+            || matches!(behaviour, Some(Behaviour::HealthyAfter { .. } | Behaviour::ListensAfter { .. }));
         run.next_health_check = may_still_change.then(|| now + interval_of(check));
     }
     let word = match run.health {
@@ -359,6 +355,23 @@ fn run_health_check(state: &mut State, name: &str) {
     if run.health != before {
         emit(state, name, &format!("health_status: {word}"));
     }
+}
+
+/// Whether the health check passes now, and what it prints; `None` without a check.
+pub(crate) fn test_health(
+    container: &Container,
+    behaviour: Option<&Behaviour>,
+    now: Duration,
+) -> Option<(bool, String)> {
+    let check = container.settings.health.as_ref().and_then(enabled_check)?;
+    let age = now.saturating_sub(container.run.running_since);
+    Some(match behaviour {
+        Some(Behaviour::Unhealthy) => (false, "connection refused".to_owned()),
+        Some(Behaviour::HealthyAfter { after } | Behaviour::ListensAfter { after }) => {
+            (age >= *after, "connection refused".to_owned())
+        }
+        _ => run_health_test(&check.test, &container.settings),
+    })
 }
 
 /// Schedules a health check of a running container after its behaviour has changed.
@@ -372,7 +385,7 @@ pub(crate) fn schedule_health_check(state: &mut State, name: &str) {
     }
 }
 
-fn behaviour_of(state: &State, container: &Container) -> Option<Behaviour> {
+pub(crate) fn behaviour_of(state: &State, container: &Container) -> Option<Behaviour> {
     let mut overrides =
         state.behaviours.iter().filter(|(name_or_tag, _)| state.matches_name(container, name_or_tag));
     // Behaviour defined for the name takes precedence over that of the image.

@@ -6,7 +6,7 @@ use hearth_backends::images::ObservedImage;
 use hearth_charts::admit::Service;
 use hearth_engine::controller::{Plan, Wait};
 use hearth_kinds::app::UpdateHazard;
-use hearth_kinds::{Container, ContainerSpec, Power};
+use hearth_kinds::{Container, ContainerSpec, ContainerStatus, Power};
 use hearth_meta::{Reason, Summary};
 
 use super::data::only_state;
@@ -64,17 +64,20 @@ fn run_job(
     let mut objects = target.volumes();
     objects.retain(|volume| spec.mounts.iter().any(|mount| mount.volume == volume.name()));
     // First, because its image decides how a new data directory is created.
+    let spec =
+        ContainerSpec { migration_deadline_seconds: target.app().spec.migration_deadline_seconds, ..spec };
     objects.insert(0, target.child(Container::new(&name, spec), None));
     let steps = apply_changed(&objects, children);
     let Some(job) = children.container(&name).filter(|_| steps.is_empty()) else {
         return Work::Pending(Plan::steps(steps));
     };
+    let has_failed = |status: &ContainerStatus| status.common.reason == Some(Reason::JobFailed);
     match job.current_status().filter(|_| !job.is_terminating()) {
         Some(status) if status.completed_at.is_some() => Work::Done,
-        Some(status) if status.common.reason == Some(Reason::JobFailed) => {
+        Some(status) if has_failed(status) && status.state.as_deref() != Some("running") => {
             failure(service, migration::describe_failure(status.exit_code))
         }
-        Some(status) if status.common.summary == Some(Summary::NeedsYou) => {
+        Some(status) if has_failed(status) || status.common.summary == Some(Summary::NeedsYou) => {
             failure(service, status.common.message.as_deref().unwrap_or_default())
         }
         _ => {

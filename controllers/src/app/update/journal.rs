@@ -195,6 +195,11 @@ impl Journal {
         self.transaction.as_ref().is_some_and(|it| it.closed_at.is_some() && it.stage.ending().is_none())
     }
 
+    /// Whether a new version starts for the first time.
+    pub(in crate::app) fn is_migrating(&self) -> bool {
+        self.transaction.as_ref().is_some_and(|it| it.stage == Stage::Starting && !it.is_rollback())
+    }
+
     /// Adjusts the hold to an edit of the spec.
     pub(super) fn follow_edit(&mut self, declared: &Version, sources: &mut Sources) {
         let (Some(hold), Some(current)) = (&mut self.hold, &mut self.current) else { return };

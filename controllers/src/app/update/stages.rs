@@ -9,7 +9,7 @@ use hearth_meta::{Reason, Summary, Timestamp};
 
 use super::data::{FAILED, restored_paths, state_paths};
 use super::databases::{hazards, migrate};
-use super::health::{Health, final_deadline, is_suspended, judge};
+use super::health::{Health, final_deadline, is_any_working, is_suspended, judge};
 use super::images::{needed_images, resolve};
 use super::journal::Transaction;
 use super::machine::Stage;
@@ -260,7 +260,7 @@ fn start(transaction: &Transaction, target: &Rendering<'_>, observed: &AppObserv
     let since = observed.updates.notes.since;
     let is_running = target.app().spec.state == Power::Running;
     if !children.are_applied(&containers) {
-        if target.desired.now >= final_deadline(target, since) {
+        if target.desired.now >= final_deadline(target, since) && !is_any_working(children) {
             return Work::Failed("The containers of the new version could not be created".to_owned());
         }
         // All get their new spec before any starts, or a service could take the old run of a job for the new one.

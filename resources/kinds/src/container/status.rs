@@ -4,6 +4,7 @@ use hearth_meta::{CommonStatus, HasCommonStatus, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use super::{EarlyCheck, PortStatus};
 use crate::baseline::Baseline;
 use crate::fields::Limits;
 use crate::image::ImageDatabase;
@@ -33,6 +34,12 @@ pub struct ContainerStatus {
     /// Result of the health check: `starting`, `healthy` or `unhealthy`; absent without a health check.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub health: Option<String>,
+    /// Set while `health` rests on a check that Hearth ran ahead of Docker.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub early_check: Option<EarlyCheck>,
+    /// State of `spec.readinessPort`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub port: Option<PortStatus>,
     /// Exit code of the last run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exit_code: Option<i64>,

@@ -29,6 +29,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         health_deadline_seconds: package
             .health_deadline_seconds
             .map_or_else(default_health_deadline, i64::from),
+        migration_deadline_seconds: package.migration_deadline_seconds.map(i64::from),
         data: package.data.iter().map(app_data).collect(),
         ..AppSpec::default()
     };

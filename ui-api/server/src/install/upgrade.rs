@@ -135,6 +135,7 @@ fn merge(spec: &mut AppSpec, new: AppSpec, origin: Option<&Origin>, request: &Pl
     if new.health_deadline_seconds != default_health_deadline() {
         spec.health_deadline_seconds = spec.health_deadline_seconds.max(new.health_deadline_seconds);
     }
+    spec.migration_deadline_seconds = spec.migration_deadline_seconds.max(new.migration_deadline_seconds);
     for value in new.values {
         match spec.values.iter_mut().find(|old| old.name == value.name) {
             Some(old) if request.answers.contains_key(&value.name) => *old = value,

@@ -7,8 +7,8 @@ use anyhow::Context;
 use hearth_agent_client::mirror::Mirror;
 use hearth_agent_client::{Client, RemoteFolders};
 use hearth_backends::{
-    Accounts, Containers, Events, FileSystems, Folders, Host, HostConfig, Images, Names, Networks, Proxy,
-    Shares, Snapshots, Volumes,
+    Accounts, Containers, Events, FileSystems, Folders, Host, HostConfig, Images, Names, Networks, Probes,
+    Proxy, Shares, Snapshots, Volumes,
 };
 use hearth_caddy::render::Listen;
 use hearth_controllers::app::{Findings, INSTALL_SLOTS};
@@ -37,6 +37,7 @@ use crate::updates::Updater;
 #[derive(Clone)]
 pub struct Backends {
     pub containers: Arc<dyn Containers>,
+    pub probes: Arc<dyn Probes>,
     pub networks: Arc<dyn Networks>,
     pub images: Arc<dyn Images>,
     pub events: Arc<dyn Events>,
@@ -57,6 +58,7 @@ impl From<Machine> for Backends {
     fn from(machine: Machine) -> Self {
         Self {
             containers: Arc::new(machine.clone()),
+            probes: Arc::new(machine.clone()),
             networks: Arc::new(machine.clone()),
             images: Arc::new(machine.clone()),
             events: Arc::new(machine.clone()),
@@ -162,6 +164,7 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
     let volumes = Arc::new(hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?);
     Ok(Backends {
         containers: Arc::new(docker.clone()),
+        probes: Arc::new(docker.clone()),
         networks: Arc::new(docker.clone()),
         images: Arc::new(docker.clone()),
         events: Arc::new(docker),
@@ -193,6 +196,7 @@ fn backends_of_agent(
     })));
     Backends {
         containers: docker.clone(),
+        probes: agent.clone(),
         networks: docker.clone(),
         images: docker.clone(),
         events: docker,
@@ -314,6 +318,7 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
     ));
     let container_backends = ContainerBackends {
         containers: backends.containers.clone(),
+        probes: backends.probes.clone(),
         networks: backends.networks.clone(),
         images: backends.images.clone(),
         volumes: backends.volumes.clone(),

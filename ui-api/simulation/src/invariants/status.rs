@@ -5,9 +5,10 @@ use std::collections::{BTreeMap, BTreeSet};
 use futures::FutureExt;
 use hearth_backends::containers::{BindMount, Health, ObservedContainer};
 use hearth_backends::images::ObservedImage;
+use hearth_backends::probes::CheckResult;
 use hearth_backends::proxy::{ObservedRoute, RouteAction};
 use hearth_backends::volumes::{DataDir, DataDirState, ObservedDataDir};
-use hearth_backends::{Containers, Images, Networks, Volumes};
+use hearth_backends::{Containers, Images, Networks, Probes, Volumes};
 use hearth_engine::store::Query;
 use hearth_engine::{Key, Object, Store};
 use hearth_fake::Machine;
@@ -64,7 +65,15 @@ fn is_container_ready(observation: &Observation<'_>, object: &Object) -> bool {
             || own.is_some_and(|own| own.state.status == "exited");
     }
     let Some(own) = own else { return false };
-    let is_healthy = own.state.running && matches!(own.state.health, None | Some(Health::Healthy));
+    let passes =
+        || observation.machine.run_health_check(&own).now_or_never() == Some(Ok(CheckResult::Passed));
+    let is_checked_early = !object.status()["earlyCheck"].is_null();
+    let is_healthy = own.state.running
+        && match own.state.health {
+            None | Some(Health::Healthy) => true,
+            Some(Health::Starting) => is_checked_early || passes(),
+            Some(Health::Unhealthy) => passes(),
+        };
     let is_as_declared = |declared: Container| {
         has_declared_image(observation, &declared.spec, &own)
             && has_declared_env(observation.store, namespace(object), &declared.spec, &own)

@@ -80,7 +80,9 @@ fn real_unhealthy_version_is_rolled_back_with_its_data() {
         let began = Instant::now();
         server.apply(&update).await;
         let is_waiting = async || {
-            let has_deadline = server.get("Container", "notebook-web")["status"]["waitingSince"].is_string();
+            let status = server.get("Container", "notebook-web")["status"].take();
+            // With the port open, no probe is under way when the clock jumps.
+            let has_deadline = status["waitingSince"].is_string() && status["port"]["state"] == "Open";
             (has_deadline && notebook.path("photos/destroyed").exists()).then_some(())
         };
         server.wait_for("the new version has destroyed the data", is_waiting).await;

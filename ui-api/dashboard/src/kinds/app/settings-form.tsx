@@ -87,6 +87,7 @@ export function SettingsForm({ app, form, spec }: { app: App; form: Form; spec: 
         <Limit key={limit.name} form={form} {...limit} />
       ))}
       {field('healthDeadlineSeconds')}
+      {field('migrationDeadlineSeconds')}
       <h2>{texts.care}</h2>
       {field('dataPolicy')}
       {field('driftPolicy')}

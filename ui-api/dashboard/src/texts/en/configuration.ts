@@ -8,6 +8,7 @@ export const configuration = {
     internet: 'Internet access',
     state: 'Running or stopped',
     healthDeadlineSeconds: 'Time to start',
+    migrationDeadlineSeconds: 'Time to convert its data',
     dataPolicy: 'Data after removal',
     driftPolicy: 'Changes outside Hearth',
     values: 'Its own settings',

@@ -73,6 +73,10 @@ const app: Record<string, FieldWords> = {
     label: 'Seconds it may take to start',
     hint: 'After this, Hearth reports a problem.',
   },
+  'spec.migrationDeadlineSeconds': {
+    label: 'Seconds an update may take to convert its data',
+    hint: 'After this, Hearth puts the earlier version back.',
+  },
   'spec.updates': { label: 'Automatic updates' },
   'spec.updates.policy': { label: 'Automatic updates' },
   'spec.updates.window.start': { label: 'Updates not before' },

@@ -1,0 +1,26 @@
+//! Whether a running container works yet. The engine first runs a health check after a whole interval, and knows nothing
+//! of ports.
+
+use async_trait::async_trait;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::containers::ObservedContainer;
+
+#[async_trait]
+pub trait Probes: Send + Sync {
+    /// Runs the container's own health check, unless it is running already, and returns the newest result since the
+    /// container started. It does not wait for a slow check, and the health that the engine reports stays as it is.
+    async fn run_health_check(&self, container: &ObservedContainer) -> Result<CheckResult, BackendError>;
+
+    /// Whether the container accepts a TCP connection from the host, as the proxy makes it.
+    async fn is_listening(&self, container: &ObservedContainer, port: u16) -> Result<bool, BackendError>;
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum CheckResult {
+    /// No check has ended yet, or the container has none or does not run.
+    Unknown,
+    Passed,
+    Failed,
+}

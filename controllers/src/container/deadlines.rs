@@ -1,0 +1,105 @@
+//! Waits for a running container: for a service to work, and for a job to end. One that misses its deadline is reported
+//! but keeps running, because it may still succeed.
+
+use hearth_backends::containers::{Health, ObservedContainer};
+use hearth_engine::controller::{Desired, Plan, Wait};
+use hearth_kinds::Container;
+use hearth_meta::{Reason, SignedDuration, Timestamp};
+
+use super::ContainerAction;
+use super::readiness::{Readiness, age, was_healthy};
+use super::runs::requested_at;
+use crate::database::migration::is_migration;
+
+/// A job that runs longer may be a service that was declared with `restart: "no"`.
+const LONG_JOB: SignedDuration = SignedDuration::from_secs(600);
+/// The pause between two probes, by how long the container has run.
+const PROBE_INTERVALS: [(SignedDuration, SignedDuration); 3] = [
+    (SignedDuration::from_secs(10), SignedDuration::from_millis(500)),
+    (SignedDuration::from_secs(120), SignedDuration::from_secs(2)),
+    (SignedDuration::MAX, SignedDuration::from_secs(5)),
+];
+
+pub(super) fn wait_for_service(
+    desired: &Desired<Container>,
+    readiness: &Readiness,
+    container: &ObservedContainer,
+) -> Plan<ContainerAction> {
+    let seconds = desired.object.spec.start_deadline_seconds();
+    let (waiting, failure) = match (container.state.health, readiness.awaited_port()) {
+        (None, None) | (Some(Health::Healthy), _) => return Plan::nothing(),
+        (Some(Health::Unhealthy), _) if desired.object.status.as_ref().is_some_and(was_healthy) => {
+            // Docker does not restart unhealthy containers, and neither does Hearth: it may be busy.
+            return Plan::wait(Wait::new(Reason::HealthCheckFailing, "The health check is failing"));
+        }
+        (Some(_), _) => (
+            "Waiting for the health check to pass".to_owned(),
+            format!("The container is not healthy after {seconds} s"),
+        ),
+        (None, Some(port)) => (
+            format!("Waiting for port {port} to answer"),
+            format!(
+                "The container does not answer on port {port} after {seconds} s; if it listens on another port, set \
+                 mainPort of the app"
+            ),
+        ),
+    };
+    // From `waitingSince` in the status, so that a restart of the server does not extend the deadline.
+    let since = desired.object.status.as_ref().and_then(|status| status.waiting_since.as_ref());
+    let since = since.map_or(desired.now, |time| time.0);
+    // The author of the check expects it to fail during its start period.
+    let check = container.health_check.as_ref().filter(|check| check.is_enabled());
+    let deadline = after(since, seconds.max(check.map_or(0, |check| check.start_period_seconds)));
+    Plan::wait(match desired.now < deadline {
+        true => Wait::new(Reason::Starting, waiting).until(deadline),
+        false if readiness.is_unchecked => Wait::new(Reason::Starting, waiting).until(after(desired.now, 5)),
+        false => Wait::new(Reason::HealthDeadlineExceeded, failure),
+    })
+}
+
+/// A job that has missed its deadline runs again if a person requests a reconcile after that.
+pub(super) fn wait_for_job(
+    desired: &Desired<Container>,
+    container: &ObservedContainer,
+    run_again: impl FnOnce() -> Plan<ContainerAction>,
+) -> Plan<ContainerAction> {
+    let spec = &desired.object.spec;
+    let seconds = spec.job_deadline_seconds();
+    let deadline = after(container.state.started_at.unwrap_or(desired.now), seconds);
+    let advice = match is_migration(spec) {
+        true => "",
+        false => "; if it never ends, it is a service: set `restart: unless-stopped`",
+    };
+    if desired.now < deadline {
+        let message = match age(desired, container) < LONG_JOB || advice.is_empty() {
+            true => "The job is running".to_owned(),
+            false => format!("The job is still running{advice}"),
+        };
+        return Plan::wait(Wait::new(Reason::Starting, message).until(deadline));
+    }
+    if requested_at(desired).is_some_and(|at| (deadline..=desired.now).contains(&at)) {
+        return run_again();
+    }
+    let message = format!(
+        "The job has not ended after {seconds} s; if it needs longer, raise migrationDeadlineSeconds of the app{advice}"
+    );
+    Plan::blocked(Reason::JobFailed, message)
+}
+
+/// Ends the wait of a plan in time for the next probe.
+pub(super) fn probe_again(
+    mut plan: Plan<ContainerAction>,
+    desired: &Desired<Container>,
+    container: &ObservedContainer,
+) -> Plan<ContainerAction> {
+    let interval = PROBE_INTERVALS.iter().find(|(until, _)| age(desired, container) < *until);
+    let next = interval.and_then(|(_, interval)| desired.now.checked_add(*interval).ok());
+    if let Some(wait) = &mut plan.wait {
+        wait.until = wait.until.into_iter().chain(next).min();
+    }
+    plan
+}
+
+fn after(time: Timestamp, seconds: i64) -> Timestamp {
+    time.saturating_add(SignedDuration::from_secs(seconds)).unwrap_or(Timestamp::MAX)
+}

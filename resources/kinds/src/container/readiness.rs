@@ -1,0 +1,64 @@
+//! How long a Container may take, and what Hearth's own probes have found.
+
+use hearth_meta::Time;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::ContainerSpec;
+
+/// Enough to convert a large database on a small machine.
+const DEFAULT_JOB_DEADLINE_SECONDS: i64 = 6 * 3600;
+
+impl ContainerSpec {
+    /// How long a service may take until it works.
+    pub fn start_deadline_seconds(&self) -> i64 {
+        self.health_deadline_seconds.max(self.migration_deadline_seconds.unwrap_or_default())
+    }
+
+    /// How long a job may run.
+    pub fn job_deadline_seconds(&self) -> i64 {
+        self.migration_deadline_seconds.unwrap_or(DEFAULT_JOB_DEADLINE_SECONDS)
+    }
+}
+
+/// A health check that passed when Hearth ran it ahead of Docker.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct EarlyCheck {
+    /// Time at which it passed.
+    #[schemars(with = "hearth_meta::schema_types::DateTime")]
+    pub passed_at: Time,
+    /// Whether Docker reported the container as unhealthy then. That report is ignored until Docker's next check.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub overrules_failure: bool,
+}
+
+/// The port that shows whether a container works.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct PortStatus {
+    /// Port in the container.
+    pub number: i32,
+    /// Whether it has answered since the container started.
+    pub state: PortState,
+}
+
+impl PortStatus {
+    /// The number of the port while Hearth waits for it.
+    pub fn awaited(&self) -> Option<i32> {
+        matches!(self.state, PortState::Opening | PortState::Closed).then_some(self.number)
+    }
+}
+
+/// Whether a port has answered.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum PortState {
+    /// The container does not run, or has just started.
+    Opening,
+    /// The container has run for some seconds, and the port does not answer yet.
+    Closed,
+    /// It has accepted a connection, or the health check has passed.
+    Open,
+    /// It has never answered, but the container already ran when the port was set. Hearth does not wait for it.
+    NeverOpen,
+}
