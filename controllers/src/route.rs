@@ -1,6 +1,6 @@
 //! The Route controller configures the proxy (Caddy) to serve exactly the declared routes, and 404 for every
 //! other host. Requests of one app to another are refused unless an admin granted them. For a Route that
-//! needs a sign-in, the proxy asks the server about each request.
+//! needs a sign-in, the proxy asks the server about each request. The HomeNetwork decides who is answered at all.
 //!
 //! - **Reads** the whole configuration of the proxy, once for all routes, and the addresses of the containers
 //!   that Routes lead to. It never uses their names, because apps choose names on their networks themselves.
@@ -27,10 +27,11 @@ use hearth_engine::controller::{
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::network::{Pool, Subnet};
 use hearth_kinds::route::{RouteMode, Upstream};
-use hearth_kinds::{Container, Network, Route, RouteStatus, SYSTEM};
+use hearth_kinds::{Container, HomeNetwork, Network, Route, RouteStatus, SYSTEM};
 use hearth_meta::{FieldDiff, ObjectRef, Reason, Time};
 
 use crate::errors::{step_error, unavailable};
+use crate::home_network;
 use crate::ready::ready_condition;
 use crate::typed::TypedObjects;
 
@@ -44,6 +45,8 @@ use describe::{describe, describe_change};
 
 /// The id of the dashboard's route.
 const DASHBOARD: &str = "hearth-dashboard";
+/// Raised when a version of Hearth writes the same Route differently, so that an upgrade is not taken for drift.
+const FORMAT: u32 = 2;
 /// The name of the proxy's own Container, in the namespace `system`.
 pub const PROXY: &str = "caddy";
 
@@ -54,6 +57,7 @@ pub struct RouteController {
     host: Arc<dyn Host>,
     pool: Pool,
     dashboard: Option<ProxyRoute>,
+    http_port: u16,
 }
 
 /// The proxy's configuration, and what the routes have to contain.
@@ -64,6 +68,8 @@ pub struct RouteObservation {
     /// The first routes: one that keeps apps from calling each other and the dashboard, then the dashboard.
     system_routes: Vec<ProxyRoute>,
     blocked_ports: listeners::BlockedPorts,
+    home: HomeNetwork,
+    http_port: u16,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -77,7 +83,13 @@ pub enum RouteStep {
 impl RouteController {
     /// `pool` contains the addresses of all apps.
     pub fn new(store: Store, proxy: Arc<dyn Proxy>, host: Arc<dyn Host>, pool: Pool) -> Self {
-        Self { store, typed: TypedObjects::default(), proxy, host, pool, dashboard: None }
+        Self { store, typed: TypedObjects::default(), proxy, host, pool, dashboard: None, http_port: 80 }
+    }
+
+    /// For links to the dashboard.
+    #[must_use]
+    pub fn with_http_port(self, http_port: u16) -> Self {
+        Self { http_port, ..self }
     }
 
     /// Also serves the dashboard, at these hosts and at every address of the machine. `socket` is the server's
@@ -126,7 +138,10 @@ fn proxy_route(desired: &Desired<Route>, observed: &RouteObservation) -> ProxyRo
         (Some(upstream), Some(address)) => {
             RouteAction::ReverseProxy { address: format!("{address}:{}", upstream.port) }
         }
-        _ => splash::page(spec.title.as_deref().unwrap_or(desired.name()), spec.splash),
+        _ => {
+            let logs = splash::logs_link(&desired.object, observed.http_port);
+            splash::page(spec.title.as_deref().unwrap_or(desired.name()), spec.splash, logs.as_deref())
+        }
     };
     ProxyRoute { id: route_id(desired), hosts, action: app_access::protect(action, desired, observed) }
 }
@@ -150,6 +165,7 @@ impl Controller for RouteController {
             Watch::new("Container", routes_of_container).if_changed(addresses),
             Watch::new("Network", all_routes)
                 .if_changed(|old, new| old.spec()["subnet"] != new.spec()["subnet"]),
+            Watch::new("HomeNetwork", all_routes),
             Watch::new("App", all_routes).if_changed(|old, new| {
                 app_access::has_new_host(old, new)
                     || old.spec()["permissions"]["apps"] != new.spec()["permissions"]["apps"]
@@ -189,8 +205,11 @@ impl Controller for RouteController {
             upstreams.extend(address.map(|address| (route.uid().to_owned(), address)));
         }
         let refusing_route = app_access::refusing_route(&self.store, &self.typed, self.pool)?;
-        let mut dashboard = self.dashboard.clone();
+        let (mut dashboard, home) = (self.dashboard.clone(), home_network::load(&self.store));
         if let Some(route) = &mut dashboard {
+            route.hosts.extend(home.host_names().cloned());
+            route.hosts.sort();
+            route.hosts.dedup();
             // An app keeps its address if the machine is renamed to it later.
             let is_taken = |host: &String| desired.iter().any(|other| other.object.spec.hosts.contains(host));
             route.hosts.retain(|host| host == "hearth.local" || !is_taken(host));
@@ -199,7 +218,14 @@ impl Controller for RouteController {
         let proxy = self.proxy.read().await.map_err(unavailable)?;
         let ports = desired.iter().filter_map(|route| listeners::port(&route.object)).collect();
         let blocked_ports = self.find_blocked_ports(ports, &proxy).await?;
-        Ok(RouteObservation { proxy, upstreams, system_routes, blocked_ports })
+        Ok(RouteObservation {
+            proxy,
+            upstreams,
+            system_routes,
+            blocked_ports,
+            home,
+            http_port: self.http_port,
+        })
     }
 
     /// Includes the address, so that another one is a new desired state and not drift.
@@ -208,7 +234,7 @@ impl Controller for RouteController {
             // The proxy starts without routes, so that is no drift either.
             return Some(spec_hash(&desired.object.spec));
         }
-        Some(spec_hash(&(&desired.object.spec, describe(&proxy_route(desired, observed).action))))
+        Some(spec_hash(&(&desired.object.spec, describe(&proxy_route(desired, observed).action), FORMAT)))
     }
 
     fn diff(&self, desired: &Desired<Route>, observed: &RouteObservation) -> Comparison {

@@ -72,7 +72,7 @@ fn is_lan(interface: &Interface) -> bool {
 }
 
 /// Docker appends the beginning of the network's id; `br-lan` is a bridge to the local network.
-fn is_docker_bridge(name: &str) -> bool {
+pub(crate) fn is_docker_bridge(name: &str) -> bool {
     let id = name.strip_prefix("br-");
     id.is_some_and(|id| id.len() == 12 && id.bytes().all(|byte| byte.is_ascii_hexdigit()))
 }

@@ -14,10 +14,12 @@
 
 mod avahi;
 mod ipv6;
+mod interfaces;
 mod lan;
 pub mod names;
 mod reachable;
 
+pub use interfaces::interface_addresses;
 pub use lan::lan_addresses;
 pub use names::Avahi;
 pub use reachable::reachable_addresses;

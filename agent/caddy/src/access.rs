@@ -8,7 +8,7 @@ use crate::render::{self, SOCKET_PREFIX};
 
 /// Headers from which apps take the signed-in person, or another path than the one that was checked. Many frameworks read
 /// `_` and `.` in a name as `-`.
-const TRUSTED_HEADERS: [&str; 17] = [
+const TRUSTED_HEADERS: [&str; 24] = [
     "Remote*",
     "X-Remote*",
     "X-Webauth*",
@@ -24,7 +24,14 @@ const TRUSTED_HEADERS: [&str; 17] = [
     "X-Rewrite*",
     "X-Auth_*",
     "X-Forwarded_*",
-    "X_*",
+    "X-Real_*",
+    "X_Real*",
+    "X_Remote*",
+    "X_Webauth*",
+    "X_Auth*",
+    "X_Forwarded*",
+    "X_Original*",
+    "X_Rewrite*",
     "*.*",
 ];
 

@@ -4,6 +4,8 @@
 //! - [`parse`]: converts Caddy's JSON to routes, but recognizes only what [`render`] would write. Pure.
 //! - `listeners`: both conversions for HTTPS and the ports of routes. Pure.
 //! - `access`: both conversions for routes behind the sign-in, and what no app may receive. Pure.
+//! - `home`: both conversions for the refusal of visitors who are not at home. Pure.
+//! - `options`: time limits, and headers with `_`. Pure.
 //! - [`proxy`]: the API calls.
 //!
 //! # Behaviour of Caddy 2.11.7
@@ -17,6 +19,7 @@
 //!   written. So one read of the whole configuration protects a write of only the routes.
 //! - With `enforce_origin`, requests without a known `Origin` are rejected, even on a UNIX socket. Without a
 //!   configuration, requests with an `Origin` are rejected.
+//! - Request headers with `_` are dropped unless they are listed, and listing one drops the same name with `-`.
 //! - Within one handler, headers are deleted after they are set.
 //! - Placeholders such as `{env.HOME}` are replaced, even in response bodies. `\{` is a literal brace.
 #![forbid(unsafe_code)]
@@ -25,6 +28,8 @@ pub mod render;
 pub mod parse;
 mod listeners;
 mod access;
+mod home;
+mod options;
 pub mod proxy;
 
 pub use proxy::{Caddy, Certificates};

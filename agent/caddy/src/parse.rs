@@ -6,16 +6,17 @@ use hearth_backends::proxy::{
 use serde_json::Value;
 
 use crate::render::{self, Listen, SERVER};
-use crate::{access, listeners};
+use crate::{access, home, listeners, options};
 
 /// Converts the configuration, except for its certificates. `etag` is the version that was read.
 pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedProxy {
     let mut rest = config.clone();
+    let (home_only, underscore_headers) = (home::take(&mut rest), options::take(&mut rest));
+    let ports = listeners::port_routes(&rest);
     let routes = rest
         .pointer_mut(&format!("/apps/http/servers/{SERVER}"))
         .and_then(Value::as_object_mut)
         .and_then(|server| server.remove("routes"));
-    let ports = listeners::port_routes(config);
     let mut base = render::base(listen);
     listeners::add(&mut base, listen, listeners::certificates(config), &ports);
     let base_problem = match &routes {
@@ -27,7 +28,7 @@ pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedP
         Some(Value::Array(routes)) => routes.iter().map(route_from).collect(),
         _ => Vec::new(),
     };
-    let listeners = Listeners { https_hosts: Vec::new(), ports };
+    let listeners = Listeners { https_hosts: Vec::new(), ports, home_only, underscore_headers };
     ObservedProxy { base_problem, routes, listeners, https_problem: None, etag }
 }
 

@@ -15,7 +15,7 @@ use serde_json::Value;
 use tokio::net::TcpSocket;
 
 use crate::render::{self, Listen};
-use crate::{listeners, parse};
+use crate::{home, listeners, options, parse};
 
 /// For any request. A reload of 1000 routes took 0.3 s on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(15);
@@ -96,7 +96,23 @@ impl Caddy {
         let certificates = certificates.await.map_err(|error| BackendError::Failed(error.to_string()))??;
         let mut config = render::config(&self.listen, routes);
         listeners::add(&mut config, &self.listen, &certificates, &listeners.ports);
+        listeners.home_only.iter().for_each(|home| home::add(&mut config, home));
+        options::add(&mut config, &listeners.underscore_headers);
         Ok(config)
+    }
+
+    /// Writes the whole configuration, or with an etag everything but the settings of the admin API.
+    async fn save(&self, mut config: Value, etag: Option<&str>) -> Result<(), BackendError> {
+        loop {
+            let response = match etag {
+                None => self.send(Method::POST, "/load", None, Some(&config)).await?,
+                Some(_) => self.send(Method::PATCH, "/config/apps", etag, Some(&config["apps"])).await?,
+            };
+            match check_response(response).await {
+                Err(BackendError::Rejected(error)) if options::remove_unknown(&mut config, &error) => {}
+                result => return result,
+            }
+        }
     }
 
     async fn https_port_problem(&self, config: &Value) -> Result<Option<String>, BackendError> {
@@ -194,8 +210,7 @@ impl Proxy for Caddy {
     }
 
     async fn reset(&self, routes: &[ProxyRoute], listeners: &Listeners) -> Result<(), BackendError> {
-        let config = self.config(routes, listeners).await?;
-        check_response(self.send(Method::POST, "/load", None, Some(&config)).await?).await
+        self.save(self.config(routes, listeners).await?, None).await
     }
 
     async fn write(
@@ -204,9 +219,7 @@ impl Proxy for Caddy {
         listeners: &Listeners,
         etag: &str,
     ) -> Result<(), BackendError> {
-        let config = self.config(routes, listeners).await?;
-        check_response(self.send(Method::PATCH, "/config/apps", Some(etag), Some(&config["apps"])).await?)
-            .await
+        self.save(self.config(routes, listeners).await?, Some(etag)).await
     }
 
     async fn find_taken_ports(&self, ports: &[u16]) -> Result<Vec<u16>, BackendError> {

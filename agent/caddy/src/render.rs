@@ -23,8 +23,9 @@ const DIAL_TIMEOUT: &str = "5s";
 /// Before the path of a UNIX socket.
 pub(crate) const SOCKET_PREFIX: &str = "unix/";
 
-/// How long streams such as WebSockets survive a reload. Otherwise every change of any route would close all of them.
-const STREAM_CLOSE_DELAY: &str = "5m";
+/// How long streams such as WebSockets survive a reload, which every change of any route causes. Caddy has no value for
+/// "until they end", so this is ten years.
+const STREAM_CLOSE_DELAY: &str = "87600h";
 
 /// Matches a `Host` header that is an IPv4 or IPv6 address, with or without a port.
 const ADDRESS_PATTERN: &str = r"^([0-9.]+|\[[0-9A-Fa-f:.]+\])(:[0-9]+)?$";
@@ -77,6 +78,11 @@ pub fn base(listen: &Listen) -> Value {
             "automatic_https": { "disable": true },
         } } } },
     })
+}
+
+pub(crate) fn servers(config: &mut Value) -> impl Iterator<Item = &mut Value> {
+    let servers = config.pointer_mut("/apps/http/servers").and_then(Value::as_object_mut);
+    servers.into_iter().flat_map(|servers| servers.values_mut())
 }
 
 /// All routes in matching order, the catch-all last, so that it never hides an app.

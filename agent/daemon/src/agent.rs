@@ -3,8 +3,8 @@
 use std::sync::Arc;
 
 use hearth_backends::{
-    Accounts, Containers, FileSystems, Folders, Host, HostConfig, Names, Networks, Probes, Shares, Snapshots,
-    Volumes,
+    Accounts, Containers, FileSystems, Folders, Host, HostConfig, Names, Networks, Perimeter, Probes, Shares,
+    Snapshots, Volumes,
 };
 use hearth_engine::Store;
 
@@ -48,6 +48,7 @@ pub struct Backends {
     pub shares: Arc<dyn Shares>,
     pub accounts: Arc<dyn Accounts>,
     pub host: Arc<dyn Host>,
+    pub perimeter: Arc<dyn Perimeter>,
     pub host_config: Arc<dyn HostConfig>,
     pub file_systems: Arc<dyn FileSystems>,
 }
@@ -74,6 +75,10 @@ impl Backends {
             shares: Arc::new(hearth_linux::Samba),
             accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir).without_ssh_passwords()),
             host: Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses }),
+            perimeter: Arc::new(hearth_linux::LinuxPerimeter::new(
+                &config.name_prefix,
+                hearth_avahi::interface_addresses,
+            )),
             file_systems: Arc::new(hearth_linux::LinuxFileSystems),
             host_config: Arc::new(hearth_linux::LinuxHostConfig),
         })
@@ -93,6 +98,7 @@ impl Backends {
             + Accounts
             + Host
             + HostConfig
+            + Perimeter
             + FileSystems
             + 'static,
     {
@@ -108,6 +114,7 @@ impl Backends {
             shares: machine.clone(),
             accounts: machine.clone(),
             host: machine.clone(),
+            perimeter: machine.clone(),
             host_config: machine.clone(),
             file_systems: machine,
         }

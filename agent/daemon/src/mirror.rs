@@ -54,7 +54,7 @@ struct State {
 impl Mirror {
     pub(crate) fn new(store: Store, backends: &Backends, config: &Config) -> Self {
         Self {
-            engine: controllers::build_engine(&store, backends),
+            engine: controllers::build_engine(&store, backends, config),
             store,
             data_dir: config.data_dir.clone(),
             docker_socket: config.docker.trim_start_matches("unix://").into(),

@@ -3,6 +3,7 @@
 use std::net::{IpAddr, Ipv4Addr};
 
 use hearth_backends::proxy::{ObservedRoute, ProxyRoute, RouteAction};
+use hearth_kinds::home_network::parse_network;
 use hearth_kinds::network::Subnet;
 use hearth_meta::labels;
 
@@ -88,6 +89,12 @@ fn contains(range: &str, address: Ipv4Addr) -> bool {
 }
 
 fn response_of(state: &State, route: Option<ObservedRoute>, client: Ipv4Addr) -> HttpResponse {
+    let home = state.proxy.home_only.as_ref();
+    let has_client =
+        |network: &String| parse_network(network).is_some_and(|it| it.contains(&IpAddr::V4(client)));
+    if home.is_some_and(|home| !home.networks.iter().any(has_client)) {
+        return page(403, "");
+    }
     match route {
         Some(ObservedRoute::Managed(route)) => match route.action {
             RouteAction::StaticPage { status, html } => page(status, &html),

@@ -41,6 +41,7 @@ mod images;
 mod families;
 mod events;
 mod probes;
+mod perimeter;
 mod proxy;
 mod names;
 mod volumes;

@@ -5,8 +5,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use async_trait::async_trait;
 use hearth_backends::BackendError;
 use hearth_backends::proxy::{
-    AccessCheck, AllowedHosts, Listeners, ObservedProxy, ObservedRoute, PortRoute, Proxy, ProxyRoute,
-    RouteAction,
+    AccessCheck, AllowedHosts, HomeOnly, Listeners, ObservedProxy, ObservedRoute, PortRoute, Proxy,
+    ProxyRoute, RouteAction,
 };
 use hearth_kinds::permissions::Protocol;
 use serde::{Deserialize, Serialize};
@@ -31,6 +31,10 @@ pub(crate) struct ProxyState {
     https_hosts: Vec<String>,
     #[serde(default)]
     pub(crate) ports: Vec<StoredPort>,
+    #[serde(default)]
+    pub(crate) home_only: Option<HomeOnly>,
+    #[serde(default)]
+    underscore_headers: Vec<String>,
     /// Incremented by each actual change.
     version: u64,
     /// HTTP servers other than containers: address and response body.
@@ -176,6 +180,8 @@ impl ProxyState {
             listeners: Listeners {
                 https_hosts: self.https_hosts.clone(),
                 ports: self.ports.iter().filter_map(StoredPort::to_route).collect(),
+                home_only: self.home_only.clone(),
+                underscore_headers: self.underscore_headers.clone(),
             },
             https_problem: None,
             etag: format!("state {}", self.version),
@@ -201,6 +207,8 @@ impl ProxyState {
         let managed = routes.iter().cloned().map(|route| StoredRoute::from(ObservedRoute::Managed(route)));
         self.routes = managed.chain([StoredRoute::CatchAll]).collect();
         self.https_hosts.clone_from(&listeners.https_hosts);
+        self.home_only.clone_from(&listeners.home_only);
+        self.underscore_headers.clone_from(&listeners.underscore_headers);
         self.ports = listeners.ports.iter().cloned().map(StoredPort::new).collect();
     }
 
@@ -211,6 +219,8 @@ impl ProxyState {
         self.routes.clear();
         self.https_hosts.clear();
         self.ports.clear();
+        self.home_only = None;
+        self.underscore_headers.clear();
     }
 }
 

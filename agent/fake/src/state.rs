@@ -38,6 +38,7 @@ pub(crate) struct State {
     pub(crate) disk: Disk,
     pub(crate) accounts: AccountTable,
     pub(crate) host: HostState,
+    pub(crate) filter_rules: Vec<String>,
     pub(crate) system: System,
     /// How containers behave, by container name or image reference.
     pub(crate) behaviours: BTreeMap<String, Behaviour>,

@@ -8,6 +8,7 @@
 //! - [`host`]: ports in use, the firewall, and devices.
 //! - [`host_config`]: drop-ins under `/etc`, systemd units and Debian packages.
 //! - [`name_lookup`]: host names in a static executable.
+//! - [`perimeter`]: the networks of the machine, and the packet filter for ports that answer only at home.
 //! - [`ports`]: which program listens on a port.
 //! - [`transient`]: systemd units for programs that need more than the agent may do.
 //!
@@ -23,6 +24,7 @@ pub mod host;
 pub mod host_config;
 mod installed_caddy;
 pub mod name_lookup;
+pub mod perimeter;
 pub mod ports;
 mod program;
 pub mod shares;
@@ -36,6 +38,7 @@ pub use folders::LinuxFolders;
 pub use host::LinuxHost;
 pub use host_config::LinuxHostConfig;
 pub use installed_caddy::InstalledCaddy;
+pub use perimeter::LinuxPerimeter;
 pub use program::check_executes;
 pub use shares::Samba;
 pub use volumes::LinuxVolumes;

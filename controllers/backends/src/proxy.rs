@@ -1,6 +1,7 @@
 //! The reverse proxy. All its routes are read and written as one set.
 
 use async_trait::async_trait;
+use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 
@@ -11,6 +12,8 @@ pub const CHECK_PATH: &str = "/hearth/v1/app-access/";
 pub const CHECKED_URI: &str = "x-forwarded-uri";
 /// The headers of a 204 that the app receives: user name, display name and role.
 pub const IDENTITY_HEADERS: [&str; 3] = ["Remote-User", "Remote-Name", "Remote-Groups"];
+/// The path at which the proxy notifies the server of a visitor whom it has refused.
+pub const REFUSED_PATH: &str = "/hearth/v1/refused-visitor";
 
 #[async_trait]
 pub trait Proxy: Send + Sync {
@@ -48,13 +51,26 @@ pub struct ObservedProxy {
     pub etag: String,
 }
 
-/// Where the proxy answers besides its HTTP port.
+/// Where the proxy answers besides its HTTP port, and what holds at all its ports.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct Listeners {
     /// The hosts that have a certificate, sorted. The same routes answer over HTTPS as over HTTP.
     pub https_hosts: Vec<String>,
     /// Sorted by port.
     pub ports: Vec<PortRoute>,
+    /// `None` if everybody is answered.
+    pub home_only: Option<HomeOnly>,
+    /// The request headers with `_` in their name that reach apps.
+    pub underscore_headers: Vec<String>,
+}
+
+/// Refuses all connections from other networks, before any route.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct HomeOnly {
+    /// IPv4 and IPv6 networks, such as `fc00::/7`.
+    pub networks: Vec<String>,
+    /// The UNIX socket of the server that is notified of refusals, as a path in the proxy's own file system.
+    pub socket: Option<String>,
 }
 
 /// A port of the machine with one answer for all host names except those of other routes.

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use hearth_charts::admit::{AdmittedApp, Service};
 use hearth_kinds::container::{ExtraHost, FolderMount, PublishedPort};
-use hearth_kinds::permissions::{DeviceGrant, FolderAccess, PortGrant, Protocol};
+use hearth_kinds::permissions::{DeviceGrant, FolderAccess, HostPort, PortGrant, PortReach, Protocol};
 use hearth_kinds::{AppSpec, ContainerSpec};
 use hearth_meta::Problem;
 
@@ -39,6 +39,9 @@ pub(super) fn apply(rendering: &Rendering<'_>, service: &Service, spec: &mut Con
             protocol: grant.protocol,
         }
     }));
+    let for_home = |grant: &&PortGrant| is_own(&grant.service) && grant.reach == Some(PortReach::Home);
+    let host_port = |grant: &PortGrant| HostPort { port: grant.host_port, protocol: grant.protocol };
+    spec.home_ports.extend(granted.ports.iter().filter(for_home).map(host_port));
     spec.folders.extend(granted.folders.iter().filter(|grant| is_own(&grant.service)).map(|grant| {
         FolderMount {
             folder: grant.folder.clone(),

@@ -37,6 +37,7 @@ pub(super) fn job_hash(spec: &ContainerSpec) -> String {
         readiness_port: None,
         networks: Vec::new(),
         ports_closed: false,
+        home_ports: Vec::new(),
         ..spec.clone()
     };
     spec_hash(&relevant)

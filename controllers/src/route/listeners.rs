@@ -4,7 +4,7 @@
 
 use std::collections::BTreeSet;
 
-use hearth_backends::proxy::{Listeners, ObservedProxy, PortRoute, RouteAction};
+use hearth_backends::proxy::{HomeOnly, Listeners, ObservedProxy, PortRoute, RouteAction};
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Route, RouteStatus};
@@ -58,7 +58,21 @@ pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> L
     hosts.extend(observed.system_routes.iter().flat_map(|route| &route.hosts));
     // The household's authority is valid for no other names.
     let has_https = |host: &&String| host.ends_with(".local") && observed.proxy.https_problem.is_none();
-    Listeners { https_hosts: hosts.into_iter().filter(has_https).cloned().collect(), ports }
+    Listeners {
+        https_hosts: hosts.into_iter().filter(has_https).cloned().collect(),
+        ports,
+        home_only: home_only(observed),
+        underscore_headers: observed.home.spec.underscore_headers.clone(),
+    }
+}
+
+fn home_only(observed: &RouteObservation) -> Option<HomeOnly> {
+    let networks = observed.home.admitted_networks()?.iter().map(ToString::to_string).collect();
+    let socket = observed.system_routes.iter().find_map(|route| match &route.action {
+        RouteAction::Dashboard { socket } => Some(socket.clone()),
+        _ => None,
+    });
+    Some(HomeOnly { networks, socket })
 }
 
 /// An app may use the port of a route if it may call one of its hosts.
@@ -97,5 +111,6 @@ pub(super) fn report(status: &mut RouteStatus, route: &Route, observed: &RouteOb
     };
     let is_served = |port: &u16| status.port_problem.is_none() && find(&observed.proxy, *port).is_some();
     status.port = port.filter(is_served).map(i32::from);
+    status.at_home_only = observed.proxy.listeners.home_only.is_some();
     status.https_problem.clone_from(&observed.proxy.https_problem);
 }

@@ -29,6 +29,8 @@ fn observe(routes: Vec<ObservedRoute>) -> RouteObservation {
         proxy: ObservedProxy { etag: "t".into(), routes, ..ObservedProxy::default() },
         blocked_ports: super::listeners::BlockedPorts::default(),
         upstreams: BTreeMap::new(),
+        home: hearth_kinds::HomeNetwork::new("home", hearth_kinds::HomeNetworkSpec::default()),
+        http_port: 80,
         system_routes: vec![ProxyRoute { id: "apps".into(), hosts: Vec::new(), action }],
     }
 }
@@ -110,10 +112,11 @@ fn leaves_out_only_listeners_whose_port_is_taken() {
     let routes = [19_001, 19_002].map(|port| desired(RouteSpec { port: Some(port), ..RouteSpec::default() }));
     let mut observed = observe(Vec::new());
     observed.blocked_ports.taken = vec![19_001];
-    let Listeners { https_hosts, ports } = super::listeners::plan(&routes, &observed);
+    let all = super::listeners::plan(&routes, &observed);
+    let Listeners { https_hosts, ports, .. } = &all;
     assert_eq!((https_hosts.len(), ports.len(), ports[0].port), (1, 1, 19_002));
     observed.proxy.https_problem = Some("another program uses port 443".into());
-    assert_eq!(super::listeners::plan(&routes, &observed), Listeners { https_hosts: Vec::new(), ports });
+    assert_eq!(super::listeners::plan(&routes, &observed), Listeners { https_hosts: Vec::new(), ..all });
 }
 
 #[test]
@@ -137,7 +140,7 @@ fn describes_changes_of_routes() {
 #[test]
 fn pages_are_self_contained_and_escape_titles() {
     for splash in [Splash::Starting, Splash::Stopped, Splash::Failed] {
-        let RouteAction::StaticPage { status, html } = page("<b>Photos</b>", Some(splash)) else {
+        let RouteAction::StaticPage { status, html } = page("<b>Photos</b>", Some(splash), None) else {
             panic!("a splash is a static page")
         };
         assert_eq!(status, 503);

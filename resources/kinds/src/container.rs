@@ -122,6 +122,9 @@ pub struct ContainerSpec {
     /// Whether the ports are only reserved, not published. An App sets it while its update may still be rolled back.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub ports_closed: bool,
+    /// Ports of the host that only devices at home may use.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub home_ports: Vec<crate::permissions::HostPort>,
     /// Labels, in addition to those that Hearth sets.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub labels: Vec<Label>,

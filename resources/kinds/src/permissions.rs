@@ -94,6 +94,9 @@ pub struct PortGrant {
     /// Addresses of the machine that have the port. Defaults to `Lan` for port 53, and to `All` otherwise.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<PortAddress>,
+    /// Who may use the port. Without it, everybody who reaches one of these addresses may.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub reach: Option<PortReach>,
 }
 
 impl PortGrant {
@@ -133,6 +136,32 @@ pub enum PortAddress {
     All,
     /// The IPv4 addresses on local networks. The port follows when they change.
     Lan,
+}
+
+/// Who may use a port.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum PortReach {
+    /// Only devices at home, as the HomeNetwork defines it.
+    Home,
+    /// Everybody who reaches this machine, also from the internet.
+    Everybody,
+}
+
+/// A port of the machine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+pub struct HostPort {
+    /// Number of the port.
+    #[schemars(with = "i32", range(min = 1, max = 65535))]
+    pub port: u16,
+    /// Transport protocol.
+    #[serde(default)]
+    pub protocol: Protocol,
+}
+
+impl fmt::Display for HostPort {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(f, "{}/{}", self.port, self.protocol)
+    }
 }
 
 /// The claim on a port of the machine.

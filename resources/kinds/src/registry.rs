@@ -11,6 +11,7 @@ use kube::CustomResourceExt;
 use serde_json::Value;
 
 use crate::catalog_source::{self, CatalogSource};
+use crate::home_network::{self, HomeNetwork};
 use crate::host_file::{self, HostFile};
 use crate::host_package::{self, HostPackage};
 use crate::host_unit::{self, HostUnit};
@@ -146,8 +147,13 @@ fn people_kinds() -> [KindInfo; 2] {
     ]
 }
 
-fn host_kinds() -> [KindInfo; 3] {
+fn host_kinds() -> [KindInfo; 4] {
     [
+        KindInfo {
+            validate: |new, old| validate_typed(new, old, home_network::validate),
+            finalizers: vec![finalizer("homenetwork")],
+            ..info::<HomeNetwork>(&[])
+        },
         KindInfo {
             validate: |new, old| validate_typed(new, old, host_file::validate),
             finalizers: vec![finalizer("hostfile")],
@@ -198,6 +204,7 @@ pub fn crds() -> Vec<CustomResourceDefinition> {
         crd::<CatalogSource>(),
         crd::<User>(),
         crd::<Share>(),
+        crd::<HomeNetwork>(),
         crd::<HostFile>(),
         crd::<HostPackage>(),
         crd::<HostUnit>(),

@@ -118,6 +118,9 @@ pub struct RouteStatus {
     /// Why the route does not answer over HTTPS.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub https_problem: Option<String>,
+    /// Whether the proxy refuses visitors who are not at home.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub at_home_only: bool,
     /// Time since which the proxy serves the route.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]

@@ -17,6 +17,8 @@ mod deletion;
 mod many_apps;
 mod pulls;
 mod new_versions;
+mod home_network;
+mod splash_pages;
 mod idle;
 mod restart;
 mod random_kills;

@@ -81,7 +81,7 @@ pub(super) struct Uninstall {
 
 #[derive(Debug, Args)]
 pub(super) struct GrantFlags {
-    /// Allow a request, such as folder:photos; can be repeated.
+    /// Allow a request (folder:photos, port:NAME:everybody); can be repeated.
     #[arg(long, value_name = "ID")]
     grant: Vec<String>,
     /// Refuse a request, such as host-network; can be repeated.
@@ -91,7 +91,8 @@ pub(super) struct GrantFlags {
 
 impl GrantFlags {
     pub(super) fn decisions(&self) -> BTreeMap<String, bool> {
-        let granted = self.grant.iter().map(|id| (id.clone(), true));
+        let ports = self.grant.iter().filter_map(|id| id.strip_suffix(":everybody"));
+        let granted = self.grant.iter().map(String::as_str).chain(ports).map(|id| (id.to_owned(), true));
         granted.chain(self.deny.iter().map(|id| (id.clone(), false))).collect()
     }
 }

@@ -58,6 +58,9 @@ pub(super) async fn run(args: Person, client: &Client, out: &Output) -> Outcome 
     out.note(&format!(
         "Give this link to {name} only. It works once, within 7 days, and sets their password."
     ));
+    if let Some(url) = link["urlByAddress"].as_str() {
+        out.note(&format!("If their device does not find that name: {url}"));
+    }
     Ok(Exit::Done)
 }
 

@@ -14,7 +14,6 @@ import {
   passwordOf,
   press,
   setUp,
-  signIn,
   smbclient,
   useShares,
 } from './household';
@@ -40,6 +39,7 @@ test('a person joins and leaves a household of two hosts', { tag: '@real' }, asy
     await test.step('Ben becomes an admin with SSH', () => useSsh(hosts, anna, ben));
     await test.step('Ben is disabled', () => disable(hosts, anna, ben, diary));
     await test.step('Ben is removed', () => remove(hosts, anna));
+    await test.step('a stranger gets neither pages nor shares', () => visitFromOutside(hosts, anna));
   });
 });
 
@@ -110,8 +110,7 @@ async function restartServices({ server, laptop }: TwoHosts, anna: Page): Promis
 
 async function pry({ laptop }: TwoHosts, cleo: Page): Promise<void> {
   await eventually(() => cleo.goto(DIARY));
-  // Her invitation signed her in at the server's number, and apps ask at its name.
-  await signIn(cleo, 'Cleo');
+  // Her invitation signed her in at the server's name, where apps ask too.
   await expect(heading(cleo)).toHaveText('You cannot open this app');
   for (const path of ['apps', 'users/ben', 'namespaces/ben/apps/diary', 'namespaces/ben/apps/none']) {
     expect((await ask(cleo, `/apis/hearth.dev/v1/${path}`)).status, path).toBe(403);
@@ -129,6 +128,18 @@ async function pry({ laptop }: TwoHosts, cleo: Page): Promise<void> {
   expect(listed).not.toMatch(/Disk\|(anna|ben|photos)\|/);
 
   await expect(laptop.run(`${sshWithPassword('cleo')} true`)).rejects.toThrow('Permission denied');
+}
+
+async function visitFromOutside({ server, laptop }: TwoHosts, anna: Page): Promise<void> {
+  await server.run('ip route add 203.0.113.9 dev eth0; ip address add 203.0.113.1/32 dev lo');
+  await laptop.run('ip address add 203.0.113.9/24 dev eth0');
+  const share = `smbclient //203.0.113.1/anna --timeout 2 -U 'anna%${passwordOf('anna')}' -c ls`;
+  expect(await laptop.run('curl --silent http://203.0.113.1')).toContain('At home only');
+  await expect(laptop.run(`timeout 3 ${share}`)).rejects.toThrow();
+  await eventually(() => anna.goto('/names'));
+  await anna.getByLabel('More networks').fill('203.0.113.9');
+  await press(anna, 'Save');
+  await eventually(() => laptop.run(share));
 }
 
 async function guess({ laptop }: TwoHosts, anna: Page): Promise<void> {

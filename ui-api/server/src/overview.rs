@@ -24,6 +24,7 @@ use crate::shared_apps::SharedApp;
 pub mod causes;
 mod diagnosis;
 mod fixes;
+mod reach;
 mod updates;
 
 pub const PATH: &str = "/hearth/v1/overview";
@@ -167,6 +168,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
         }
     }
     issues.extend(objects.iter().filter_map(|object| updates::find_issue(object, objects, caller)));
+    issues.extend(objects.iter().filter_map(|object| reach::find_issue(object, objects, caller)));
     merge_proxy_into_docker(&mut issues);
     merge_into_agent(&mut issues);
     issues.sort_by_key(|issue| (issue.severity, !issue.is_machine_wide));
@@ -188,7 +190,7 @@ fn is_system(object: &Object) -> bool {
 
 /// Whether its name would tell people nothing.
 fn is_internal(object: &Object) -> bool {
-    is_system(object) || object.kind == "Image"
+    is_system(object) || object.kind == "Image" || object.kind == "HomeNetwork"
 }
 
 /// The pause of a namespace or of the server that the cause waits for.

@@ -25,6 +25,7 @@ pub mod admission;
 pub mod app_settings;
 pub mod bundle;
 mod disk;
+mod home_network;
 pub mod manifests;
 mod port_conflicts;
 mod proxy_image;
@@ -182,6 +183,7 @@ impl RunningServer {
         let backends = wiring::connect_backends(config, &clock)?;
         let running = Self::start_with(config, clock, backends).await?;
         wiring::start_share_upkeep(config);
+        tokio::spawn(home_network::keep_existing(running.store.clone()));
         // Until it is accepted, a store that may be wrong deletes no data.
         if running.store.observe_only().is_none() {
             wiring::finish_deletions(config);
@@ -207,6 +209,10 @@ impl RunningServer {
         }
         observe_only_if_store_lost(&store, &backends).await?;
         create_namespaces(&store).await?;
+        // A full disk must not keep the server from starting.
+        if let Err(error) = home_network::keep_earlier_reach(&store).await {
+            tracing::warn!(error = format!("{error:#}"), "cannot keep the reach of the earlier version");
+        }
         if let Err(error) = WebAuthority::new(&config.data_dir).ensure_root() {
             tracing::warn!(error = format!("{error:#}"), "apps are served without HTTPS");
         }
@@ -276,7 +282,10 @@ async fn open(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Result<Store> {
 /// If the store cannot be written.
 pub async fn create_namespaces(store: &Store) -> anyhow::Result<()> {
     for name in [hearth_kinds::HOUSEHOLD, hearth_kinds::SYSTEM] {
-        let namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": name } });
+        let mut namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": name } });
+        if name == hearth_kinds::SYSTEM {
+            namespace["metadata"]["annotations"] = json!({ home_network::KNOWS_REACH: "true" });
+        }
         let namespace = Object::from_value(namespace).map_err(anyhow::Error::msg)?;
         let write = WriteOptions { actor: "hearth".into(), source: "start".into(), dry_run: false };
         match store.create(namespace, &write).await {

@@ -4,6 +4,7 @@
 //! - `listen`: accepts connections; `certificates`: the household's certificate authority and the server's certificates.
 //! - `web_authority`: the certificates of apps and the dashboard.
 //! - `authentication`, `tokens`, `admin_credential`: who the caller is; `limits`: how many requests they may send.
+//! - `outsiders`: refuses visitors who are not at home.
 //! - `sign_in`, `person`: how people prove who they are; `sessions`, `browser`: what they get for it.
 //! - `live`: watches of the dashboard; `dashboard`: its files.
 //! - `roles`: what each role may do; `state`: the state of the handlers, which they get only after authorization.
@@ -35,6 +36,7 @@ mod authentication;
 mod tokens;
 mod admin_credential;
 mod limits;
+mod outsiders;
 mod person;
 mod sign_in;
 mod browser;
@@ -80,7 +82,7 @@ use crate::serve::manifests::{MANAGER, ManifestsFolder};
 use admin_credential::AdminCredential;
 use app_sessions::AppSessions;
 use authentication::Authenticator;
-use certificates::{CertificateAuthority, ServerCertificate, lan_names, local_names};
+use certificates::{CertificateAuthority, ServerCertificate, home_names, lan_names, local_names};
 use limits::Limits;
 use listen::{ConnectionSettings, Listener, Socket, WRITE_TIMEOUT};
 use sign_in::SignInState;
@@ -173,8 +175,8 @@ impl Server {
         let mut lan_address = None;
         if let Some(listen) = lan_listen {
             let (listener, address) = bind(listen, "lan-listen").await?;
-            let addresses = addresses.clone();
-            let names = Box::new(move || lan_names(listen.ip(), &addresses));
+            let (addresses, store) = (addresses.clone(), store.clone());
+            let names = Box::new(move || &lan_names(listen.ip(), &addresses) | &home_names(&store));
             listeners.push(Listener::Network(listener, Arc::new(certificate("lan.pem", names)?)));
             lan_address = Some(address);
         }

@@ -126,6 +126,7 @@ impl ScheduledBackends {
             host: Arc::new(machine.clone()),
             probes: Arc::new(machine.clone()),
             host_config: Some(Arc::new(machine.clone())),
+            perimeter: Some(Arc::new(machine.clone())),
             names: Arc::new(machine.clone()),
         }
     }

@@ -45,6 +45,7 @@ fn reverse_proxy_route_flushes_immediately() {
     let observed = route(&forward("photos-web:8080"));
     assert_eq!(observed["handle"][0]["upstreams"], json!([{ "dial": "photos-web:8080" }]));
     assert_eq!(observed["handle"][0]["flush_interval"], json!(-1));
+    assert_eq!(observed["handle"][0]["stream_close_delay"], "87600h", "a reload closes no WebSocket");
 }
 
 #[test]

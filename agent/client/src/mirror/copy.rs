@@ -15,7 +15,7 @@ pub struct MirroredKind {
 }
 
 /// Objects are delivered in this order. Secrets never leave the server.
-pub const KINDS: [MirroredKind; 12] = [
+pub const KINDS: [MirroredKind; 13] = [
     declared("Namespace", &[]),
     declared("User", &["uid"]),
     declared("Image", &[]),
@@ -25,6 +25,7 @@ pub const KINDS: [MirroredKind; 12] = [
     declared("Container", &["reason"]),
     // An agent that lost its store must not replace a missing directory by an empty one.
     run_by_agent("Folder", &["path", "disk"]),
+    run_by_agent("HomeNetwork", &["machineNetworks", "machineNames", "refusedAt"]),
     run_by_agent("Share", &[]),
     run_by_agent("MdnsName", &["published"]),
     run_by_agent("HostPackage", &["lastHandledReconcileAt"]),

@@ -2,7 +2,7 @@
 
 use hearth_meta::DeviceClass;
 
-use super::{CapabilityGrant, DeviceGrant, FolderAccess, FolderGrant, Permissions, PortGrant};
+use super::{CapabilityGrant, DeviceGrant, FolderAccess, FolderGrant, Permissions, PortGrant, PortReach};
 
 pub const HOST_NETWORK_SENTENCE: &str =
     "It shares the network of this machine, so it can open ports and reach every other app and its database.";
@@ -23,8 +23,12 @@ impl Permissions {
 
 impl PortGrant {
     pub fn sentence(&self) -> String {
-        let callers =
-            if self.is_lan_only() { "devices at home" } else { "every device that reaches this machine" };
+        let callers = match self.reach {
+            Some(PortReach::Home) => "devices at home only",
+            Some(PortReach::Everybody) => "everybody who reaches this machine, also from the internet",
+            None if self.is_lan_only() => "devices at home",
+            None => "every device that reaches this machine",
+        };
         let (port, protocol) = (self.host_port, self.protocol);
         can(self.service.as_deref(), &format!("be reached at port {port}/{protocol} by {callers}"))
     }

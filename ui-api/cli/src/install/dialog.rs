@@ -91,7 +91,15 @@ fn title_of(question: &Question) -> String {
 }
 
 pub(crate) fn grant_lines(grant: &Grant) -> [String; 2] {
-    let flag = format!("--{} {}", if grant.is_granted { "deny" } else { "grant" }, grant.id);
+    let mut flag = format!("--{} {}", if grant.is_granted { "deny" } else { "grant" }, grant.id);
+    if grant
+        .permissions
+        .ports
+        .iter()
+        .any(|port| port.reach == Some(hearth_kinds::permissions::PortReach::Home))
+    {
+        flag += &format!(", or --grant {}:everybody", grant.id);
+    }
     let obstacle = grant.obstacle.as_ref().map(|obstacle| format!(" ({obstacle})")).unwrap_or_default();
     [grant.sentence.clone(), format!("  {}{obstacle}  {}", grant.reason, paint(Style::Dim, &flag))]
 }

@@ -28,6 +28,7 @@ export interface Resource<S = unknown, T = CommonStatus> {
 
 export type App = Resource<Spec<'App'>, Status<'App'>>;
 export type Container = Resource<Spec<'Container'>, Status<'Container'>>;
+export type HomeNetwork = Resource<Spec<'Homenetwork'>, Status<'Homenetwork'>>;
 export type Image = Resource<Spec<'Image'>, Status<'Image'>>;
 export type MdnsName = Resource<Spec<'Mdnsname'>, Status<'Mdnsname'>>;
 export type Revision = Resource<Spec<'Revision'>, Status<'Revision'>>;

@@ -6,6 +6,7 @@ const CLUSTER_KINDS = [
   'images',
   'catalogsources',
   'namespaces',
+  'homenetworks',
   'hostfiles',
   'hostunits',
   'hostpackages',

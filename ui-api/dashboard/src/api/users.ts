@@ -6,6 +6,8 @@ export type UserChange = Partial<User['spec']>;
 
 export interface Invite {
   url: string;
+  /** The same link with the address of the machine, if `url` has a name. */
+  urlByAddress?: string;
   expiresAt: string;
 }
 

@@ -12,6 +12,7 @@ import { machine } from './en/machine';
 import { pages } from './en/pages';
 import { people } from './en/people';
 import { purposes } from './en/purposes';
+import { reach } from './en/reach';
 import { reasons } from './en/reasons';
 import { shares } from './en/shares';
 import { shell } from './en/shell';
@@ -37,6 +38,7 @@ export const en = {
   pages,
   people,
   purposes,
+  reach,
   reasons,
   shares,
   shell,

@@ -4,6 +4,7 @@ use std::net::IpAddr;
 
 use hearth_engine::diagnostics::Diagnostics;
 use hearth_engine::{Engine, Key, Object, Store, pause};
+use hearth_kinds::home_network::Reach;
 use hearth_kinds::{HOUSEHOLD, SYSTEM};
 use hearth_meta::Summary;
 
@@ -45,6 +46,18 @@ fn check_address(addresses: &[IpAddr], port: u16) -> Check {
             "check its cable or Wi-Fi, and the router; `ip address` shows its addresses",
         ),
     }
+}
+
+/// Only reports an installation whose admins have not decided yet.
+pub(super) fn check_reach(store: &Store) -> Option<Check> {
+    let is_undecided = hearth_controllers::home_network::load(store).spec.reach == Reach::Undecided;
+    is_undecided.then(|| {
+        Check::warning(
+            "reach",
+            "the dashboard, apps and shares answer everybody who reaches this machine",
+            "decide with `hearth set homenetwork/home reach=Home`, or with `reach=Everybody`",
+        )
+    })
 }
 
 pub(super) fn check_objects(store: &Store) -> Check {

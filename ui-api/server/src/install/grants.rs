@@ -11,12 +11,16 @@ use hearth_charts::package::{
     RequestedPort,
 };
 use hearth_kinds::permissions::{
-    CapabilityGrant, DeviceGrant, FolderAccess, FolderGrant, Permissions, PortAddress, PortGrant, Protocol,
+    CapabilityGrant, DeviceGrant, FolderAccess, FolderGrant, Permissions, PortAddress, PortGrant, PortReach,
+    Protocol,
 };
 use hearth_meta::{DeviceClass, Problem};
 
 use super::observe::Observed;
 use super::{Conflict, ConflictKind, Grant, MAX_UNKNOWN_NAMES};
+
+/// After the id of a port, it names the decision to open that port to everybody. Otherwise the port is for the home.
+const EVERYBODY: &str = ":everybody";
 
 pub(super) struct Grants<'a> {
     decisions: &'a BTreeMap<String, bool>,
@@ -149,6 +153,8 @@ impl Grants<'_> {
 
     fn add_port(&mut self, request: &RequestedPort) {
         let mut grant = port_grant(request);
+        let is_open = self.decisions.get(&format!("port:{}{EVERYBODY}", request.name)) == Some(&true);
+        grant.reach = Some(if is_open { PortReach::Everybody } else { PortReach::Home });
         let (port, protocol) = (grant.host_port, grant.protocol);
         let taken = self.observed.taken_ports.get(&(port, protocol));
         let conflict = taken.map(|taken| Conflict {
@@ -174,11 +180,24 @@ impl Grants<'_> {
 
     fn reject_unknown_decisions(&mut self) {
         let known: Vec<&str> = self.list.iter().map(|grant| grant.id.as_str()).collect();
-        for id in self.decisions.keys().filter(|id| !known.contains(&id.as_str())).take(MAX_UNKNOWN_NAMES) {
+        let is_known = |id: &str| {
+            known.contains(&id.strip_suffix(EVERYBODY).filter(|_| id.starts_with("port:")).unwrap_or(id))
+        };
+        for id in self.decisions.keys().filter(|id| !is_known(id)).take(MAX_UNKNOWN_NAMES) {
             let known = if known.is_empty() { "nothing".to_owned() } else { known.join(", ") };
             let message = format!("the app does not request this; it requests {known}");
             self.problems.push(Problem::new(format!("grants.{id}"), message));
         }
+    }
+}
+
+/// A port that replaces one of the same name stays open to the same devices, unless a person decides otherwise.
+pub(super) fn keep_reach(grant: &mut Grant, granted: &Permissions, decisions: &BTreeMap<String, bool>) {
+    let Some(port) = grant.permissions.ports.first_mut() else { return };
+    let old = granted.ports.iter().find(|old| (&old.name, old.protocol) == (&port.name, port.protocol));
+    if let Some(old) = old.filter(|_| !decisions.contains_key(&format!("{}{EVERYBODY}", grant.id))) {
+        port.reach = old.reach;
+        grant.sentence = port.sentence();
     }
 }
 
@@ -195,12 +214,20 @@ pub(super) fn extend(permissions: &mut Permissions, granted: &Permissions) {
 pub(super) fn port_grant(request: &RequestedPort) -> PortGrant {
     let RequestedPort { name, service, container_port, host_port, .. } = request.clone();
     let protocol = if request.protocol == PortProtocol::Udp { Protocol::Udp } else { Protocol::Tcp };
-    PortGrant { name, service, container_port, protocol, host_port, address: None }
+    PortGrant { name, service, container_port, protocol, host_port, address: None, reach: None }
 }
 
 /// The port that the app's pages would take on the network of the machine.
 pub(super) fn main_port_grant(package: &PackageSpec) -> Option<PortGrant> {
     let port = package.main_port.filter(|_| package.permissions.host_network.is_some())?;
     let (name, protocol) = ("web".to_owned(), Protocol::Tcp);
-    Some(PortGrant { name, service: None, container_port: port, protocol, host_port: port, address: None })
+    Some(PortGrant {
+        name,
+        service: None,
+        container_port: port,
+        protocol,
+        host_port: port,
+        address: None,
+        reach: None,
+    })
 }

@@ -137,3 +137,21 @@ fn personal_file_is_closed_and_bypass_is_named() {
     assert_eq!(personal.app.spec.access.unwrap().people, ["anna"]);
     assert!(personal.notes.iter().any(|note| note.contains("without signing in")), "{:?}", personal.notes);
 }
+
+#[test]
+fn new_port_is_for_the_home_unless_opened() {
+    let first_port =
+        |plan: &InstallPlan| plan.grants.iter().position(|it| it.id.starts_with("port:")).unwrap();
+    let default = plan("minecraft", json!({}), |_| {});
+    let grant = &default.grants[first_port(&default)];
+    assert!(grant.sentence.ends_with("by devices at home only."), "{}", grant.sentence);
+    assert_eq!(json!(default.app.spec.permissions)["ports"][0]["reach"], "Home");
+    let opened = plan("minecraft", json!({ "grants": { format!("{}:everybody", grant.id): true } }), |_| {});
+    assert_eq!(json!(opened.app.spec.permissions)["ports"][0]["reach"], "Everybody");
+    assert_eq!(rejected_fields(&opened), rejected_fields(&default));
+
+    let (mut replacement, mut earlier) = (grant.clone(), default.app.spec.permissions.clone());
+    earlier.ports[0].reach = None;
+    super::grants::keep_reach(&mut replacement, &earlier, &std::collections::BTreeMap::new());
+    assert_eq!(replacement.permissions.ports[0].reach, None, "an update keeps the reach of a port");
+}

@@ -104,6 +104,7 @@ fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest)
     let new = std::mem::replace(&mut plan.app.spec, installed.spec.clone());
     keep_new_grants(plan, origin.as_ref(), new.permissions.internet);
     for grant in &mut plan.grants {
+        grants::keep_reach(grant, &installed.spec.permissions, &request.grants);
         grant.is_granted &= request.grants.get(&grant.id) == Some(&true);
         if grant.is_granted {
             add_grant(&mut plan.app.spec.permissions, grant);

@@ -23,6 +23,10 @@ pub enum Diagnosis {
     SambaUnavailable,
     ServerPaused,
     NamespacePaused,
+    /// Hearth answers everybody, as before an upgrade, and no admin has decided about it.
+    ReachUndecided,
+    /// The packet filter does not keep ports to the home.
+    PortsUnguarded,
     /// A new version of Hearth itself failed.
     UpgradeFailed,
     /// A new version of an app failed, and the earlier one runs again.
@@ -42,6 +46,11 @@ impl Diagnosis {
             (Reason::BackendUnavailable, "MdnsName") => Self::NamesUnavailable,
             (Reason::BackendUnavailable, "Share") => Self::SambaUnavailable,
             (reason @ (Reason::ObserveOnly | Reason::Paused), _) => Self::Status(reason),
+            (_, "HomeNetwork")
+                if needs_person(object) && !Self::Status(reason_of(object)?).is_about_agent() =>
+            {
+                Self::PortsUnguarded
+            }
             (_, "Container") if is_system(object) && needs_person(object) => Self::ProxyDown,
             _ if message.ends_with("used too much memory") => Self::OutOfMemory,
             (Reason::ImagePullFailed, _)
@@ -63,6 +72,8 @@ impl Diagnosis {
             | Self::SambaUnavailable
             | Self::ServerPaused
             | Self::NamespacePaused
+            | Self::ReachUndecided
+            | Self::PortsUnguarded
             | Self::UpgradeFailed => true,
             Self::Status(reason) => {
                 matches!(reason, Reason::ObserveOnly | Reason::DiskFull) || self.is_about_agent()
@@ -84,6 +95,12 @@ impl Diagnosis {
             Self::NamesUnavailable => "Start Avahi with `systemctl start avahi-daemon`",
             Self::SambaUnavailable => {
                 "Run `apt-get install samba samba-vfs-modules` and `systemctl start smbd`"
+            }
+            Self::ReachUndecided => {
+                "Decide with `hearth set homenetwork/home reach=Home`, or with `reach=Everybody`"
+            }
+            Self::PortsUnguarded => {
+                "Check that `iptables -t mangle -S` and `ip6tables -t mangle -S` work as root"
             }
             Self::ServerPaused => "Resume with `hearth resume --all`",
             Self::NamespacePaused => "Resume with `hearth resume KIND/NAME`",

@@ -71,7 +71,11 @@ impl Situation<'_> {
         let fixes = match diagnosis {
             Diagnosis::OutOfMemory => vec![self.more_memory(), self.logs()],
             Diagnosis::ImageUnknown => vec![self.configure(), self.retry()],
-            Diagnosis::ProxyDown => vec![self.retry()],
+            Diagnosis::ProxyDown | Diagnosis::PortsUnguarded => vec![self.retry()],
+            Diagnosis::ReachUndecided => vec![
+                self.set_reach("Home", "AnswerAtHome", "Answer only at home"),
+                self.set_reach("Everybody", "AnswerEverybody", "Keep answering everybody"),
+            ],
             Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked => {
                 vec![self.continue_update(), self.skip_version()]
             }
@@ -112,6 +116,11 @@ impl Situation<'_> {
         let target = allowed(self.caller, "patch", &self.cause.key().reference(), "")?;
         let input = Input::Now(["metadata", "annotations", RECONCILE_REQUESTED_AT].map(String::from).into());
         Some(Fix::new("Retry", "Try again", merge_patch(&target, json!({}), Some(input))))
+    }
+
+    fn set_reach(&self, reach: &str, id: &str, title: &str) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.cause.key().reference(), "")?;
+        Some(Fix::new(id, title, merge_patch(&target, json!({ "spec": { "reach": reach } }), None)))
     }
 
     fn continue_update(&self) -> Option<Fix> {

@@ -43,7 +43,7 @@ const CADDY: &str = "caddy";
 /// The network of the proxy in earlier versions.
 const OLD_NETWORK: &str = "control";
 
-const RESYNC_INTERVAL: Duration = Duration::from_secs(60);
+pub(super) const RESYNC_INTERVAL: Duration = Duration::from_secs(60);
 /// While Docker cannot be asked for the image of the proxy.
 const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 

@@ -7,17 +7,17 @@ use anyhow::Context;
 use hearth_agent_client::mirror::Mirror;
 use hearth_agent_client::{Client, RemoteFolders};
 use hearth_backends::{
-    Accounts, Containers, Events, FileSystems, Folders, Host, HostConfig, Images, Names, Networks, Probes,
-    Proxy, Shares, Snapshots, Volumes,
+    Accounts, Containers, Events, FileSystems, Folders, Host, HostConfig, Images, Names, Networks, Perimeter,
+    Probes, Proxy, Shares, Snapshots, Volumes,
 };
 use hearth_caddy::render::Listen;
 use hearth_controllers::app::{Findings, INSTALL_SLOTS};
 use hearth_controllers::catalog_source::{CatalogCopies, CatalogSourceController};
 use hearth_controllers::container::ContainerBackends;
 use hearth_controllers::{
-    AppController, ContainerController, FolderController, ImageController, MdnsNameController, Naming,
-    NetworkController, RouteController, ShareController, SnapshotController, UserController,
-    VolumeController,
+    AppController, ContainerController, FolderController, HomeNetworkController, ImageController,
+    MdnsNameController, Naming, NetworkController, RouteController, ShareController, SnapshotController,
+    UserController, VolumeController,
 };
 use hearth_engine::{Clock, Engine, Store};
 use hearth_fake::Machine;
@@ -51,6 +51,8 @@ pub struct Backends {
     pub host: Arc<dyn Host>,
     /// `None` if an agent configures the machine.
     pub host_config: Option<Arc<dyn HostConfig>>,
+    /// `None` if an agent guards the machine.
+    pub perimeter: Option<Arc<dyn Perimeter>>,
     pub file_systems: Arc<dyn FileSystems>,
 }
 
@@ -71,6 +73,7 @@ impl From<Machine> for Backends {
             accounts: Arc::new(machine.clone()),
             host: Arc::new(machine.clone()),
             host_config: Some(Arc::new(machine.clone())),
+            perimeter: Some(Arc::new(machine.clone())),
             file_systems: Arc::new(machine),
         }
     }
@@ -178,6 +181,10 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         host,
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
         host_config: Some(Arc::new(hearth_linux::LinuxHostConfig)),
+        perimeter: Some(Arc::new(hearth_linux::LinuxPerimeter::new(
+            &config.name_prefix,
+            hearth_avahi::interface_addresses,
+        ))),
     })
 }
 
@@ -210,6 +217,7 @@ fn backends_of_agent(
         host: agent.clone(),
         file_systems: agent,
         host_config: None,
+        perimeter: None,
     }
 }
 
@@ -329,6 +337,7 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
     };
     engine.add(ContainerController::new(store.clone(), container_backends, naming));
     let routes = RouteController::new(store.clone(), backends.proxy.clone(), backends.host.clone(), pool);
+    let routes = routes.with_http_port(config.edge_http_port);
     engine.add(match config.fake {
         true => routes,
         false => routes.with_dashboard(dashboard_hosts(), API_SOCKET_IN_CONTAINER),
@@ -347,6 +356,10 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
     let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
     engine.add_with_slots(apps, INSTALL_SLOTS);
     engine.add(UserController::new(store.clone(), backends.accounts.clone()));
+    if let (Some(perimeter), None) = (backends.perimeter.clone(), &config.agent) {
+        let (host, names) = (backends.host.clone(), backends.names.clone());
+        engine.add(HomeNetworkController::new(store.clone(), perimeter, host, names, Vec::new()));
+    }
     if let (Some(host_config), None) = (&backends.host_config, &config.agent) {
         hearth_controllers::host::add_controllers(&mut engine, store, host_config);
     }

@@ -190,6 +190,12 @@ pub(super) fn lan_names(listens: IpAddr, addresses: &Addresses) -> BTreeSet<Stri
     names
 }
 
+/// The names that routers, VPNs and admins have given the machine.
+pub(super) fn home_names(store: &hearth_engine::Store) -> BTreeSet<String> {
+    let home = hearth_controllers::home_network::load(store);
+    home.host_names().filter(|name| *name != "localhost").cloned().collect()
+}
+
 /// The host names of the dashboard.
 pub fn dashboard_hosts() -> BTreeSet<String> {
     let mut names = host_names();

@@ -177,6 +177,7 @@ mod tests {
             "tokens",
             "catalogsources",
             "users",
+            "homenetworks",
             "hostfiles",
             "hostunits",
             "hostpackages",

@@ -14,6 +14,7 @@ use super::app_sessions::{check, codes};
 use super::authentication::{self, Authenticator};
 use super::kubernetes_views::{metrics, nodes, pod_logs};
 use super::live::{self, LiveState};
+use super::outsiders::{self, Outsiders};
 use super::sessions;
 use super::sign_in::{SignInState, account, invites, links, passkeys, passwords, recovery, setup};
 use super::state::{ProbeState, ServerAuthorizer};
@@ -39,6 +40,7 @@ pub(super) fn router(
     data_dir: &Path,
 ) -> Router {
     let probe_state = ProbeState { store: store.clone(), closing: api.shutdown.clone() };
+    let outsiders = Outsiders::new(store.clone());
     let probes = Router::new()
         // Liveness checks nothing on purpose: a restart repairs no disk and no Docker.
         .route("/healthz", get(monitoring::alive))
@@ -86,6 +88,7 @@ pub(super) fn router(
         )
         .layer(from_fn(dashboard::serve))
         .layer(from_fn(connection_close::close_after_early_refusal))
+        .layer(from_fn_with_state(outsiders, outsiders::refuse))
 }
 
 fn own_endpoints() -> Router<ServerAuthorizer> {

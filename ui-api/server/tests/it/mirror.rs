@@ -192,3 +192,22 @@ async fn agent_validates_every_copy() {
         assert_eq!(agent.store.by_uid(uid).is_some(), uid == "valid", "{uid}");
     }
 }
+
+#[tokio::test]
+async fn agent_guards_shares_and_takes_only_networks_from_a_server() {
+    let host = Host::new();
+    let agent = host.start_agent().await;
+    let server = host.start_sharing().await;
+    let home = create(&server.store, "HomeNetwork", "home", json!({ "networks": ["203.0.113.9"] })).await;
+    let has_rule = |rule: &str| host.machine.filter_rules().iter().any(|found| found == rule);
+    eventually("Samba is guarded", async || has_rule("445/tcp") && has_rule("203.0.113.9/32")).await;
+    let names = || server.store.get(&home.key()).unwrap().status()["machineNames"].to_string();
+    eventually("the names of the machine arrive", async || names().contains("attic.lan")).await;
+
+    let mut hostile = (*server.store.get(&home.key()).unwrap()).clone();
+    hostile.metadata.generation = Some(9);
+    hostile.body.insert("spec".into(), json!({ "networks": ["10.0.0.0/8 -j ACCEPT\n-F"] }));
+    let changes =
+        Changes { lineage: server.store.lineage().into(), copies: vec![hostile], ..Changes::default() };
+    assert_eq!(agent.mirror.apply(&changes).await.unwrap().rejected.len(), 1);
+}

@@ -154,11 +154,19 @@ fn examples() -> Vec<Overview> {
         .chain([ServerConditions { failed_upgrade, ..ServerConditions::default() }])
         .map(|server| summarize(&std::iter::empty().collect(), &server, &Caller::cluster_admin("admin")));
     let updates = ["RolledBack", "Aborted"].map(|phase| overview(&[with_held_update(phase, "Auto")]));
+    let homes = [("Undecided", "Ready", "InSync"), ("Home", "Degraded", "BackendUnavailable")];
+    let homes = homes.map(|(reach, summary, reason)| {
+        let mut home = object("HomeNetwork", "home", summary, reason);
+        home["metadata"]["namespace"].take();
+        home["spec"] = json!({ "reach": reach });
+        overview(&[home])
+    });
     causes
         .into_iter()
         .map(|cause| overview(&[app("jellyfin", &[&cause]), cause]))
         .chain(servers)
         .chain(updates)
+        .chain(homes)
         .collect()
 }
 

@@ -6,7 +6,7 @@ use std::os::unix::net::UnixListener;
 use std::process::Command;
 use std::time::Duration;
 
-use hearth_backends::proxy::{AccessCheck, Listeners, PortRoute, Proxy, ProxyRoute, RouteAction};
+use hearth_backends::proxy::{AccessCheck, HomeOnly, Listeners, PortRoute, Proxy, ProxyRoute, RouteAction};
 
 use super::{Fixture, fixture, free_port};
 
@@ -51,11 +51,24 @@ async fn serve_wrapped_app(fixture: &Fixture, wrap: impl FnOnce(RouteAction) -> 
         allowed: Vec::new(),
         other_hosts: vec!["b.local".into()],
     }];
-    fixture.proxy.reset(&[route], &Listeners { https_hosts: hosts, ports }).await.unwrap();
+    fixture
+        .proxy
+        .reset(
+            &[route],
+            &Listeners {
+                https_hosts: hosts,
+                ports,
+                underscore_headers: vec!["api_key".into(), "x_token".into()],
+                home_only: None,
+            },
+        )
+        .await
+        .unwrap();
     port
 }
 
-/// Echoes a WebSocket. Other requests get their own head and the size of their body, after `Delay` seconds.
+/// Echoes a WebSocket. Other requests get their own head and the size of their body, after `Delay` seconds. The
+/// body is read after `Busy` seconds.
 fn answer(mut stream: &TcpStream) -> std::io::Result<()> {
     let mut reader = BufReader::new(stream);
     let head = read_head(&mut reader);
@@ -68,6 +81,7 @@ fn answer(mut stream: &TcpStream) -> std::io::Result<()> {
     }
     let number =
         |name: &str| head.lines().find_map(|line| line.strip_prefix(name)?.parse().ok()).unwrap_or(0);
+    std::thread::sleep(Duration::from_secs(number("busy: ")));
     let size = std::io::copy(&mut reader.take(number("content-length: ")), &mut std::io::sink())?;
     std::thread::sleep(Duration::from_secs(number("delay: ")));
     write!(stream, "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\n{head}\nreceived: {size}")
@@ -171,7 +185,7 @@ async fn reports_taken_https_port_and_outdated_certificates() {
 #[tokio::test]
 async fn no_app_gets_forged_identity_or_cookies_of_hearth() {
     let forged = "Remote-User rEMOTE_uSER Remote.User Remote-Groups X-Forwarded-User X_Forwarded_User \
-                  X-Forwarded_User X.Forwarded.User X-WebAuth-User X-Original-URL";
+                  X-Forwarded_User X.Forwarded.User X-WebAuth-User X-Original-URL X_Real_IP X-Real_IP";
     let forged: Vec<String> = forged.split(' ').map(|name| format!("-H{name}: forged")).collect();
     let cookies =
         "-HCookie: hearth-app-80=anna; a=1; __Host-hearth-session=x;hearth-session=x; b=2; hearth-app-9=x";
@@ -202,4 +216,56 @@ async fn protected_app_gets_only_allowed_requests() {
     let headers = "Cookie: hearth-app-80=anna\r\nConnection: Upgrade\r\nUpgrade: websocket";
     write!(socket, "GET / HTTP/1.1\r\nHost: a.local\r\n{headers}\r\n\r\n").unwrap();
     assert!(read_head(&mut BufReader::new(socket)).starts_with("http/1.1 101"));
+}
+
+#[tokio::test]
+async fn listed_headers_with_underscores_reach_the_app() {
+    let Some(fixture) = fixture().await else { return };
+    let own_port = serve_protected_app(&fixture).await;
+    for (scheme, port) in [("http", fixture.port), ("https", fixture.https_port), ("http", own_port)] {
+        let request = curl(scheme, port, &["-HCookie: hearth-app-80=anna", "-Hapi_key: 1", "-HX_Token: 2"]);
+        assert!(request.contains("api_key: 1") && request.contains("x_token: 2"), "{request}");
+    }
+}
+
+#[tokio::test]
+async fn long_upload_waits_for_a_busy_app() {
+    const SIZE: u64 = 64 << 20;
+    let Some(fixture) = fixture().await else { return };
+    serve_app(&fixture).await;
+    let file = fixture.directory.path().join("film");
+    std::fs::File::create(&file).unwrap().set_len(SIZE).unwrap();
+    let request = curl("https", fixture.https_port, &["--upload-file", file.to_str().unwrap(), "-HBusy: 70"]);
+    assert!(request.ends_with(&format!("received: {SIZE}")), "{request}");
+}
+
+/// Whatever answers at the server's socket, such as the agent's recovery page, a stranger must not see it.
+#[tokio::test]
+async fn stranger_is_refused_at_every_port_with_and_without_server() {
+    let Some(fixture) = fixture().await else { return };
+    let own_port = serve_app(&fixture).await;
+    let (socket, observed) = (fixture.directory.path().join("api.sock"), fixture.proxy.read().await.unwrap());
+    let home =
+        HomeOnly { networks: vec!["192.168.0.0/16".into()], socket: Some(socket.display().to_string()) };
+    let listeners = Listeners { home_only: Some(home), ..observed.listeners };
+    fixture.proxy.write(&[], &listeners, &observed.etag).await.unwrap();
+    let observed = fixture.proxy.read().await.unwrap();
+    assert_eq!((observed.base_problem, observed.listeners, observed.routes.len()), (None, listeners, 1));
+    let is_refused_everywhere = || {
+        for (scheme, port) in [("http", fixture.port), ("https", fixture.https_port), ("http", own_port)] {
+            let arguments =
+                ["--retry", "2", "--retry-all-errors", "-w%{http_code}", "-HX-Forwarded-For: 192.168.1.9"];
+            let page = curl(scheme, port, &arguments);
+            assert!(page.contains("At home only") && page.ends_with("403"), "{page}");
+        }
+    };
+    is_refused_everywhere();
+    let server = UnixListener::bind(&socket).unwrap();
+    std::thread::spawn(move || {
+        for mut stream in server.incoming().flatten() {
+            read_head(&mut BufReader::new(&stream));
+            let _ = write!(stream, "HTTP/1.1 200 OK\r\nConnection: close\r\n\r\nsecret");
+        }
+    });
+    is_refused_everywhere();
 }

@@ -12,7 +12,7 @@ fn listeners(port: u16, refused: &str, allowed: Option<&str>) -> Listeners {
         allowed,
         other_hosts: vec!["b.local".into()],
     };
-    Listeners { https_hosts: vec!["a.local".into()], ports: vec![route] }
+    Listeners { https_hosts: vec!["a.local".into()], ports: vec![route], ..Listeners::default() }
 }
 
 /// The requests of the fixture come from the loopback.

@@ -18,6 +18,8 @@ interface SchemaFieldProps {
 }
 
 const texts = t.form;
+/** What a new item of a list starts with, where the server's default only exists for older files. */
+const NEW_ITEMS: Record<string, object> = { 'spec.permissions.ports': { reach: 'Home' } };
 const namesOf = (path: Path) => path.filter((part) => typeof part === 'string');
 
 function wordsOf({ form, schema, path }: SchemaFieldProps): FieldWords {
@@ -78,7 +80,12 @@ function List({ items, ...props }: SchemaFieldProps & { items: Schema }) {
           </Button>
         </div>
       ))}
-      <Button look="link" onClick={() => form.set([...path, paths.length], items.properties ? {} : '')}>
+      <Button
+        look="link"
+        onClick={() =>
+          form.set([...path, paths.length], items.properties ? { ...NEW_ITEMS[namesOf(path).join('.')] } : '')
+        }
+      >
         <Plus className="i" aria-hidden="true" />
         {texts.add}
         <span className="sr"> {item ?? label}</span>

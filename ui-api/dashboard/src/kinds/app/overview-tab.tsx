@@ -2,7 +2,8 @@ import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { useMachineAddress } from '../../api/addresses';
 import { type Change, loadHistory } from '../../api/history';
-import type { App, Container, Revision, Volume } from '../../api/resources';
+import { useHomeNetwork } from '../../api/home-network';
+import type { App, Container, Revision, Route, Volume } from '../../api/resources';
 import { useMemoryOf } from '../../api/usage';
 import { useConnectionReason } from '../../components/use-action';
 import { useNow } from '../../lib/clock';
@@ -18,6 +19,7 @@ import { Failure } from '../../ui/states';
 import { Time } from '../../ui/time';
 import { AccessFact } from './access';
 import { openUrl } from './address';
+import { isAtHomeOnly } from './at-home';
 import { describeChange } from './changes';
 import { SignInFact } from './passwords';
 import { PutBackDialog } from './put-back-dialog';
@@ -59,6 +61,7 @@ function AppFacts({ app }: { app: App }) {
   const limits = useParts<Container>(app, 'containers').items.flatMap(
     (container) => container.status?.limits?.memoryLimit ?? [],
   );
+  const isAtHome = isAtHomeOnly(spec, useParts<Route>(app, 'routes').items[0], useHomeNetwork());
   const used = useMemoryOf(metadata);
   const limit = spec.resources?.memoryLimit ?? limits.sort((a, b) => parseBytes(b) - parseBytes(a))[0];
   const { facts } = texts;
@@ -73,7 +76,7 @@ function AppFacts({ app }: { app: App }) {
       {status?.url && (
         <Fact
           label={facts.address}
-          note={spec.secureContext ? <a href={paths.addresses}>{facts.needsCertificate}</a> : facts.atHome}
+          note={spec.secureContext ? <a href={paths.addresses}>{facts.needsCertificate}</a> : isAtHome && facts.atHome}
           action={<CopyButton text={status.url} label={facts.address} />}
         >
           <b>{status.url}</b>

@@ -2,6 +2,7 @@ import { useMachineAddress } from '../../api/addresses';
 import { openedBundle } from '../../api/bundle';
 import { useObjects } from '../../api/live';
 import type { App, MdnsName, Route, Share } from '../../api/resources';
+import { isMember } from '../../api/role';
 import { useTitle } from '../../components/use-title';
 import { appName } from '../../kinds/app/status';
 import { useHome } from '../../kinds/app/use-home';
@@ -14,6 +15,7 @@ import '../../ui/table.css';
 import './addresses.css';
 import { Certificate } from './certificate';
 import { NetworkView } from './network-view';
+import { Reach } from './reach';
 import { isShareWorking, ShareAddresses } from './share-addresses';
 import { visibilityOf } from './visibility';
 
@@ -75,6 +77,7 @@ export default function AddressesPage() {
       )}
       <ShareAddresses shares={shares} machine={machine} />
       <NetworkView names={names} />
+      {!isMember() && <Reach />}
       {!openedBundle() && <Certificate problem={routes.items[0]?.status?.httpsProblem} />}
     </>
   );

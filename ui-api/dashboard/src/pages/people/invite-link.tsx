@@ -7,7 +7,13 @@ import { QrCode } from '../../ui/qr-code';
 
 const texts = t.people.invite;
 
-export function InviteLink({ invite: { url, expiresAt }, onDone }: { invite: Invite; onDone: () => void }) {
+export function InviteLink({
+  invite: { url, urlByAddress, expiresAt },
+  onDone,
+}: {
+  invite: Invite;
+  onDone: () => void;
+}) {
   return (
     <>
       <p role="status">{texts.explanation}</p>
@@ -19,6 +25,11 @@ export function InviteLink({ invite: { url, expiresAt }, onDone }: { invite: Inv
           <p className="small soft">{texts.validUntil(exact(new Date(expiresAt)))}</p>
         </div>
       </div>
+      {urlByAddress && (
+        <p className="small soft">
+          {texts.byAddress} <CopyButton text={urlByAddress} label={texts.linkByAddress} />
+        </p>
+      )}
       <div className="acts">
         <Button look="main" autoFocus onClick={onDone}>
           {texts.done}

@@ -29,8 +29,13 @@ const app: Record<string, FieldWords> = {
   'spec.permissions.ports.hostPort': { label: 'Port on this server' },
   'spec.permissions.ports.protocol': { label: 'Protocol' },
   'spec.permissions.ports.address': {
+    label: 'Addresses of this server',
+    options: { All: 'All of them', Lan: 'Only those in your network' },
+  },
+  'spec.permissions.ports.reach': {
     label: 'Who may connect',
-    options: { All: 'Every device', Lan: 'Devices at home' },
+    hint: 'Without a choice, everybody who reaches this server may.',
+    options: { Home: 'Only devices at home', Everybody: 'Everybody, also from the internet' },
   },
   'spec.permissions.ports.service': part,
   'spec.permissions.devices': { label: 'Devices', item: 'Device', hint: 'It waits while one of them is unplugged.' },

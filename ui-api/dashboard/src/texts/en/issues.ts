@@ -31,6 +31,8 @@ export const issues = {
   },
   fixes: {
     Approve: { title: () => 'Approve', effect: () => 'See what it asks for, and allow it with your password.' },
+    AnswerAtHome: { title: () => 'Only at home', effect: () => 'Visitors from the internet are refused, you too.' },
+    AnswerEverybody: { title: () => 'Keep it open', effect: () => 'Nothing changes, and Hearth stops asking.' },
     Retry: { title: () => 'Try again', effect: () => 'Hearth tries the failed step once more, now.' },
     RetryUpdate: { title: () => 'Try again', effect: () => 'Hearth copies the data first, and goes back if it fails.' },
     MigrateDatabase: {

@@ -65,6 +65,8 @@ export const people = {
     explanation: 'They open it on your home network and choose a password. Anybody who has the link can do that, once.',
     link: 'the link',
     code: 'Code that opens the link on a phone',
+    byAddress: 'If their device does not find that name, send the link by number.',
+    linkByAddress: 'the link by number',
     validUntil: (time: string) => `The link works until ${time}.`,
     done: 'Done',
   },

@@ -204,6 +204,16 @@ export const reasons: Record<string, ReasonWords> = {
     state: 'was not updated',
     advice: 'Hearth stopped the update before it changed any data. You can keep using the app.',
   },
+  ReachUndecided: {
+    state: 'answers everybody',
+    title: () => 'Your home answers everybody who reaches it',
+    advice: 'Hearth can refuse visitors from the internet. Choose that, unless you use it from outside without a VPN.',
+  },
+  PortsUnguarded: {
+    state: 'may be open to everybody',
+    title: () => 'Shared folders and ports may be open to everybody',
+    advice: 'Hearth could not limit them to your home. Check that the program iptables works on this server.',
+  },
   UpgradeFailed: {
     state: 'could not be updated',
     title: () => 'An update of Hearth did not work',

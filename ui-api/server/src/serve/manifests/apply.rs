@@ -110,7 +110,10 @@ pub(super) fn is_managed(object: &Object) -> bool {
 }
 
 /// Whether a file may change the object: it was applied from this folder, its annotation names the file, or it is a
-/// standard Folder as Hearth created it.
+/// standard Folder or the HomeNetwork as Hearth created it.
 pub(super) fn may_manage(object: &Object, file: &str) -> bool {
-    is_managed(object) || file_of(object) == Some(file) || standard_folders::is_unchanged(object)
+    is_managed(object)
+        || file_of(object) == Some(file)
+        || standard_folders::is_unchanged(object)
+        || crate::serve::home_network::is_unchanged(object)
 }

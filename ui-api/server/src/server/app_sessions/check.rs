@@ -113,6 +113,11 @@ impl Visit<'_> {
         (StatusCode::NO_CONTENT, identity).into_response()
     }
 
+    fn is_dashboard(&self, host: &str) -> bool {
+        let home = hearth_controllers::home_network::load(&self.sessions.store);
+        dashboard_hosts().contains(host) || home.host_names().any(|name| name == host)
+    }
+
     fn begin_sign_in(&self) -> Option<Response> {
         let mut dashboard = self.url.clone();
         match self.url.domain() {
@@ -124,7 +129,7 @@ impl Visit<'_> {
                 dashboard.set_ip_host(self.sessions.addresses.preferred()).ok()?
             }
             // A name that Hearth does not know could lead a code anywhere, so the app is opened by address instead.
-            Some(host) if !dashboard_hosts().contains(host) => {
+            Some(host) if !self.is_dashboard(host) => {
                 let mut by_address = self.url.clone();
                 by_address.set_ip_host(self.sessions.addresses.preferred()).ok()?;
                 return Some((StatusCode::SEE_OTHER, [(LOCATION, by_address.as_str())]).into_response());

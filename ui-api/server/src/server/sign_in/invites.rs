@@ -38,8 +38,12 @@ pub(in crate::server) async fn create(
     })?;
     let code = generate_token().map_err(internal)?;
     let expires_at = Time(timestamp_after(state.store.clock(), LIFETIME));
-    let body =
-        json!({ "url": format!("{}/#invite={}", state.address.url(), code.token), "expiresAt": expires_at });
+    let link = |dashboard: String| format!("{dashboard}/#invite={}", code.token);
+    let mut body = json!({ "url": link(state.address.url()), "expiresAt": expires_at });
+    if let Some(by_name) = state.address.url_by_name(&state.store) {
+        // Some devices do not find names.
+        body["urlByAddress"] = std::mem::replace(&mut body["url"], link(by_name).into());
+    }
     let invite = Invite {
         sha256: code.sha256,
         expires_at,

@@ -11,7 +11,9 @@ use std::time::Duration;
 use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
-use hearth_engine::Clock;
+use hearth_controllers::home_network;
+use hearth_engine::{Clock, Key, Store};
+use hearth_kinds::SYSTEM;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::json;
 
@@ -57,6 +59,17 @@ impl DashboardAddress {
             }
             Self::Api(address) => format!("https://{address}"),
         }
+    }
+
+    /// A URL that outlasts a change of the machine's address: with the first name that an admin has added, or else with
+    /// `hearth.local` while that is published.
+    pub(super) fn url_by_name(&self, store: &Store) -> Option<String> {
+        let Self::Proxy(_, port) = self else { return None };
+        let local = store.get(&Key::new("MdnsName", SYSTEM, "hearth"));
+        let local =
+            local.filter(|name| name.status()["addresses"].is_array()).map(|_| "hearth.local".to_owned());
+        let name = home_network::load(store).spec.host_names.into_iter().next().or(local)?;
+        Some(if *port == 80 { format!("http://{name}") } else { format!("http://{name}:{port}") })
     }
 }
 

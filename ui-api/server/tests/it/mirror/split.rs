@@ -102,7 +102,7 @@ impl<M> Process<M> {
 }
 
 pub(super) fn key(kind: &str, name: &str) -> Key {
-    Key::new(kind, if kind == "User" { "" } else { "household" }, name)
+    Key::new(kind, if ["User", "HomeNetwork"].contains(&kind) { "" } else { "household" }, name)
 }
 
 pub(super) fn manifest(kind: &str, name: &str, spec: Value) -> Value {

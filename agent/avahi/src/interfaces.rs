@@ -1,0 +1,30 @@
+//! All addresses of this machine, with the networks that they are in.
+
+use std::path::Path;
+use std::{fs, io};
+
+use hearth_backends::perimeter::InterfaceAddress;
+use if_addrs::IfAddr;
+
+/// # Errors
+/// If the network interfaces cannot be read.
+pub fn interface_addresses() -> io::Result<Vec<InterfaceAddress>> {
+    let convert = |interface: if_addrs::Interface| InterfaceAddress {
+        address: interface.ip(),
+        prefix_length: match &interface.addr {
+            IfAddr::V4(address) => address.prefixlen,
+            IfAddr::V6(address) => address.prefixlen,
+        },
+        is_virtual: is_virtual(&interface.name),
+    };
+    Ok(if_addrs::get_if_addrs()?.into_iter().map(convert).collect())
+}
+
+/// People name the interfaces of VPNs freely, so the driver counts too. A provider's PPP link is no VPN.
+fn is_virtual(name: &str) -> bool {
+    let device = Path::new("/sys/class/net").join(name);
+    ["docker", "tailscale", "wg", "zt"].iter().any(|prefix| name.starts_with(prefix))
+        || crate::lan::is_docker_bridge(name)
+        || device.join("tun_flags").exists()
+        || fs::read_to_string(device.join("uevent")).is_ok_and(|text| text.contains("DEVTYPE=wireguard"))
+}

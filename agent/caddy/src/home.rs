@@ -1,0 +1,66 @@
+//! The first route of every server, which refuses visitors who are not at home.
+//!
+//! It matches the address of the connection, never a header. The visitor always gets the same page; Hearth's server is
+//! only notified, so that it can record an event.
+
+use hearth_backends::proxy::{HomeOnly, REFUSED_PATH};
+use serde_json::{Value, json};
+
+use crate::parse::texts;
+use crate::render::{self, SOCKET_PREFIX};
+
+const PAGE: &str = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
+<meta name=\"viewport\" content=\"width=device-width\"><meta name=\"color-scheme\" content=\"light dark\">\
+<title>At home only</title></head>\
+<body style=\"font: 18px/1.5 system-ui, sans-serif; max-width: 32rem; margin: 4rem auto; padding: 0 1rem\">\
+<h1>At home only</h1><p>This address answers only devices at home. Connect to the home's network or its VPN.</p>\
+<p>If you are at home, an admin can add your network in the dashboard, under Addresses.</p></body></html>\n";
+
+/// Puts the refusal before the routes of every server.
+pub(crate) fn add(config: &mut Value, home: &HomeOnly) {
+    for server in render::servers(config) {
+        if let Some(routes) = server["routes"].as_array_mut() {
+            routes.insert(0, refusal(home));
+        }
+    }
+}
+
+/// Removes the refusals. Returns their settings if every server begins with the same one.
+pub(crate) fn take(config: &mut Value) -> Option<HomeOnly> {
+    let mut found = Vec::new();
+    for server in render::servers(config) {
+        let Some(routes) = server.get_mut("routes").and_then(Value::as_array_mut) else { continue };
+        found.push(routes.first().and_then(parse));
+        routes.retain(|route| parse(route).is_none());
+    }
+    found.dedup();
+    found.pop().filter(|_| found.is_empty())?
+}
+
+fn refusal(home: &HomeOnly) -> Value {
+    let page = json!([{ "handle": [render::page(403, PAGE)] }]);
+    let notify = |socket: &String| {
+        json!([{ "handle": [{
+            "handler": "reverse_proxy",
+            "upstreams": [{ "dial": format!("{SOCKET_PREFIX}{socket}") }],
+            "rewrite": { "method": "GET", "uri": format!("{REFUSED_PATH}?") },
+            "headers": { "request": { "delete": ["Authorization", "Connection", "Cookie", "Upgrade"] } },
+            // Strangers must not use up the server's connections.
+            "transport": { "protocol": "http", "response_header_timeout": "2s", "max_conns_per_host": 2 },
+            "handle_response": [{ "routes": page }],
+        }] }])
+    };
+    let routes = home.socket.as_ref().map_or_else(|| page.clone(), notify);
+    json!({
+        "match": [{ "not": [{ "remote_ip": { "ranges": home.networks } }] }],
+        "handle": [{ "handler": "subroute", "routes": routes, "errors": { "routes": page } }],
+        "terminal": true,
+    })
+}
+
+fn parse(route: &Value) -> Option<HomeOnly> {
+    let networks = texts(route.pointer("/match/0/not/0/remote_ip/ranges")?)?;
+    let socket = route.pointer("/handle/0/routes/0/handle/0/upstreams/0/dial").and_then(Value::as_str);
+    let socket = socket.and_then(|socket| socket.strip_prefix(SOCKET_PREFIX)).map(str::to_owned);
+    Some(HomeOnly { networks, socket }).filter(|home| refusal(home) == *route)
+}

@@ -1,0 +1,52 @@
+//! Where the home ends: the networks and names of the machine, and the packet filter that keeps others from some ports.
+
+use std::collections::BTreeSet;
+use std::net::IpAddr;
+
+use async_trait::async_trait;
+use hearth_kinds::home_network::IpNet;
+use hearth_kinds::permissions::HostPort;
+
+use crate::BackendError;
+
+#[async_trait]
+pub trait Perimeter: Send + Sync {
+    async fn surroundings(&self) -> Result<Surroundings, BackendError>;
+
+    /// Compares the machine's rules with this filter.
+    async fn inspect_filter(&self, filter: &PortFilter) -> Result<FilterState, BackendError>;
+
+    /// Replaces Hearth's rules, and no others. They last until the machine restarts.
+    async fn write_filter(&self, filter: &PortFilter) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct Surroundings {
+    pub addresses: Vec<InterfaceAddress>,
+    /// As the kernel has it, with or without a domain.
+    pub host_name: String,
+    /// The domains in which the machine looks up bare names. Routers and VPNs add theirs.
+    pub search_domains: Vec<String>,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct InterfaceAddress {
+    pub address: IpAddr,
+    pub prefix_length: u8,
+    /// Whether the interface leads to a VPN or to containers, so that only invited devices are in its network.
+    pub is_virtual: bool,
+}
+
+/// Drops packets for these ports of the machine, unless they come from these networks. Without ports it has no rules.
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct PortFilter {
+    pub ports: BTreeSet<HostPort>,
+    pub networks: Vec<IpNet>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct FilterState {
+    pub is_in_effect: bool,
+    /// The ports at which a packet was dropped since the rules were written.
+    pub refused_at: BTreeSet<HostPort>,
+}

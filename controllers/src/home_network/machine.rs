@@ -1,0 +1,78 @@
+//! The networks that count as home, and the names of the dashboard, that follow from the machine's surroundings.
+
+use std::collections::BTreeSet;
+use std::net::{IpAddr, Ipv4Addr};
+
+use hearth_backends::perimeter::{InterfaceAddress, Surroundings};
+use hearth_kinds::home_network::{IpNet, is_private};
+use hearth_meta::name::check_host_name;
+
+/// Tailscale and similar VPNs give each device one address of this range. So do providers, whose customers are strangers.
+const SHARED_RANGE: IpNet = IpNet::new_assert(IpAddr::V4(Ipv4Addr::new(100, 64, 0, 0)), 10);
+
+/// Domains in which routers name their devices. No stranger can register a name in them, so none can make a browser
+/// take the dashboard for a page of theirs (DNS rebinding).
+const ROUTER_DOMAINS: [&str; 7] =
+    ["fritz.box", "home", "home.arpa", "internal", "lan", "localdomain", "speedport.ip"];
+
+/// Sorted, and without private networks, which count anyway.
+pub(super) fn networks(addresses: &[InterfaceAddress]) -> Vec<String> {
+    let network = |&InterfaceAddress { address, prefix_length, is_virtual }: &InterfaceAddress| {
+        let length = match address {
+            _ if is_private(address) => return None,
+            _ if is_virtual && SHARED_RANGE.contains(&address) => return Some(SHARED_RANGE),
+            IpAddr::V4(_) if is_virtual => prefix_length.max(8),
+            // The neighbours of a public address are other customers of the provider.
+            IpAddr::V4(_) => 32,
+            // DHCPv6 gives addresses without their prefix.
+            IpAddr::V6(_) => 64,
+        };
+        Some(IpNet::new(address, length).ok()?.trunc())
+    };
+    let networks: BTreeSet<IpNet> = addresses.iter().filter_map(network).collect();
+    networks.iter().map(ToString::to_string).collect()
+}
+
+/// Sorted. The proxy would reject all routes because of one invalid name.
+pub(super) fn names(surroundings: &Surroundings) -> Vec<String> {
+    let full = surroundings.host_name.to_lowercase();
+    let bare = full.split('.').next().unwrap_or_default();
+    let domains = surroundings.search_domains.iter().map(|domain| domain.trim_end_matches('.'));
+    let in_domains = domains.chain(ROUTER_DOMAINS).map(|domain| format!("{bare}.{}", domain.to_lowercase()));
+    let names: BTreeSet<String> = in_domains.chain([bare, &full, "localhost"].map(String::from)).collect();
+    names.into_iter().filter(|name| check_host_name(name).is_ok()).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_backends::perimeter::{InterfaceAddress, Surroundings};
+
+    #[test]
+    fn home_has_own_prefix_and_vpns_but_no_neighbours() {
+        for (address, prefix_length, is_virtual, expected) in [
+            ("192.168.1.5", 24, false, ""),
+            ("fd7a:115c:a1e0::1", 128, true, ""),
+            ("203.0.113.5", 24, false, "203.0.113.5/32"),
+            ("100.70.1.2", 10, false, "100.70.1.2/32"),
+            ("100.70.1.2", 32, true, "100.64.0.0/10"),
+            ("198.51.100.1", 24, true, "198.51.100.0/24"),
+            ("2001:db8:1:2::5", 128, false, "2001:db8:1:2::/64"),
+            ("2001:db8:1:2::5", 48, false, "2001:db8:1:2::/64"),
+        ] {
+            let address = InterfaceAddress { address: address.parse().unwrap(), prefix_length, is_virtual };
+            assert_eq!(super::networks(&[address]).concat(), expected);
+        }
+    }
+
+    #[test]
+    fn machine_has_its_name_in_the_domains_of_routers_and_vpns() {
+        let search_domains = ["tail1234.ts.net.", ".", "{env.HOME}"].map(String::from).into();
+        let surroundings =
+            Surroundings { host_name: "Attic.example.org".into(), search_domains, addresses: Vec::new() };
+        let names = super::names(&surroundings);
+        for name in ["attic", "attic.example.org", "attic.lan", "attic.fritz.box", "attic.tail1234.ts.net"] {
+            assert!(names.iter().any(|found| found == name), "{name} in {names:?}");
+        }
+        assert_eq!(names.len(), 11, "{names:?}");
+    }
+}

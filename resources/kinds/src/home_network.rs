@@ -1,0 +1,259 @@
+//! `HomeNetwork`: who counts as being at home, and the names of the dashboard. There is one, named `home`.
+
+use std::net::IpAddr;
+
+use hearth_meta::name::check_host_name;
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
+pub use ipnet::IpNet;
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// The name of the only HomeNetwork.
+pub const NAME: &str = "home";
+/// The reason of the event about a visitor who is not at home.
+pub const VISITOR_REFUSED: &str = "VisitorRefused";
+
+/// Loopback, private and link-local addresses, which the internet does not route.
+const PRIVATE: [&str; 8] = [
+    "10.0.0.0/8",
+    "127.0.0.0/8",
+    "169.254.0.0/16",
+    "172.16.0.0/12",
+    "192.168.0.0/16",
+    "::1/128",
+    "fc00::/7",
+    "fe80::/10",
+];
+
+/// Each entry becomes a rule of the proxy and of the packet filter.
+const MAX_ENTRIES: usize = 64;
+
+/// How the names of headers begin that Hearth sets, that apps trust, or that browsers need.
+const RESERVED_HEADERS: &str = "accept access-control cache- content- hearth if- last-event proxy- remote sec- \
+    transfer- upgrade user-agent x-auth-request x-auth-user x-authenticated x-forwarded x-original x-real x-remote \
+    x-rewrite x-webauth";
+
+/// Desired state of the HomeNetwork: who may reach the dashboard, the apps and the shares.
+#[derive(CustomResource, Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "HomeNetwork",
+    plural = "homenetworks",
+    singular = "homenetwork",
+    status = "HomeNetworkStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Reach","type":"string","jsonPath":".spec.reach","description":"Whom Hearth answers"}"#,
+    printcolumn = r#"{"name":"Networks","type":"string","jsonPath":".spec.networks","description":"Further networks that count as home"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct HomeNetworkSpec {
+    /// Whom the dashboard, the pages of apps and the shares answer.
+    #[serde(default)]
+    pub reach: Reach,
+    /// Addresses or networks that also count as home, such as `203.0.113.0/24`. Private networks, the machine's own
+    /// IPv6 prefix and its VPNs always do.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub networks: Vec<String>,
+    /// Further names of the dashboard, which your router or DNS leads to this machine. Invitations use the first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub host_names: Vec<String>,
+    /// Request headers with `_` in their name that reach apps. The proxy then drops the same name with `-`.
+    #[serde(default = "default_underscore_headers")]
+    pub underscore_headers: Vec<String>,
+}
+
+fn default_underscore_headers() -> Vec<String> {
+    ["api_access_token", "api_key", "app_id"].map(String::from).into()
+}
+
+impl Default for HomeNetworkSpec {
+    fn default() -> Self {
+        Self {
+            reach: Reach::Home,
+            networks: Vec::new(),
+            host_names: Vec::new(),
+            underscore_headers: default_underscore_headers(),
+        }
+    }
+}
+
+/// Whom Hearth answers.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum Reach {
+    /// Only visitors at home.
+    #[default]
+    Home,
+    /// Everybody who reaches this machine.
+    Everybody,
+    /// Everybody, and admins are asked to decide. An upgrade from a version without this setting chooses it.
+    Undecided,
+}
+
+/// Observed state of the HomeNetwork.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct HomeNetworkStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// Networks that count as home because the machine is in them, although they are not private.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub machine_networks: Vec<String>,
+    /// Names that routers and VPNs may give the machine. The dashboard answers at them.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub machine_names: Vec<String>,
+    /// Ports of apps and shares at which a visitor was refused since the rules last changed, such as `445/tcp`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub refused_at: Vec<String>,
+}
+
+impl HasCommonStatus for HomeNetworkStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+impl HomeNetworkSpec {
+    /// All networks that count as home, given those of the machine; sorted, and without overlaps.
+    pub fn all_networks(&self, of_machine: &[String]) -> Vec<IpNet> {
+        let named = self.networks.iter().chain(of_machine).map(String::as_str);
+        IpNet::aggregate(&named.chain(PRIVATE).filter_map(parse_network).collect())
+    }
+}
+
+impl HomeNetwork {
+    /// The networks whose visitors are answered; `None` if everybody is.
+    pub fn admitted_networks(&self) -> Option<Vec<IpNet>> {
+        let of_machine = self.status.as_ref().map_or(&[][..], |status| &status.machine_networks);
+        (self.spec.reach == Reach::Home).then(|| self.spec.all_networks(of_machine))
+    }
+
+    pub fn admits(&self, visitor: IpAddr) -> bool {
+        let visitor = visitor.to_canonical();
+        self.admitted_networks().is_none_or(|all| all.iter().any(|network| network.contains(&visitor)))
+    }
+
+    /// The names of the dashboard besides those in `.local`.
+    pub fn host_names(&self) -> impl Iterator<Item = &String> {
+        let of_machine = self.status.iter().flat_map(|status| &status.machine_names);
+        self.spec.host_names.iter().chain(of_machine).filter(|name| check_host_name(name).is_ok())
+    }
+}
+
+/// Reads a network, or an address as the network of only that address.
+pub fn parse_network(text: &str) -> Option<IpNet> {
+    let address = || Some(text.parse::<IpAddr>().ok()?.to_canonical().into());
+    text.parse::<IpNet>().ok().or_else(address).map(|network| network.trunc())
+}
+
+pub fn is_private(address: IpAddr) -> bool {
+    PRIVATE.into_iter().filter_map(parse_network).any(|network| network.contains(&address))
+}
+
+pub(crate) fn validate(new: &HomeNetwork, _old: Option<&HomeNetwork>) -> Vec<Problem> {
+    let mut problems = check_list("networks", &new.spec.networks, check_network);
+    problems.extend(check_list("hostNames", &new.spec.host_names, check_name));
+    problems.extend(check_list("underscoreHeaders", &new.spec.underscore_headers, check_header));
+    if new.metadata.name.as_deref() != Some(NAME) {
+        problems.push(Problem::new("metadata.name", "must be home, because there is only one HomeNetwork"));
+    }
+    problems
+}
+
+fn check_list(field: &str, entries: &[String], check: fn(&str) -> Result<(), String>) -> Vec<Problem> {
+    if entries.len() > MAX_ENTRIES {
+        return vec![Problem::new(
+            format!("spec.{field}"),
+            format!("may have at most {MAX_ENTRIES} entries"),
+        )];
+    }
+    let problem = |(index, entry): (usize, &String)| {
+        Some(Problem::new(format!("spec.{field}[{index}]"), check(entry).err()?))
+    };
+    entries.iter().enumerate().filter_map(problem).collect()
+}
+
+fn check_network(text: &str) -> Result<(), String> {
+    match parse_network(text) {
+        None => Err(format!("{text:?} is not an address or a network; write it as 203.0.113.0/24")),
+        Some(network) if network.prefix_len() < 8 => {
+            Err(format!("{text:?} is too large for a home; to answer everybody, set spec.reach to Everybody"))
+        }
+        Some(_) => Ok(()),
+    }
+}
+
+fn check_name(name: &str) -> Result<(), String> {
+    check_host_name(name)?;
+    if name.ends_with(".local") {
+        return Err(format!(
+            "{name:?} would not be announced; use hearth.local, or a name in another domain"
+        ));
+    }
+    Ok(())
+}
+
+fn check_header(name: &str) -> Result<(), String> {
+    let is_plain = name.len() <= 64 && name.chars().all(|c| c.is_ascii_alphanumeric() || "_-".contains(c));
+    if !is_plain || !name.contains('_') {
+        return Err(format!("{name:?} is not the name of a header with an underscore, such as api_key"));
+    }
+    let twin = name.to_ascii_lowercase().replace('_', "-");
+    if RESERVED_HEADERS.split(' ').any(|start| twin.starts_with(start)) {
+        return Err(format!("{name:?} could pass for {twin}, which apps rely on; remove it"));
+    }
+    Ok(())
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::{HomeNetwork, validate};
+
+    fn home(spec: &Value) -> HomeNetwork {
+        let status = json!({ "machineNetworks": ["2001:db8:1:2::/64"] });
+        let object = json!({ "apiVersion": "hearth.dev/v1", "kind": "HomeNetwork",
+            "metadata": { "name": "home" }, "spec": spec, "status": status });
+        serde_json::from_value(object).unwrap()
+    }
+
+    #[test]
+    fn admits_private_own_and_named_networks_only() {
+        let named = home(&json!({ "networks": ["198.51.100.77/24", "192.0.2.9"] }));
+        let at_home =
+            "127.0.0.1 172.31.0.1 ::ffff:192.168.1.9 fd12::1 fe80::1 2001:db8:1:2::9 198.51.100.1 192.0.2.9";
+        for address in at_home.split(' ') {
+            assert!(named.admits(address.parse().unwrap()), "{address}");
+        }
+        for address in "172.32.0.1 100.64.0.1 ::ffff:203.0.113.9 2001:db8:1:3::9 192.0.2.8".split(' ') {
+            assert!(!named.admits(address.parse().unwrap()), "{address}");
+            for reach in ["Everybody", "Undecided"] {
+                assert!(home(&json!({ "reach": reach })).admits(address.parse().unwrap()));
+            }
+        }
+    }
+
+    #[test]
+    fn rejects_entries_that_open_or_break_too_much() {
+        assert_eq!(validate(&home(&json!({ "hostNames": ["attic.example.org"] })), None), []);
+        for (field, entries) in [
+            ("networks", "0.0.0.0/0 ::/0 10.0.0.0/33 office {env.HOME}"),
+            ("hostNames", "*.example.org attic.local a:80"),
+            ("underscoreHeaders", "Remote_User x_forwarded-for X_Real_IP content_type api_* api-key"),
+        ] {
+            for entry in entries.split(' ') {
+                let problems = validate(&home(&json!({ field: [entry] })), None);
+                assert_eq!(problems.len(), 1, "{entry}");
+            }
+        }
+    }
+}

@@ -1,0 +1,206 @@
+//! Hearth answers only at home, until an admin names a network or opens it. An upgrade changes nothing unasked.
+
+use std::process::Command;
+
+use hearth_engine::{Key, Object, WriteOptions};
+use hearth_server::server::{Server, ServerOptions};
+use serde_json::{Value, json};
+
+use super::grants::{granted_app, port};
+use crate::test_server::{TestServer, free_port, on_fake, on_real, web_app};
+
+const HOME: &str = "homenetwork/home";
+const STRANGER: &str = "203.0.113.9";
+const MACHINE: &str = "203.0.113.1";
+
+fn home_network() -> Value {
+    json!({ "apiVersion": "hearth.dev/v1", "kind": "HomeNetwork", "metadata": { "name": "home" }, "spec": {} })
+}
+
+fn port_for(reach: &str, number: u16) -> Value {
+    let mut grant = port(number, "TCP");
+    grant["reach"] = reach.into();
+    grant
+}
+
+/// A network namespace with public addresses, whose only link leads to this machine.
+struct Visitor;
+
+impl Visitor {
+    const LEAVE: &str = "ip link delete veth-visitor; ip netns delete hearth-visitor";
+
+    fn arrive() -> Self {
+        run(Self::LEAVE);
+        let ready = run(&format!(
+            "set -e; ip netns add hearth-visitor
+             ip link add veth-visitor type veth peer name eth0 netns hearth-visitor
+             ip address add {MACHINE}/24 dev veth-visitor; ip address add 2001:db8:1::1/64 dev veth-visitor nodad
+             ip link set veth-visitor up; ip route add 2001:db8:2::/64 dev veth-visitor
+             for address in {STRANGER}/24 '2001:db8:1::9/64 nodad' '2001:db8:2::9/64 nodad'; do
+                 ip -n hearth-visitor address add $address dev eth0
+             done
+             ip -n hearth-visitor link set eth0 up; echo ready"
+        ));
+        assert_eq!(ready.trim(), "ready");
+        Self
+    }
+
+    /// The status of the answer; `000` without one.
+    fn status(&self, arguments: &str) -> String {
+        let curl = "curl --silent --insecure --noproxy '*' --connect-timeout 2 --output /dev/null";
+        run(&format!("ip netns exec hearth-visitor {curl} --write-out '%{{http_code}}' {arguments}"))
+    }
+
+    async fn wait_for(&self, server: &TestServer, status: &str, arguments: &str) {
+        let has_status = async || (self.status(arguments) == status).then_some(());
+        server.wait_for(&format!("{arguments} answers {status}"), has_status).await;
+    }
+}
+
+impl Drop for Visitor {
+    fn drop(&mut self) {
+        run(Self::LEAVE);
+    }
+}
+
+#[expect(clippy::disallowed_methods, reason = "creates a network namespace and visits from it")]
+fn run(script: &str) -> String {
+    String::from_utf8(Command::new("sh").args(["-c", script]).output().unwrap().stdout).unwrap()
+}
+
+#[test]
+fn real_stranger_is_refused_until_an_admin_names_the_network() {
+    on_real(async |server| {
+        let visitor = Visitor::arrive();
+        server.apply(&home_network()).await;
+        let [for_home, for_all, as_before] = [free_port(), free_port(), free_port()];
+        let ports = [port_for("Home", for_home), port_for("Everybody", for_all), port(as_before, "TCP")];
+        server.install(&granted_app(server, "game", json!({ "ports": ports })).await).await;
+        server.wait_until_served("game").await;
+        let (folder, store) = (tempfile::tempdir().unwrap(), server.store());
+        let lan_listen = Some(format!("{MACHINE}:0").parse().unwrap());
+        let options = ServerOptions { lan_listen, ..ServerOptions::new(store, folder.path().to_owned()) };
+        let direct = Server::start(options).await.unwrap();
+
+        let (http, https) = (server.config.edge_http_port, server.config.edge_https_port);
+        let pages = [
+            format!("http://{MACHINE}:{http}/ -H 'Host: game.local' -H 'X-Forwarded-For: 192.168.1.9'"),
+            format!("https://game.local:{https}/ --connect-to ::{MACHINE}:"),
+            format!("http://{MACHINE}:{}/", server.get("Route", "game")["spec"]["port"]),
+            format!("http://{MACHINE}:{http}/healthz"),
+            format!("https://{}/healthz -H 'X-Forwarded-For: 192.168.1.9'", direct.lan_address().unwrap()),
+        ];
+        for page in &pages {
+            visitor.wait_for(server, "403", page).await;
+        }
+        for port in [for_all, as_before] {
+            visitor.wait_for(server, "200", &format!("http://{MACHINE}:{port}/")).await;
+        }
+        let home_port = format!("http://{MACHINE}:{for_home}/");
+        assert_eq!(visitor.status(&home_port), "000");
+        let over_ipv6 = |source| format!("--interface {source} 'http://[2001:db8:1::1]:{http}/healthz'");
+        visitor.wait_for(server, "200", &over_ipv6("2001:db8:1::9")).await;
+        assert_eq!(visitor.status(&over_ipv6("2001:db8:2::9")), "403");
+        server.resync().await;
+        let refusals =
+            async |part: &str| server.count_events("HomeNetwork", "/home", "VisitorRefused", part).await;
+        server
+            .wait_for_event("HomeNetwork", "/home", "VisitorRefused", &format!("port {for_home}/tcp"), 0)
+            .await;
+        assert_eq!(refusals(STRANGER).await, 2, "one event of each of the two servers");
+        assert_eq!(refusals("spec.networks of homenetwork/home").await, 3);
+
+        server.cli(&["set", HOME, "networks=203.0.113.0/24", "hostNames=attic.example.org"]).await;
+        for page in pages.iter().chain([&home_port]) {
+            visitor.wait_for(server, "200", page).await;
+        }
+        for (host, status) in
+            [("attic.example.org", "200"), ("localhost", "200"), ("evil.example.org", "404")]
+        {
+            assert_eq!(visitor.status(&format!("{} -H 'Host: {host}'", pages[3])), status, "{host}");
+        }
+        direct.stop().await;
+        server.cli(&["delete", "app/game", "--yes"]).await;
+        server.wait_for_event("HomeNetwork", "/home", "FilterUpdated", "Removed", 0).await;
+        assert!(!run("iptables -t mangle -S").contains(&server.config.name_prefix));
+    });
+}
+
+async fn wait_for_rule(server: &TestServer, rule: &str, is_present: bool) {
+    let has_rule = || server.machine.fake().unwrap().filter_rules().iter().any(|found| found == rule);
+    server
+        .wait_for(&format!("{rule}: {is_present}"), async || (has_rule() == is_present).then_some(()))
+        .await;
+}
+
+/// Makes the store look like one of a version without the HomeNetwork.
+async fn forget_reach(server: &TestServer) {
+    let options = WriteOptions { actor: "test".into(), source: "test".into(), dry_run: false };
+    let forget = |old: &Object| {
+        let mut new = old.clone();
+        new.metadata.annotations = None;
+        Ok(new)
+    };
+    server.store().update(&Key::new("Namespace", "", "system"), &options, forget).await.unwrap();
+}
+
+#[test]
+fn fake_upgrade_keeps_its_reach_until_an_admin_decides() {
+    on_fake(async |server| {
+        let machine = server.machine.fake().unwrap();
+        server.install(&web_app(server, "page").await).await;
+        let port = server.get("Route", "page")["spec"]["port"].as_u64().unwrap().try_into().unwrap();
+        let wait_for_stranger = async |status: u16| {
+            let is_as_reported =
+                || (server.get("Route", "page")["status"]["atHomeOnly"] == true) == (status == 403);
+            let has_status = || machine.http_get_at_port(port, STRANGER.parse().unwrap()).status == status;
+            server.wait_for("the answer", async || (has_status() && is_as_reported()).then_some(())).await;
+        };
+        wait_for_stranger(403).await;
+
+        forget_reach(server).await;
+        server.restart().await;
+        wait_for_stranger(200).await;
+        let question = "hearth set homenetwork/home reach=Home";
+        assert!(server.try_cli(&["status"]).await.stdout.contains(question));
+        let share = json!({ "apiVersion": "hearth.dev/v1", "kind": "Share",
+            "metadata": { "name": "films", "namespace": "household" }, "spec": { "folder": "films" } });
+        server.apply(&share).await;
+        server.wait_until_idle().await;
+        assert_eq!(machine.filter_rules(), [""; 0]);
+
+        server.cli(&["set", HOME, "reach=Home"]).await;
+        wait_for_stranger(403).await;
+        wait_for_rule(server, "445/tcp", true).await;
+        assert!(!server.try_cli(&["status"]).await.stdout.contains(question));
+        server.wait_until_idle().await;
+        machine.flush_filter();
+        server.advance_minutes(1).await;
+        wait_for_rule(server, "445/tcp", true).await;
+
+        server.cli(&["set", HOME, "reach=Everybody"]).await;
+        wait_for_rule(server, "445/tcp", false).await;
+        server.cli(&["delete", HOME, "--yes"]).await;
+        server.restart().await;
+        wait_for_stranger(403).await;
+        assert_eq!(server.count_events("Route", "page", "Drifted", "").await, 0);
+    });
+}
+
+#[test]
+fn fake_port_for_the_home_never_locks_out_another_program() {
+    on_fake(async |server| {
+        let listener = hearth_backends::host::Listener {
+            address: [0; 4].into(),
+            port: 22,
+            protocol: hearth_kinds::permissions::Protocol::Tcp,
+        };
+        server.machine.fake().unwrap().start_listener("sshd", listener);
+        server.apply(&home_network()).await;
+        let ports = json!({ "ports": [port_for("Home", 22), port_for("Home", 2222)] });
+        server.apply(&granted_app(server, "git", ports).await).await;
+        server.wait_for_why("app/git", "sshd").await;
+        wait_for_rule(server, "2222/tcp", true).await;
+        wait_for_rule(server, "22/tcp", false).await;
+    });
+}

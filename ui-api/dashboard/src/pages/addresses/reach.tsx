@@ -1,0 +1,77 @@
+import { useState } from 'react';
+import { RequestError } from '../../api/errors';
+import { changeHomeNetwork, useHomeNetwork } from '../../api/home-network';
+import type { HomeNetwork } from '../../api/resources';
+import { useAction } from '../../components/use-action';
+import { t } from '../../texts/texts';
+import { Button } from '../../ui/button';
+import { Field, Select } from '../../ui/field';
+import { Failure } from '../../ui/states';
+
+const texts = t.reach;
+const LISTS = ['networks', 'hostNames', 'underscoreHeaders'] as const;
+type Spec = HomeNetwork['spec'];
+/** Only what the person has touched, so that saving keeps another admin's change of the rest. */
+type Edits = Pick<Spec, 'reach'> & Partial<Record<(typeof LISTS)[number], string>>;
+
+function specOf({ reach, ...lists }: Edits): Spec {
+  const entries = Object.entries(lists).map(([name, text]) => [name, text.split(/[\s,]+/).filter(Boolean)]);
+  return { reach, ...Object.fromEntries(entries) };
+}
+
+/** Whom Hearth answers, and at which names. */
+export function Reach() {
+  const home = useHomeNetwork();
+  const [edits, setEdits] = useState<Edits>({});
+  const save = useAction(changeHomeNetwork, () => setEdits({}));
+  if (!home) return null;
+  const edit = (change: Edits) => {
+    save.reset();
+    setEdits({ ...edits, ...change });
+  };
+  const causes = save.error instanceof RequestError ? save.error.causes : [];
+  const options = Object.entries(texts.options).filter(([value]) => value !== 'Undecided' || value === home.spec.reach);
+  return (
+    <form
+      className="address-section reach"
+      aria-label={texts.title}
+      onSubmit={(event) => {
+        event.preventDefault();
+        save.run(specOf(edits));
+      }}
+    >
+      <h2>{texts.title}</h2>
+      <p className="soft lead">{texts.lead}</p>
+      <Select
+        label={texts.label}
+        value={edits.reach ?? home.spec.reach}
+        onChange={({ target }) => edit({ reach: target.value as Spec['reach'] })}
+      >
+        {options.map(([value, label]) => (
+          <option key={value} value={value}>
+            {label}
+          </option>
+        ))}
+      </Select>
+      {LISTS.map((name) => (
+        <Field
+          key={name}
+          label={texts[name].label}
+          hint={`${texts[name].hint} ${texts.separated}`}
+          problem={causes.find(({ field }) => field.startsWith(`spec.${name}`))?.message}
+          value={edits[name] ?? home.spec[name]?.join(', ') ?? ''}
+          autoCapitalize="none"
+          spellCheck={false}
+          onChange={({ target }) => edit({ [name]: target.value })}
+        />
+      ))}
+      {save.error && causes.length === 0 && <Failure title={texts.failed} error={save.error} />}
+      <div className="acts">
+        <Button type="submit" unavailable={save.unavailable}>
+          {texts.save}
+        </Button>
+        {save.isAsked && Object.keys(edits).length === 0 && <span role="status">{texts.saved}</span>}
+      </div>
+    </form>
+  );
+}

@@ -1,0 +1,22 @@
+//! An upgraded installation answers everybody until an admin decides. Nothing has failed, so no status reports it.
+
+use hearth_engine::Object;
+use hearth_wire::Caller;
+
+use super::causes::Objects;
+use super::fixes::Situation;
+use super::{Diagnosis, Issue, Severity};
+
+pub(super) fn find_issue(home: &Object, objects: &Objects, caller: &Caller) -> Option<Issue> {
+    if home.kind != "HomeNetwork" || home.spec()["reach"] != "Undecided" {
+        return None;
+    }
+    let reason = Diagnosis::ReachUndecided;
+    let message =
+        "The dashboard, apps and shares answer everybody who reaches this machine, also from the internet";
+    Some(Issue {
+        severity: Severity::Degraded,
+        fixes: Situation { subject: home, cause: home, objects, caller }.fixes(reason),
+        ..Issue::new(reason, message.to_owned())
+    })
+}
