@@ -210,7 +210,20 @@ impl Proxy for Caddy {
     }
 
     async fn reset(&self, routes: &[ProxyRoute], listeners: &Listeners) -> Result<(), BackendError> {
-        self.save(self.config(routes, listeners).await?, None).await
+        let mut config = self.config(routes, listeners).await?;
+        let result = self.save(config.clone(), None).await;
+        let http = self.listen.address(self.listen.http_port);
+        let is_taken = format!("{http}: bind: address already in use");
+        if result.as_ref().is_err_and(|error| error.to_string().contains(&is_taken)) {
+            // HTTPS and the ports of routes work without that port. The error stays, so the reset is repeated.
+            if let Some(addresses) =
+                config["apps"]["http"]["servers"][render::SERVER]["listen"].as_array_mut()
+            {
+                addresses.retain(|address| *address != http);
+            }
+            self.save(config, None).await?;
+        }
+        result
     }
 
     async fn write(

@@ -63,9 +63,13 @@ pub(super) async fn check_proxy(proxy: &dyn Proxy, clock: &dyn Clock) -> Check {
 }
 
 fn check_proxy_config(observed: &ObservedProxy, duration: Duration) -> Check {
-    if observed.base_problem.is_some() && observed.routes.is_empty() {
+    if observed
+        .base_problem
+        .as_ref()
+        .is_some_and(|it| observed.routes.is_empty() || it.contains(".listen is"))
+    {
         let next = "if that lasts, `hearth get routes -A` says why, such as another program on its port";
-        return Check::failure("proxy", "Caddy runs, but has not accepted Hearth's configuration", next);
+        return Check::failure("proxy", "Caddy runs, but does not answer at its HTTP port", next);
     }
     if let Some(problem) = &observed.base_problem {
         let next = "Hearth restores it within a minute; if not, see `hearth events -n system`";

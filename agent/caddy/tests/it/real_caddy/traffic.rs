@@ -170,6 +170,30 @@ async fn stay_connected(seconds: u64) {
 }
 
 #[tokio::test]
+async fn ports_of_routes_answer_while_http_port_is_taken() {
+    let Some(fixture) = fixture().await else { return };
+    let other_program = TcpListener::bind(("127.0.0.1", fixture.port)).unwrap();
+    let (port, action) = (free_port(), RouteAction::StaticPage { status: 200, html: "here".into() });
+    let route = PortRoute {
+        port,
+        action,
+        refused: Vec::new(),
+        allowed: Vec::new(),
+        other_hosts: vec!["b.local".into()],
+    };
+    let listeners = Listeners { ports: vec![route], ..Listeners::default() };
+    for _ in 0..2 {
+        let error = fixture.proxy.reset(&[], &listeners).await.unwrap_err().to_string();
+        assert!(error.contains("address already in use"), "{error}");
+        assert_eq!(fixture.retry(|| fixture.request_once(port, "a.local")).await.unwrap().0, 200);
+    }
+    assert!(fixture.proxy.read().await.unwrap().base_problem.unwrap().contains(".listen is"));
+    drop(other_program);
+    fixture.proxy.reset(&[], &listeners).await.unwrap();
+    assert_eq!(fixture.proxy.read().await.unwrap().base_problem, None);
+}
+
+#[tokio::test]
 async fn reports_taken_https_port_and_outdated_certificates() {
     let Some(fixture) = fixture().await else { return };
     let read = async || fixture.proxy.read().await.unwrap();
