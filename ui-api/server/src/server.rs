@@ -65,6 +65,7 @@ mod monitoring;
 mod orphans;
 mod overview;
 mod recover;
+mod refusals;
 mod resync;
 mod support;
 mod new_token;

@@ -15,6 +15,7 @@ use super::authentication::{self, Authenticator};
 use super::kubernetes_views::{metrics, nodes, pod_logs};
 use super::live::{self, LiveState};
 use super::outsiders::{self, Outsiders};
+use super::refusals::{self, Refusals};
 use super::sessions;
 use super::sign_in::{SignInState, account, invites, links, passkeys, passwords, recovery, setup};
 use super::state::{ProbeState, ServerAuthorizer};
@@ -76,6 +77,7 @@ pub(super) fn router(
         .route("/hearth/v1/support-bundle", support_bundle)
         // A secret, short-lived code with which a session opens an app.
         .route("/hearth/v1/app-codes", post(codes::create).with_state(app_sessions.clone()))
+        .layer(from_fn_with_state(Refusals::new(store.clone()), refusals::record))
         .layer(from_fn_with_state(store, pause_warnings::add))
         .layer(from_fn_with_state(authenticator, authentication::authenticate))
         .merge(own_authentication)

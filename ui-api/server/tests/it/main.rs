@@ -4,6 +4,7 @@
 pub(crate) mod test_server;
 mod authentication;
 mod roles;
+mod refusals;
 mod isolation;
 mod tokens;
 mod access_reviews;
