@@ -63,6 +63,7 @@ pub(super) fn package(conversion: &Conversion<'_>, services: &Map, compose: &str
         title: text(&listing.title, &report.name, 30),
         summary: one_line(&summary, 70),
         description: text(&listing.description, &summary, 500),
+        notes: Vec::new(),
         icon: report.name.clone(),
         categories: vec![category(&listing.category)],
         links: Links { documentation: homepage.clone(), source: None, homepage },

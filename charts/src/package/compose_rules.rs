@@ -39,7 +39,7 @@ fn example(variable: &str) -> &'static str {
     match variable {
         "TZ" => "Europe/Paris",
         "HEARTH_APP_URL" => "http://app.local",
-        "HEARTH_APP_HOST" => "app.local",
+        "HEARTH_APP_HOST" | "HEARTH_APP_HOST_NAMES" => "app.local",
         _ => "10.89.0.0/16",
     }
 }

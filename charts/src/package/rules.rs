@@ -47,6 +47,9 @@ fn check_texts(review: &mut PackageReview<'_>) {
             check_text(review, &format!("{field}.help"), help, 160);
         }
     }
+    for (index, note) in spec.notes.iter().enumerate() {
+        check_text(review, &format!("spec.notes[{index}]"), note, 200);
+    }
     if let Some(note) = spec.first_sign_in.as_ref().and_then(|first| first.note.as_ref()) {
         check_text(review, "spec.firstSignIn.note", note, 160);
     }
@@ -107,6 +110,15 @@ fn problem_of_default(question: &Question) -> Option<&'static str> {
 
 fn check_first_sign_in(review: &mut PackageReview<'_>) {
     let spec = &review.package.spec;
+    if let Some(first) = spec.first_sign_in.as_ref().filter(|first| first.visitor_becomes_admin) {
+        let field = "spec.firstSignIn.visitorBecomesAdmin";
+        review.reject_if(
+            first.password.is_some(),
+            field,
+            "the package sets a password; remove one of the two",
+        );
+        review.reject_if(spec.main_port.is_none(), field, "needs spec.mainPort, the port of the app's pages");
+    }
     let Some(password) = spec.first_sign_in.as_ref().and_then(|first| first.password.as_ref()) else {
         return;
     };

@@ -20,6 +20,9 @@ pub struct PackageSpec {
     pub summary: String,
     /// A few sentences in Markdown.
     pub description: String,
+    /// What a person should know before an installation or update, in one or two sentences each.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub notes: Vec<String>,
     /// Name of the icon, as in Simple Icons.
     pub icon: String,
     /// Where the app is listed.
@@ -159,12 +162,17 @@ fn default_secret_bytes() -> u8 {
 
 /// How the first person signs in. Shown after the installation.
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
 pub struct FirstSignIn {
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub user: Option<String>,
     /// Name of the generated secret that is the password.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub password: Option<String>,
+    /// Whether the first visitor becomes the administrator, because the package cannot set a password. Only the person
+    /// who installs the app may then open it, until they confirm that it is set up.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub visitor_becomes_admin: bool,
     /// What to do, in one or two sentences.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub note: Option<String>,

@@ -87,6 +87,13 @@ fn rejects_package_that_does_not_fit_its_compose_file() {
         ("name: THEME", "name: THEMES", "spec.questions", "uses THEME, which is not"),
         ("name: THEME", "name: TZ", "spec.questions[0].name", "Hearth sets TZ itself"),
         ("password: DB_PASSWORD", "password: OTHER", "spec.firstSignIn.password", "no secret `OTHER`"),
+        (
+            "user: admin",
+            "visitorBecomesAdmin: true",
+            "spec.firstSignIn.visitorBecomesAdmin",
+            "sets a password",
+        ),
+        ("icon: photos", "icon: photos\n  notes: ['']", "spec.notes[0]", "must not be empty"),
         ("path: ./photos", "path: ./photo", "spec.data[0].path", "no service mounts"),
         ("path: ./photos", "path: ./photo", "spec.data", "no class for ./photos"),
         ("hostPort: 22000", "hostPort: 22001", "spec.permissions.ports[0]", "22001:22000/udp"),

@@ -54,6 +54,7 @@ impl AppSettings {
             ("HEARTH_INSTANCE_ID", Some(app.metadata.uid.clone().unwrap_or_default())),
             ("HEARTH_APP_URL", self.url(app)),
             ("HEARTH_APP_HOST", app.spec.host()),
+            ("HEARTH_APP_HOST_NAMES", Some(app.spec.host_names.join(" "))),
             ("HEARTH_APP_SCHEME", Some(scheme(app).to_owned())),
             ("HEARTH_PROXY_NETWORK", Some(proxy_network)),
         ];

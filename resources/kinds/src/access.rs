@@ -6,6 +6,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::AppSpec;
+use crate::permissions::{PortGrant, Protocol};
 use crate::user::check_people;
 
 /// Who may open an app.
@@ -21,6 +22,20 @@ pub struct Access {
     /// Paths that need no sign-in, with everything below them, such as `/api`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub public_paths: Vec<String>,
+    /// For an app whose first visitor becomes its administrator. Until it is done, the other fields admit nobody.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub setup: Option<Setup>,
+}
+
+/// The first visit to an app, in which its administrator's account is created.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Setup {
+    /// Name of the only User who may open the app meanwhile. Without one, its owner and admins may.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub by: Option<String>,
+    /// Whether a person has confirmed that the app is set up.
+    #[serde(default)]
+    pub done: bool,
 }
 
 /// Whether visitors must sign in, and as whom.
@@ -38,7 +53,17 @@ pub enum Audience {
 impl AppSpec {
     /// A warning if the app is behind the sign-in, but has ports that do not pass the proxy.
     pub fn sign_in_bypass(&self) -> Option<String> {
-        self.access.as_ref().filter(|access| access.needs_sign_in())?;
+        let access = self.access.as_ref()?;
+        if access.pending_setup().is_some() && self.publishes_pages() {
+            return Some(
+                "Its setup is not protected: its pages also answer at a port of this machine, where the first \
+                 visitor becomes its administrator. Set it up as soon as it runs."
+                    .to_owned(),
+            );
+        }
+        if access.who == Audience::Everyone {
+            return None;
+        }
         let way = match &self.permissions {
             granted if granted.host_network => "It uses the network of this machine",
             granted if !granted.ports.is_empty() => "It has ports of this machine",
@@ -46,27 +71,46 @@ impl AppSpec {
         };
         Some(format!("{way}, where everybody in your network reaches it without signing in to Hearth."))
     }
+
+    fn publishes_pages(&self) -> bool {
+        let leads_to_pages = |port: &PortGrant| {
+            port.protocol == Protocol::Tcp
+                && self.main_port.is_none_or(|main| main == i32::from(port.container_port))
+        };
+        self.permissions.host_network || self.permissions.ports.iter().any(leads_to_pages)
+    }
 }
 
-/// An earlier spec or a file without `access` or its `who` must not open an app again.
+/// An earlier spec or a file without `access`, its `who` or its `setup` must not open an app again.
 pub(crate) fn keep_access(new: &mut Value, old: Option<&Value>) {
     let stored = old.and_then(|old| old["spec"].get("access")).filter(|_| new["spec"].is_object());
     let Some(stored) = stored else { return };
     let access = &mut new["spec"]["access"];
     if access.is_null() {
         access.clone_from(stored);
-    } else if access.is_object() && access["who"].is_null() {
-        access["who"] = stored["who"].clone();
+    } else if access.is_object() {
+        for field in ["who", "setup"] {
+            if access[field].is_null() && !stored[field].is_null() {
+                access[field] = stored[field].clone();
+            }
+        }
     }
 }
 
 impl Access {
     pub fn needs_sign_in(&self) -> bool {
-        self.who != Audience::Everyone
+        self.who != Audience::Everyone || self.pending_setup().is_some()
+    }
+
+    pub fn pending_setup(&self) -> Option<&Setup> {
+        self.setup.as_ref().filter(|setup| !setup.done)
     }
 
     pub(crate) fn check(&self) -> Vec<Problem> {
         let mut problems = check_people("spec.access.people", &self.people);
+        let installer = self.setup.as_ref().and_then(|setup| setup.by.as_ref());
+        let invalid = installer.map(|name| check_people("", std::slice::from_ref(name))).unwrap_or_default();
+        problems.extend(invalid.into_iter().map(|it| Problem::new("spec.access.setup.by", it.message)));
         if self.who != Audience::People && !self.people.is_empty() {
             problems.push(Problem::new("spec.access.people", "has no effect; set spec.access.who to People"));
         }

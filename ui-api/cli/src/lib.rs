@@ -64,6 +64,7 @@ mod support;
 mod person;
 mod token;
 mod login;
+mod confirm_setup;
 mod context;
 mod schema;
 mod backup;
@@ -201,6 +202,7 @@ enum Remote {
     Set(set::Set),
     Export(export::Export),
     Install(install::Install),
+    ConfirmSetup(confirm_setup::ConfirmSetup),
     #[command(alias = "update")]
     Upgrade(upgrade::Upgrade),
     Uninstall(install::Uninstall),
@@ -428,6 +430,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Install(args) => install::install(args, client, out).await,
         Remote::Upgrade(args) => Box::pin(upgrade::run(args, client, out)).await,
         Remote::Uninstall(args) => install::uninstall(args, client, out).await,
+        Remote::ConfirmSetup(args) => confirm_setup::run(args, client, out).await,
         Remote::Start(args) => power::run(args, "Running", client, out).await,
         Remote::Stop(args) => power::run(args, "Stopped", client, out).await,
         Remote::Share(args) => share::run(args, client, out).await,

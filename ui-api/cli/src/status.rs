@@ -10,6 +10,7 @@ use hearth_server::resource::namespace_flag;
 use serde_json::Value;
 
 use super::client::{Client, ClientError, JSON};
+use super::confirm_setup;
 use super::describe::section;
 use super::doctor;
 use super::exit::{Exit, Failure, Outcome};
@@ -108,6 +109,8 @@ async fn print_updates(client: &Client, out: &Output) -> Result<(), Failure> {
         listings => listings?,
     };
     let apps = listings.iter().flat_map(|listing| listing["items"].as_array().into_iter().flatten());
+    let reminders = apps.clone().filter_map(|app| confirm_setup::reminder(app, client.namespace()));
+    section("Waiting for their setup:", reminders.collect(), out);
     let mut lines: Vec<String> =
         apps.filter_map(|app| status_text::news(&Target::from_object(app)?, app)).collect();
     if lines.len() > MAX_CAUSES {

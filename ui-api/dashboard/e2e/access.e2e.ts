@@ -1,5 +1,7 @@
 /** Who may open an app, and the dashboard of a member. */
 import { createHash } from 'node:crypto';
+import { mkdtempSync, rmSync, writeFileSync } from 'node:fs';
+import { tmpdir } from 'node:os';
 import type { Browser, Page } from '@playwright/test';
 import { expect, heading, newDevice, signIn, test, tile } from './browser';
 import { HAS_REAL_MACHINE, WEB_IMAGE, withRealMachine } from './real-machine';
@@ -50,6 +52,69 @@ test('a member sees what is shared, and installs and shares an app', async ({ ne
   await button('Save changes').click();
   await expect.poll(() => server.cli('get', 'app/films', '-n', 'anna', '-o', 'yaml')).toContain('who: Household');
   expect(refused).toEqual([]);
+});
+
+test('another admin takes over the setup of an app and confirms it', async ({ newPerson, ownHome }) => {
+  const { server } = await ownHome();
+  const anna = await newPerson(server, 'anna', 'Admin');
+  const ben = await newPerson(server, 'ben', 'Admin');
+  const sheet = anna.getByRole('dialog');
+  await anna.getByRole('link', { name: 'Add an app' }).first().click();
+  await anna.getByRole('button', { name: 'Install Jellyfin' }).click();
+  await expect(sheet).toContainText('Hearth lets only you open it');
+  await sheet.getByRole('button', { name: 'Install Jellyfin' }).click();
+  await sheet.getByRole('button', { name: 'Done' }).click();
+  await expect(anna.getByRole('listitem').filter({ hasText: 'waiting for its setup' })).toContainText('Only you');
+
+  await ben.goto('/apps/household/jellyfin');
+  await expect(ben.getByRole('main')).toContainText(/Only Anna can open it/i);
+  await ben.getByRole('button', { name: 'Set it up myself' }).click();
+  await expect(anna.getByRole('main')).toContainText(/Only Ben can open it/i);
+  await ben.getByRole('button', { name: 'Confirm setup' }).click();
+  await ben.getByRole('button', { name: 'Yes, let others in' }).click();
+  await expect(anna.getByText('waiting for its setup')).toBeHidden();
+});
+
+test('the first visitor of a new app is an admin, at each address', { tag: '@real' }, async ({ browser }) => {
+  test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
+  await withRealMachine(async ({ server, httpPort }) => {
+    const folder = mkdtempSync(`${tmpdir()}/diary-`);
+    const texts = { version: '1', title: 'Diary', summary: 'Days', description: 'Days.', icon: 'diary' };
+    const links = { homepage: 'https://example.com', documentation: 'https://example.com' };
+    const needs = { mainService: 'web', mainPort: 8080, memory: '64Mi', data: [] };
+    const spec = { ...texts, ...needs, links, categories: ['Tools'], firstSignIn: { visitorBecomesAdmin: true } };
+    const compose = `services: { web: { image: "${WEB_IMAGE}:1", expose: [8080], environment: { NAME: diary } } }`;
+    writeFileSync(`${folder}/package.yaml`, manifest('Package', 'diary', spec));
+    writeFileSync(`${folder}/compose.yaml`, compose);
+    // As root does it, before anybody has an account.
+    await server.cli('install', folder, '--yes').finally(() => rmSync(folder, { recursive: true }));
+    const port = await server.cli('get', 'app/diary', '-o', 'jsonpath={.status.port}');
+    const [home, byPort] = [`http://127.0.0.1:${httpPort}`, `http://127.0.0.1:${port}/`];
+    const byName = `http://diary.local:${httpPort}/`;
+    const guest = await (await newDevice(browser, home)).newPage();
+    const ben = await member(browser, server, 'ben', `http://hearth.local:${httpPort}`);
+    const admin = await signIn(browser, server, home);
+
+    const opened = admin.context().waitForEvent('page');
+    await admin.getByRole('link', { name: 'Set it up' }).click();
+    await expect((await opened).getByText('Hello from diary')).toBeVisible();
+    expect((await fetch(byPort)).status).toBe(401);
+    for (const url of [byName, byPort]) {
+      await guest.goto(url);
+      await expect(guest).toHaveURL(new RegExp(`(hearth.local|127.0.0.1):${httpPort}/`));
+    }
+    await ben.goto(byName);
+    await expect(heading(ben)).toHaveText('You cannot open this app');
+
+    await admin.getByRole('button', { name: 'Confirm setup' }).click();
+    await admin.getByRole('button', { name: 'Yes, let others in' }).click();
+    await expect(admin.getByText('waiting for its setup')).toBeHidden();
+    for (const url of [byName, byPort]) {
+      await guest.goto(url);
+      await expect(guest.getByText('Hello from diary')).toBeVisible();
+    }
+    for (const device of [guest, ben, admin]) await device.context().close();
+  });
 });
 
 test.describe('behind Caddy', { tag: ['@real', '@long'] }, () => {

@@ -27,6 +27,7 @@ pub(crate) mod upgrade;
 pub(crate) mod origin;
 mod values;
 mod grants;
+mod first_visit;
 pub(crate) mod limits;
 #[cfg(test)]
 mod tests;

@@ -35,11 +35,20 @@ fn has_right(caller: &Caller, verb: &str, namespace: &str) -> bool {
     caller.is_allowed(&AccessRequest::resource(verb, (labels::GROUP, "apps", ""), namespace, ""))
 }
 
-/// The owner and admins always can, since they could change the setting.
-pub(crate) fn can_open(caller: &Caller, object: &Object, access: &Access) -> bool {
-    access.who != Audience::People
-        || access.people.contains(&caller.name)
-        || has_right(caller, "update", &object.key().namespace)
+/// The owner and admins can, since they could change the setting. But while somebody else sets the app up, they must
+/// not become its administrator by accident.
+pub(crate) fn can_open(store: &Store, caller: &Caller, object: &Object, access: &Access) -> bool {
+    let can_change = || has_right(caller, "update", &object.key().namespace);
+    if let Some(setup) = access.pending_setup() {
+        let installer = setup.by.as_ref().filter(|name| can_sign_in(store, name));
+        return installer.map_or_else(can_change, |name| *name == caller.name);
+    }
+    access.who != Audience::People || access.people.contains(&caller.name) || can_change()
+}
+
+fn can_sign_in(store: &Store, name: &str) -> bool {
+    let user = store.get(&Key::new("User", "", name));
+    user.is_some_and(|user| !user.is_terminating() && user.spec()["enabled"] != false)
 }
 
 /// Empty for viewers, whose tokens are limited to their namespaces.
@@ -54,8 +63,8 @@ pub(crate) fn list(store: &Store, caller: &Caller) -> Vec<SharedApp> {
 fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp> {
     let (key, access) = (app.key(), access_of(app)?);
     // A personal app that is open to everyone has accounts of its own; its owner has not shared it.
-    let is_shared = key.namespace == HOUSEHOLD || access.needs_sign_in();
-    if !is_shared || !can_open(caller, app, &access) || has_right(caller, "get", &key.namespace) {
+    let is_shared = key.namespace == HOUSEHOLD || access.who != Audience::Everyone;
+    if !is_shared || !can_open(store, caller, app, &access) || has_right(caller, "get", &key.namespace) {
         return None;
     }
     let route = store.get(&Key::new("Route", &key.namespace, &key.name));

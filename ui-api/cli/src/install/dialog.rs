@@ -15,7 +15,7 @@ use crate::progress::bytes;
 use crate::prompt;
 
 /// If an app has more questions, only the required ones are asked. The plan lists all.
-const MAX_PROMPTS: usize = 6;
+const MAX_PROMPTS: usize = 7;
 
 /// Each decision is printed with the flag that changes it.
 pub(super) fn print_plan(plan: &InstallPlan, request: &PlanRequest, out: &Output) {
@@ -51,7 +51,8 @@ fn access_line(access: &Access) -> String {
         Audience::Household => "Everyone who signs in to Hearth".to_owned(),
         Audience::People => [access.people.as_slice(), &["admins".to_owned()]].concat().join(", "),
     };
-    format!("{who}  {}", paint(Style::Dim, "--access everyone|household|NAME,..."))
+    let when = if access.pending_setup().is_some() { ", once it is set up" } else { "" };
+    format!("{who}{when}  {}", paint(Style::Dim, "--access everyone|household|NAME,..."))
 }
 
 fn capacity_lines(plan: &InstallPlan) -> Vec<String> {
@@ -130,6 +131,7 @@ pub(super) fn print_first_steps(plan: &InstallPlan, status: &Value, out: &Output
         value.iter().for_each(|value| out.line(&format!("{label:<10}{value}")));
     }
     first.note.iter().for_each(|note| out.line(note));
+    setup_steps(plan).iter().for_each(|step| out.line(step));
     if let Some(grant) = plan.app.spec.permissions.folders.first() {
         let name = grant.folder.split('/').next().unwrap_or_default();
         out.note(&format!(
@@ -140,6 +142,21 @@ pub(super) fn print_first_steps(plan: &InstallPlan, status: &Value, out: &Output
     for name in plan.secrets.iter().filter_map(|secret| secret.metadata.name.as_ref()) {
         out.note(&format!("its passwords are kept in secret/{name}"));
     }
+}
+
+fn setup_steps(plan: &InstallPlan) -> Vec<String> {
+    let Some(setup) = plan.app.spec.access.as_ref().and_then(Access::pending_setup) else {
+        return Vec::new();
+    };
+    let sign_in = match &setup.by {
+        Some(name) => format!("Open it in a browser, and sign in to Hearth as {name} first."),
+        None => "Open it in a browser, and sign in to Hearth first: as an admin, or with the link from `hearth dashboard`."
+            .to_owned(),
+    };
+    let name = plan.app.metadata.name.as_deref().unwrap_or_default();
+    let namespace = plan.app.metadata.namespace.as_deref().filter(|it| *it != hearth_kinds::HOUSEHOLD);
+    let flag = namespace.map(|namespace| format!(" -n {namespace}")).unwrap_or_default();
+    vec![sign_in, format!("When it is set up, let others in with `hearth confirm-setup {name}{flag}`.")]
 }
 
 /// Required grants are approved with the whole plan.

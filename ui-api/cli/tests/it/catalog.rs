@@ -9,7 +9,7 @@ use axum::http::{StatusCode, Uri};
 use hearth_backends::Volumes;
 use hearth_charts::package::embedded_packages;
 use hearth_cli::exit::Exit;
-use hearth_engine::{Key, ManualClock};
+use hearth_engine::{Key, ManualClock, Object, WriteOptions};
 use hearth_fake::Machine;
 use hearth_meta::Timestamp;
 use serde_json::{Value, json};
@@ -109,6 +109,53 @@ async fn lists_open_decisions_and_writes_nothing() {
         assert_contains(&(output.stdout + &output.stderr), parts);
     }
     assert_eq!(server.store.resource_version(), version);
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn root_is_reminded_of_setup_until_it_is_confirmed() {
+    let server = FullServer::start().await;
+    let printed = run(&server, "install n8n --yes --no-wait", Exit::Done).await;
+    assert_contains(&printed, &["only admins", "`hearth dashboard`", "`hearth confirm-setup n8n`"]);
+    assert_contains(&run(&server, "status", Exit::Done).await, &["`hearth confirm-setup n8n`"]);
+    assert_contains(&run(&server, "confirm-setup n8n", Exit::Done).await, &["everyone in your network"]);
+    assert_eq!(get(&server, "app/n8n").await["spec"]["access"]["setup"], json!({ "done": true }));
+    assert!(!run(&server, "status", Exit::Done).await.contains("confirm-setup"));
+    assert_contains(&run(&server, "confirm-setup n8n", Exit::Done).await, &["is not waiting"]);
+    run(&server, "confirm-setup other", Exit::NotFound).await;
+    server.running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn two_people_have_independent_copies_of_one_package() {
+    let server = FullServer::start().await;
+    for person in ["anna", "ben"] {
+        let namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": person } });
+        let namespace = Object::from_value(namespace).unwrap();
+        server.running.store.create(namespace, &WriteOptions::default()).await.unwrap();
+        let file = server.folder.path().join("notes.yaml");
+        let service = "{ image: 'notes:1', expose: [80], volumes: ['./data:/data'], environment: [DB_PASSWORD=$DB_PASSWORD] }";
+        fs::write(&file, format!("services: {{ notes: {service} }}")).unwrap();
+        run(&server, &format!("install {} --name notes -n {person} --yes", file.display()), Exit::Done).await;
+    }
+    let secret = |person| server.running.store.get(&Key::new("Secret", person, "notes-secrets")).unwrap();
+    assert_ne!(secret("anna").body["data"], secret("ben").body["data"]);
+    let (annas, bens) = (get(&server, "app/notes -n anna").await, get(&server, "app/notes -n ben").await);
+    for field in ["/metadata/uid", "/status/url", "/status/port"] {
+        assert_ne!(annas.pointer(field), bens.pointer(field), "{field}");
+    }
+    let directories = Volumes::list(&server.machine).await.unwrap().len();
+    let parts = async || {
+        let of = async |part| get(&server, &format!("{part} -n ben")).await["items"][0]["status"].clone();
+        (of("containers").await, of("volumes").await)
+    };
+    let before = parts().await;
+    assert_eq!(before.0["state"], "running");
+
+    run(&server, "uninstall notes -n anna --data --yes", Exit::Done).await;
+    assert_eq!(Volumes::list(&server.machine).await.unwrap().len(), directories - 1);
+    assert_eq!(parts().await, before);
+    run(&server, "wait app/notes -n ben", Exit::Done).await;
+    server.running.stop().await;
 }
 
 #[tokio::test(flavor = "multi_thread")]

@@ -37,6 +37,8 @@ pub(crate) struct Observed {
     pub(crate) installed: Option<AppSpec>,
     /// Whether a removed app had the same name, but another package.
     pub(super) has_unrelated_data: bool,
+    /// The User who installs the app; `None` for root and for tokens of programs.
+    pub(crate) installer: Option<String>,
     pub(super) can_grant: bool,
     pub(super) taken_ports: BTreeMap<(u16, Protocol), TakenPort>,
     /// Why a free port would not be reachable, such as a firewall.

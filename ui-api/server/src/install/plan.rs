@@ -12,12 +12,15 @@ use hearth_meta::{ObjectMeta, Problem, labels};
 
 use super::observe::Observed;
 use super::source::Source;
-use super::{Conflict, ConflictKind, InstallPlan, OWN_FILE, PlanRequest, grants, origin, values};
+use super::{
+    Conflict, ConflictKind, InstallPlan, OWN_FILE, PlanRequest, first_visit, grants, origin, values,
+};
 
 pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) -> InstallPlan {
     let package = &source.package.file.spec;
     let values = values::decide(package, &request.answers, observed);
     let grants = grants::decide(package, &request.grants, observed);
+    let access = request.access.clone().or_else(|| default_access(source, request, observed));
     let spec = AppSpec {
         compose: Some(source.package.compose.clone()),
         main_service: Some(package.main_service.clone()),
@@ -25,7 +28,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         secure_context: package.requires_https,
         values: values.of_app(&observed.secret_name),
         permissions: grants.permissions,
-        access: request.access.clone().or_else(|| default_access(source, request, observed)),
+        access: first_visit::protect(access, package, observed),
         health_deadline_seconds: package
             .health_deadline_seconds
             .map_or_else(default_health_deadline, i64::from),
@@ -147,10 +150,12 @@ fn notes(source: &Source, spec: &AppSpec, observed: &Observed, can_use_kept_data
         ));
     }
     let spec = observed.installed.as_ref().unwrap_or(spec);
+    notes.extend(first_visit::notes(&source.package.file.spec, spec, observed));
     notes.extend(spec.sign_in_bypass());
-    let is_open = !spec.access.as_ref().is_some_and(Access::needs_sign_in);
+    let is_open = spec.access.as_ref().is_none_or(|access| access.who == Audience::Everyone);
     if is_open && source.package.file.spec.access == package::Access::Household {
         notes.push("It has no sign-in: everybody in your network can open it.".to_owned());
     }
+    notes.extend(source.package.file.spec.notes.iter().cloned());
     notes
 }

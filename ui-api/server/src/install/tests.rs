@@ -6,7 +6,7 @@ use super::observe::{Observed, RemovedApp, TakenPort};
 use super::source::{raw_file, sibling_url};
 use super::{InstallPlan, Package};
 
-fn plan(name: &str, request: Value, change: impl FnOnce(&mut Observed)) -> InstallPlan {
+pub(super) fn plan(name: &str, request: Value, change: impl FnOnce(&mut Observed)) -> InstallPlan {
     let embedded = embedded_packages().iter().find(|package| package.name == name).unwrap();
     let package = Package::parse(&embedded.files()).unwrap();
     let mut observed = Observed::example(&package);

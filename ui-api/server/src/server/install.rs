@@ -11,8 +11,8 @@ use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde::de::DeserializeOwned;
 use serde_json::json;
 
-use super::effects;
 use super::state::{ServerAccess, ServerAuthorizer};
+use super::{effects, person};
 use crate::install::observe::{Observed, Observer};
 use crate::install::source::{self, SourceError};
 use crate::install::{Conflict, ConflictKind, InstallPlan, PlanRequest, plan, save_secret, upgrade};
@@ -121,7 +121,8 @@ async fn prepare(request: &PlanRequest, access: &ServerAccess) -> Result<(Instal
         SourceError::Invalid(problems) => rejection(&problems),
     })?;
     let observed = observer(access, request.namespace()).observe(&source, request).await;
-    let observed = observed.map_err(|error| unavailable(&error))?;
+    let mut observed = observed.map_err(|error| unavailable(&error))?;
+    observed.installer = person::uid_of_caller(access.caller()).map(|_| access.caller().name.clone());
     let mut plan = plan::plan(&source, request, &observed);
     if request.digest.as_ref().is_some_and(|approved| *approved != plan.digest) {
         let message = "the package has changed since its plan was shown; start the installation again";

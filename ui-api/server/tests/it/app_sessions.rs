@@ -109,6 +109,52 @@ async fn cookie_survives_restart_and_ends_with_setting_or_session() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn only_installer_opens_app_until_setup_is_confirmed() {
+    const USERS: &str = "/apis/hearth.dev/v1/users";
+    let diary = Diary::start().await;
+    let mut people = Vec::new();
+    for (name, role) in [("anna", "Admin"), ("ben", "Admin"), ("cleo", "Member")] {
+        let user = json!({
+            "apiVersion": "hearth.dev/v1", "kind": "User", "metadata": { "name": name }, "spec": { "role": role },
+        });
+        assert_eq!(diary.server.post(USERS, &user).await.code, StatusCode::CREATED);
+        let token = format!("{name}-browser");
+        let namespaces: &[&str] = if role == "Admin" { &[] } else { &[name] };
+        people.push(diary.server.create_user(&token, role, namespaces).await);
+        diary
+            .server
+            .merge(&format!("/apis/hearth.dev/v1/tokens/{token}"), &json!({ "spec": { "user": name } }))
+            .await;
+    }
+    let plan = people[0].post("/hearth/v1/plan", &json!({ "package": "n8n" })).await;
+    let access = &plan.body["app"]["spec"]["access"];
+    assert_eq!(access["setup"]["by"], "anna", "{}", plan.text);
+
+    diary.set_access(json!({ "who": "Household", "people": null })).await;
+    let mut cookies = Vec::new();
+    for person in &people {
+        cookies.push(diary.sign_in(person).await);
+    }
+    let statuses = async || {
+        let mut found = vec![diary.status("http://diary.local/share/1", "").await];
+        for cookie in &cookies {
+            found.push(diary.status(PAGE, cookie).await);
+        }
+        found
+    };
+    diary.set_access(access.clone()).await;
+    assert_eq!(statuses().await, [401, 204, 401, 401]);
+    diary.set_access(json!({ "who": "Everyone", "setup": null })).await;
+    assert_eq!(statuses().await, [401, 204, 401, 401], "a spec without the field keeps the app closed");
+    diary.server.merge(&format!("{USERS}/anna"), &json!({ "spec": { "enabled": false } })).await;
+    assert_eq!(statuses().await, [401, 401, 204, 401], "admins take over from a person who cannot sign in");
+    let confirm = json!({ "spec": { "access": { "setup": { "done": true } } } });
+    assert_eq!(people[2].merge(&format!("{APPS}/diary"), &confirm).await.code, StatusCode::FORBIDDEN);
+    assert_eq!(people[1].merge(&format!("{APPS}/diary"), &confirm).await.code, StatusCode::OK);
+    assert_eq!(statuses().await, [204; 4]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn code_and_cookie_are_bound_to_browser_and_address() {
     let diary = Diary::start().await;
     let anna = diary.session("anna").await;

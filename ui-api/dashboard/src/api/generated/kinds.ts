@@ -12,6 +12,16 @@ export interface components {
                     people?: string[];
                     /** @description Paths that need no sign-in, with everything below them, such as `/api`. */
                     publicPaths?: string[];
+                    /** @description For an app whose first visitor becomes its administrator. Until it is done, the other fields admit nobody. */
+                    setup?: {
+                        /** @description Name of the only User who may open the app meanwhile. Without one, its owner and admins may. */
+                        by?: string | null;
+                        /**
+                         * @description Whether a person has confirmed that the app is set up.
+                         * @default false
+                         */
+                        done?: boolean;
+                    } | null;
                     /**
                      * @description Whether visitors must sign in, and as whom.
                      * @default Everyone
@@ -2622,6 +2632,16 @@ export interface components {
                     people?: string[];
                     /** @description Paths that need no sign-in, with everything below them, such as `/api`. */
                     publicPaths?: string[];
+                    /** @description For an app whose first visitor becomes its administrator. Until it is done, the other fields admit nobody. */
+                    setup?: {
+                        /** @description Name of the only User who may open the app meanwhile. Without one, its owner and admins may. */
+                        by?: string | null;
+                        /**
+                         * @description Whether a person has confirmed that the app is set up.
+                         * @default false
+                         */
+                        done?: boolean;
+                    } | null;
                     /**
                      * @description Whether visitors must sign in, and as whom.
                      * @default Everyone

@@ -6,6 +6,7 @@ import { type App, HOUSEHOLD } from '../../api/resources';
 import { t } from '../../texts/texts';
 import { Fact } from '../../ui/facts';
 import { Select } from '../../ui/field';
+import { awaitsSetup } from './status';
 import './access.css';
 
 const texts = t.access;
@@ -15,7 +16,8 @@ const hasOwnPorts = ({ spec: { permissions } }: App) => permissions?.hostNetwork
 
 export function AccessFact({ app, action }: { app: App; action: ReactNode }) {
   const { who = 'Everyone', people = [], publicPaths = [] } = app.spec.access ?? {};
-  const note = who !== 'Everyone' && publicPaths.length > 0 && texts.publicPaths(publicPaths);
+  const hasPublicPaths = who !== 'Everyone' && publicPaths.length > 0;
+  const note = awaitsSetup(app) ? texts.setup.later : hasPublicPaths && texts.publicPaths(publicPaths);
   return (
     <Fact label={texts.title} action={action} note={note}>
       {who === 'People' ? <Names people={[...ownersOf(app), ...people]} /> : texts.who[who]}

@@ -23,6 +23,7 @@ import { isAtHomeOnly } from './at-home';
 import { describeChange } from './changes';
 import { SignInFact } from './passwords';
 import { PutBackDialog } from './put-back-dialog';
+import { SetupFact } from './setup';
 import { describeOffer, describeOutcome, hasOffer, updateProgress } from './updates/status';
 import { imagesOfRevision } from './updates/use-copies';
 import { useExistingApp, useParts } from './use-app';
@@ -73,6 +74,7 @@ function AppFacts({ app }: { app: App }) {
   );
   return (
     <Facts>
+      <SetupFact app={app} />
       {status?.url && (
         <Fact
           label={facts.address}

@@ -16,8 +16,14 @@ import { appName } from './status';
 
 const texts = t.add.signIn;
 
-export function SignInFact({ app }: { app: App }) {
+/** The catalogue may have a later version, which sets a password that this app never got. */
+function useFirstSignIn(app: App) {
   const first = usePackageOf(app)?.spec.firstSignIn;
+  return !first?.password || app.spec.values?.some(({ name }) => name === first.password) ? first : undefined;
+}
+
+export function SignInFact({ app }: { app: App }) {
+  const first = useFirstSignIn(app);
   const hasPasswords = app.spec.values?.some(({ valueFrom }) => valueFrom);
   if (!first && !hasPasswords) return null;
   return (
@@ -31,7 +37,7 @@ export function SignInFact({ app }: { app: App }) {
 
 export function PasswordsButton({ app }: { app: App }) {
   const [isOpen, setOpen] = useState(false);
-  const first = usePackageOf(app)?.spec.firstSignIn;
+  const first = useFirstSignIn(app);
   const namespace = app.metadata.namespace ?? HOUSEHOLD;
   return (
     <>

@@ -108,3 +108,8 @@ export function progressState(progress: CommonStatus['progress']): Partial<AppSt
     done: (progress.index - 1 + (of > 0 ? done / of : 0)) / progress.total,
   };
 }
+
+/** Whether only the person who installed the app may open it yet. */
+export function awaitsSetup({ spec }: App): boolean {
+  return Boolean(spec.access?.setup && !spec.access.setup.done);
+}

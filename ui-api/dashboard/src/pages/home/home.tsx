@@ -12,6 +12,7 @@ import { t } from '../../texts/texts';
 import { Forbidden, Loading } from '../../ui/states';
 import { AccountOffer } from '../account/account-offer';
 import { DiskSpace } from '../health/disk-space';
+import { SetupReminders } from './setup-reminders';
 import { AddTile, AppTile, SharedTile } from './tile';
 import { UpdateNews } from './update-news';
 import './home.css';
@@ -44,6 +45,7 @@ export default function HomePage() {
       {issues.length > 0 && <h2 className="sr">{t.home.issues}</h2>}
       {issues.length > 0 && <IssueList issues={issues} />}
       {issues.some(({ reason }) => reason === 'DiskFull') && <DiskSpace rows={5} />}
+      <SetupReminders apps={home.apps} />
       <UpdateNews apps={home.apps} now={now} />
       <h2 className="sr">{t.home.apps}</h2>
       <ul className="wall">

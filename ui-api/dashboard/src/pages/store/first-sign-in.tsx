@@ -1,4 +1,5 @@
 import type { InstallPlan } from '../../api/plan';
+import { awaitsSetup } from '../../kinds/app/status';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { CopyButton } from '../../ui/copy-button';
@@ -28,6 +29,7 @@ export function FirstSignIn({ plan, onClose }: { plan: InstallPlan; onClose: () 
           </Fact>
         )}
         {note && <Fact label={texts.note}>{note}</Fact>}
+        {awaitsSetup(plan.app) && <Fact label={t.access.setup.label}>{t.access.setup.afterInstall}</Fact>}
       </Facts>
     </Sheet>
   );

@@ -77,7 +77,7 @@ export const add = {
     passwords: 'Passwords',
     show: 'Show its passwords',
     passwordsOf: (name: string) => `Passwords of ${name}`,
-    asGiven: 'Hearth gave it these. A password that you changed inside the app is not shown here.',
+    asGiven: 'Hearth gave it these. A password that you chose or changed inside the app is not shown here.',
     notSet: 'Not set',
     newPassword: 'New password',
     replace: 'Replace it',

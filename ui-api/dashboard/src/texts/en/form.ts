@@ -64,6 +64,9 @@ const app: Record<string, FieldWords> = {
   'spec.access': { label: 'Who may open it' },
   'spec.access.who': { label: 'Who may open it' },
   'spec.access.people': { label: 'People who may open it' },
+  'spec.access.setup': { label: 'Setup' },
+  'spec.access.setup.by': { label: 'Who sets it up' },
+  'spec.access.setup.done': { label: 'It is set up' },
   'spec.access.publicPaths': {
     label: 'Pages that need no sign-in',
     item: 'Path',

@@ -47,6 +47,15 @@ fn declined_request_is_not_new() {
 }
 
 #[test]
+fn update_does_not_close_app_for_setup() {
+    let mut source = source(json!({}));
+    let app = plan(&source, None, &json!({})).app;
+    source.package.file.spec.first_sign_in.get_or_insert_default().visitor_becomes_admin = true;
+    assert!(plan(&source, None, &json!({})).app.spec.access.is_some());
+    assert_eq!(plan(&source, Some(&app), &json!({})).app.spec.access, None);
+}
+
+#[test]
 fn wider_permission_needs_decision() {
     for (old, new, id) in [
         (with_folder("Read"), with_folder("Write"), "folder:media"),

@@ -59,12 +59,12 @@ fn decide(sessions: &AppSessions, route_uid: &str, headers: &HeaderMap) -> Optio
     if visit.url.path() == RETURN_PATH {
         return visit.finish_sign_in();
     }
+    let is_open =
+        !access.needs_sign_in() || access.pending_setup().is_none() && is_public(&access.public_paths, uri);
     let mut callers = visit.cookies(SESSION).filter_map(|it| sessions.find_caller(it, &route, &visit.url));
-    match callers.find(|caller| can_open(caller, &route, &access)) {
+    match callers.find(|caller| can_open(&sessions.store, caller, &route, &access)) {
         Some(caller) if !visit.is_from_other_page() => Some(visit.allow(&caller)),
-        _ if !access.needs_sign_in() || is_public(&access.public_paths, uri) => {
-            Some(StatusCode::NO_CONTENT.into_response())
-        }
+        _ if is_open => Some(StatusCode::NO_CONTENT.into_response()),
         _ if text(ACCEPT.as_str())?.contains("text/html") => visit.begin_sign_in(),
         _ => None,
     }

@@ -97,7 +97,7 @@ fn authorize(
     let (route, access) = sessions.find_route(&request.route)?;
     let dashboard = Url::parse(headers.get(ORIGIN)?.to_str().ok()?).ok()?;
     let target = Url::parse(&request.to).ok().filter(|target| leads_to(&route, target, &dashboard))?;
-    can_open(caller, &route, &access).then(|| Code {
+    can_open(&sessions.store, caller, &route, &access).then(|| Code {
         cookie: sessions.cookie_for(&token, &route, &target),
         target,
         browser: request.browser,
