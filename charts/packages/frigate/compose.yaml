@@ -21,6 +21,13 @@ services:
       - ./recordings:/media/frigate
     tmpfs:
       - /tmp/cache:size=1g
+    # With settings that it rejects, Frigate starts in a safe mode without cameras, which passes the check of the image.
+    healthcheck:
+      test: ["CMD-SHELL", "curl -fsS http://127.0.0.1:5000/api/config | grep -q '\"safe_mode\": *false'"]
+      interval: 15s
+      timeout: 10s
+      retries: 5
+      start_period: 5m
 
 configs:
   # Port 8971 speaks https unless the settings say otherwise, and the proxy speaks http. Frigate shows its first password

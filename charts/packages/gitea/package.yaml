@@ -9,6 +9,8 @@ spec:
   summary: Your own place for code and its history
   description: |
     Hosts Git repositories with issues, reviews and releases, much like GitHub, on your own server.
+  notes:
+    - Undoing an update also sets aside what was pushed since then.
   icon: gitea
   categories: [Development]
   links:

@@ -13,8 +13,14 @@ services:
       - "8123:8123"
     volumes:
       - ./config:/config
+    # The pages also answer in recovery mode. Each start and that mode begin a new log, so the previous log announces the
+    # mode for exactly as long as it lasts.
     healthcheck:
-      test: ["CMD", "curl", "-fsS", "http://127.0.0.1:8123/manifest.json"]
+      test:
+        - CMD-SHELL
+        - >-
+          curl -fsS -o /dev/null http://127.0.0.1:8123/manifest.json &&
+          ! grep -s 'Activating recovery mode' /config/home-assistant.log.1
       interval: 15s
       timeout: 10s
       retries: 5

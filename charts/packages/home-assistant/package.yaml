@@ -2,12 +2,18 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: home-assistant }
 spec:
-  version: 2026.8.3
+  version: 2026.8.3-2
+  releaseNotes: >-
+    An update after which Home Assistant only starts in recovery mode is undone.
   title: Home Assistant
   summary: Lights, heating and sensors of all brands in one place
   description: |
     Connects the devices of your home, shows them on one page and switches them by rules that you write, such as
     lights at sunset. Works without the cloud of the manufacturers.
+  notes:
+    - >-
+      If you allow a USB stick, Home Assistant runs only while that is plugged in. Z-Wave, Thread, Matter and MQTT
+      need further servers, which are not included.
   icon: home-assistant
   categories: [Home]
   links:
@@ -20,11 +26,12 @@ spec:
   healthDeadlineSeconds: 600
   permissions:
     devices:
-      - { path: /dev/serial/by-id/*, need: Recommended, reason: "Talks to Zigbee, Z-Wave and Thread devices through a USB stick" }
+      - { path: /dev/serial/by-id/*, need: Recommended, reason: Talks to Zigbee devices through a USB stick }
     capabilities:
       - { name: NET_RAW, need: Optional, reason: Notices when a phone or device joins the network }
     hostNetwork: { need: Recommended, reason: "Finds lamps, speakers and televisions by itself" }
   firstSignIn:
-    note: The first person to open Home Assistant creates the owner's account.
+    visitorBecomesAdmin: true
+    note: Create the owner's account.
   data:
     - { path: ./config, class: State }

@@ -2,7 +2,10 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: homebridge }
 spec:
-  version: "2026-06-24"
+  version: 2026-06-24-2
+  releaseNotes: >-
+    If nobody has created the administrator's account yet, it gets a password from Hearth. Existing accounts and their
+    passwords stay as they are.
   title: Homebridge
   summary: Brings other brands into the Home app of your iPhone
   description: |
@@ -19,7 +22,10 @@ spec:
   healthDeadlineSeconds: 900
   permissions:
     hostNetwork: { reason: iPhones only find Homebridge in their own network }
+  secrets:
+    - { name: ADMIN_PASSWORD, bytes: 9 }
   firstSignIn:
-    note: The first person to open Homebridge creates the administrator's account.
+    user: admin
+    password: ADMIN_PASSWORD
   data:
     - { path: ./data, class: State }

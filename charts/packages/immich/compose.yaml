@@ -12,6 +12,7 @@ services:
       DB_PASSWORD: ${DB_PASSWORD:?set a password of letters and digits}
       DB_DATABASE_NAME: immich
       REDIS_HOSTNAME: valkey
+      IMMICH_MACHINE_LEARNING_ENABLED: ${MACHINE_LEARNING:-true}
       IMMICH_MACHINE_LEARNING_URL: http://machine-learning:3003
       IMMICH_TRUSTED_PROXIES: ${HEARTH_PROXY_NETWORK:-172.16.0.0/12}
     ports:

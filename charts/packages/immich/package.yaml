@@ -2,12 +2,18 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: immich }
 spec:
-  version: 3.1.0
+  version: 3.1.0-2
+  releaseNotes: >-
+    The search for faces and things can be turned off for a machine with little memory.
   title: Immich
   summary: All photos and videos of your phones, safe at home
   description: |
     The phone app uploads new photos by itself. Immich sorts them by people, places and things, and family members
     can share albums.
+  notes:
+    - >-
+      After an update is undone, photos that were added since then stay on the disk but leave the timeline. Upload
+      them again.
   icon: immich
   categories: [Photos]
   links:
@@ -16,17 +22,24 @@ spec:
     documentation: https://docs.immich.app
   mainService: immich-server
   mainPort: 2283
-  memory: 4Gi
+  memory: 6Gi
   healthDeadlineSeconds: 600
   permissions:
     folders:
       - { folder: photos, path: /mnt/photos, access: Read, need: Optional, reason: Shows photos that are already on this server }
     devices:
       - { path: /dev/dri, need: Recommended, reason: Converts videos faster with the graphics chip }
+  questions:
+    - name: MACHINE_LEARNING
+      title: Find faces and things in photos
+      help: Without it, 4 GB of memory are enough. A choice in the settings of Immich takes precedence.
+      type: Boolean
+      default: "true"
   secrets:
     - { name: DB_PASSWORD }
   firstSignIn:
-    note: The first person to open Immich creates the administrator's account.
+    visitorBecomesAdmin: true
+    note: Create the administrator's account in a browser. Phones can connect after you have confirmed the setup.
   data:
     - { path: ./photos, class: Files }
     - { path: ./database, class: State }

@@ -2,13 +2,36 @@ services:
   jellyfin:
     image: jellyfin/jellyfin:10.11.11
     restart: unless-stopped
+    entrypoint: ["/bin/sh", "/first-start.sh"]
     environment:
       TZ: ${TZ:-Etc/UTC}
       # The address that player apps get when they search for a server.
       JELLYFIN_PublishedServerUrl: ${HEARTH_APP_URL:-http://localhost:8096}
+    configs:
+      - source: first-start
+        target: /first-start.sh
     ports:
       - "8096:8096"
       - "7359:7359/udp"
     volumes:
       - ./config:/config
+      - ./artwork:/artwork
       - ./cache:/cache
+    # While it converts its database, Jellyfin answers "Degraded" with the status 200.
+    healthcheck:
+      test: ["CMD-SHELL", "curl -fsSLk http://localhost:8096/health | grep -qx Healthy"]
+      interval: 15s
+      timeout: 30s
+      retries: 5
+      start_period: 5m
+
+configs:
+  # Covers and previews are too large to copy before each update, so links lead them to a folder of their own. A mount
+  # in their place would hide those of an existing installation.
+  first-start:
+    content: |
+      set -e
+      mkdir -p /config/data /artwork/metadata /artwork/trickplay
+      [ -e /config/metadata ] || [ -L /config/metadata ] || ln -s /artwork/metadata /config/metadata
+      [ -e /config/data/trickplay ] || [ -L /config/data/trickplay ] || ln -s /artwork/trickplay /config/data/trickplay
+      exec /jellyfin/jellyfin

@@ -2,7 +2,10 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: jellyfin }
 spec:
-  version: 10.11.11
+  version: 10.11.11-2
+  releaseNotes: >-
+    An update counts as working only after Jellyfin has converted its database. Existing covers and previews stay
+    where they are.
   title: Jellyfin
   summary: Films, series and music from your own disk
   description: |
@@ -26,9 +29,11 @@ spec:
     devices:
       - { path: /dev/dri, need: Recommended, reason: Converts films with the graphics chip }
   firstSignIn:
+    visitorBecomesAdmin: true
     note: >-
-      The first visitor becomes the administrator; your films are in /media/movies. On a
-      television, enter the app's IP address and port.
+      Create the administrator's account; your films are in /media/movies. On a television, enter the app's IP address
+      and port.
   data:
     - { path: ./config, class: State }
+    - { path: ./artwork, class: Files }
     - { path: ./cache, class: Cache }

@@ -2,12 +2,15 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: minecraft }
 spec:
-  version: 2026.8.1
+  version: 2026.8.1-2
+  releaseNotes: >-
+    You can name the players who may join, and the operators. If the version of the game is LATEST, enter the number
+    that you play in the configuration, so that no restart converts the world.
   title: Minecraft
   summary: A world of your own for family and friends
   description: |
     A server for the Java Edition of Minecraft. In the game, choose Multiplayer and enter the address of this server.
-    Everybody who can reach the server and owns the game may join.
+    Unless you name the players, everybody who can reach the server and owns the game may join.
   icon: minecraft
   categories: [Games]
   links:
@@ -15,7 +18,7 @@ spec:
     source: https://github.com/itzg/docker-minecraft-server
     documentation: https://docker-minecraft-server.readthedocs.io
   mainService: minecraft
-  memory: 3Gi
+  memory: 1536Mi
   healthDeadlineSeconds: 900
   permissions:
     ports:
@@ -45,13 +48,24 @@ spec:
         - { value: hard, title: Hard }
     - name: GAME_VERSION
       title: Version of the game
-      help: All players need the same version. LATEST follows new versions at each start.
+      help: All players need the same version. A higher one converts the world for good, and LATEST can do so at any start.
       type: Text
-      default: LATEST
+      default: "26.2"
+      required: true
+    - name: WHITELIST
+      title: Players who may join
+      help: Their names in the game, with commas between them. If none was ever entered, everybody may.
+      type: Text
+      default: ""
+    - name: OPS
+      title: Players who may use commands
+      help: Their names in the game, with commas between them.
+      type: Text
+      default: ""
     - name: GAME_MEMORY
       title: Memory for the world
-      help: 2G is enough for a family, 4G for many players.
+      help: 1G is enough for a few players, 4G for many. The machine needs 1 GB more than this.
       type: Text
-      default: 2G
+      default: 1G
   data:
     - { path: ./world, class: State }

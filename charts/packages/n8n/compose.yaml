@@ -16,8 +16,9 @@ services:
       - "5678:5678"
     volumes:
       - ./data:/home/node/.n8n
+    # /healthz alone also answers without a database.
     healthcheck:
-      test: ["CMD", "node", "-e", "fetch('http://127.0.0.1:5678/healthz').then(r => process.exit(r.ok ? 0 : 1), () => process.exit(1))"]
+      test: ["CMD", "node", "-e", "fetch('http://127.0.0.1:5678/healthz/readiness').then(r => process.exit(r.ok ? 0 : 1), () => process.exit(1))"]
       interval: 15s
       timeout: 10s
       retries: 5

@@ -2,7 +2,9 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: n8n }
 spec:
-  version: 2.36.5
+  version: 2.36.5-2
+  releaseNotes: >-
+    An update counts as working only after n8n has converted its database.
   title: n8n
   summary: Lets your apps do routine work for you
   description: |
@@ -19,6 +21,7 @@ spec:
   memory: 1Gi
   healthDeadlineSeconds: 300
   firstSignIn:
-    note: The first person to open n8n creates the owner's account.
+    visitorBecomesAdmin: true
+    note: Create the owner's account.
   data:
     - { path: ./data, class: State }

@@ -5,6 +5,8 @@ services:
     environment:
       TZ: ${TZ:-Etc/UTC}
       ND_MUSICFOLDER: /media/music
+      # Only used when the database is created.
+      ND_DEVAUTOCREATEADMINPASSWORD: ${ADMIN_PASSWORD:?set a password}
     ports:
       - "4533:4533"
     volumes:

@@ -2,7 +2,9 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: navidrome }
 spec:
-  version: 0.63.2
+  version: 0.63.2-2
+  releaseNotes: >-
+    New installations get their first password from Hearth. Existing accounts and their passwords stay as they are.
   title: Navidrome
   summary: Your music collection on every phone
   description: |
@@ -19,7 +21,11 @@ spec:
   permissions:
     folders:
       - { folder: media, path: /media, access: Read, reason: Your music }
+  secrets:
+    - { name: ADMIN_PASSWORD, bytes: 9 }
   firstSignIn:
-    note: The first person to open Navidrome creates the administrator's account.
+    user: admin
+    password: ADMIN_PASSWORD
+    note: Change this password in Navidrome, because the log of its first start shows it.
   data:
     - { path: ./data, class: State }

@@ -16,20 +16,30 @@ services:
       NEXTCLOUD_ADMIN_PASSWORD: ${ADMIN_PASSWORD:?set a password}
       # Devices that cannot resolve the name use the address of the machine.
       NEXTCLOUD_TRUSTED_DOMAINS: ${HEARTH_APP_HOST:-localhost} 192.168.* 10.* 172.*
+      OWN_NAMES: ${HEARTH_APP_HOST:-localhost} ${HEARTH_APP_HOST_NAMES:-}
       TRUSTED_PROXIES: ${HEARTH_PROXY_NETWORK:-172.16.0.0/12}
       # Otherwise Apache hides the proxy's address, and Nextcloud answers https with links to http.
       APACHE_DISABLE_REWRITE_IP: "1"
       OVERWRITECLIURL: ${HEARTH_APP_URL:-http://localhost:8080}
       PHP_UPLOAD_LIMIT: 16G
       APACHE_BODY_LIMIT: "0"
+    configs:
+      - source: trusted-names
+        target: /docker-entrypoint-hooks.d/before-starting/trusted-names.sh
+        # The image skips a script that is not executable.
+        mode: 0555
     ports:
       - "8080:80"
     volumes:
       - ./html:/var/www/html
       - ./files:/var/www/html/data
-    # The web server starts after Nextcloud is installed or upgraded.
+    # The web server starts after Nextcloud is installed or upgraded, but also at the next start after that has failed.
     healthcheck:
-      test: ["CMD", "curl", "-fsS", "http://localhost/status.php"]
+      test:
+        - CMD-SHELL
+        - >-
+          curl -fsS http://localhost/status.php |
+          grep -q '"installed":true,"maintenance":false,"needsDbUpgrade":false'
       interval: 15s
       timeout: 10s
       retries: 5
@@ -76,3 +86,22 @@ services:
       interval: 10s
       timeout: 5s
       retries: 5
+
+configs:
+  # The image stores the trusted names only at the installation. This script runs at each start and writes from position
+  # 100, after the names that a person has added. A star matches no colon, so IPv6 needs a pattern for each length.
+  trusted-names:
+    content: |
+      #!/bin/sh
+      set -f
+      names="*.local 100.* *.ts.net *.home.arpa *.internal *.lan *.fritz.box
+        [*:*:*] [*:*:*:*] [*:*:*:*:*] [*:*:*:*:*:*] [*:*:*:*:*:*:*] [*:*:*:*:*:*:*:*] $$OWN_NAMES"
+      # The health check reports a Nextcloud that does not work.
+      stored=$$(php /var/www/html/occ config:system:get trusted_domains) || exit 0
+      missing=$$(printf '%s\n' $$names | grep -Fxv -e "$$stored")
+      [ -n "$$missing" ] || exit 0
+      position=100
+      for name in $$names; do
+        php /var/www/html/occ config:system:set trusted_domains $$position --value="$$name" || exit 0
+        position=$$((position + 1))
+      done

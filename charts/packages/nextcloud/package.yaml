@@ -2,12 +2,21 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: nextcloud }
 spec:
-  version: 34.0.3
+  version: 34.0.3-2
+  releaseNotes: >-
+    An update that leaves Nextcloud in maintenance mode is undone. Nextcloud also answers at the server's other names
+    and addresses, and at the further addresses that you give it.
   title: Nextcloud
   summary: Files, calendars and contacts for the whole family
   description: |
     Keeps files in step between computers and phones, and shares folders, calendars and address books. Many further
     apps, such as notes and recipes, can be added inside Nextcloud.
+  notes:
+    - >-
+      Calendar and contact apps need its address with /remote.php/dav at the end.
+    - >-
+      Pause the sync apps of your devices before you undo an update: they may delete their copies of files that were
+      added since then.
   icon: nextcloud
   categories: [Files]
   links:

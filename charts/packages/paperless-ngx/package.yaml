@@ -2,7 +2,10 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: paperless-ngx }
 spec:
-  version: 3.0.5
+  version: 3.0.5-2
+  releaseNotes: >-
+    Scanners can deliver to a shared folder called paperless-inbox. Wrong passwords lock out one device
+    instead of all. Existing accounts and their passwords stay as they are.
   title: Paperless-ngx
   summary: Letters and receipts, scanned and found in seconds
   description: |
@@ -17,6 +20,13 @@ spec:
   mainPort: 8000
   memory: 2Gi
   healthDeadlineSeconds: 600
+  permissions:
+    folders:
+      - folder: paperless-inbox
+        path: /usr/src/paperless/consume/shared
+        access: Write
+        need: Recommended
+        reason: Takes what a scanner saves out of this folder and files it
   questions:
     - name: OCR_LANGUAGE
       title: Language of most papers
@@ -29,9 +39,12 @@ spec:
         - { value: ita, title: Italian }
         - { value: spa, title: Spanish }
   secrets:
+    - { name: ADMIN_PASSWORD, bytes: 9 }
     - { name: SECRET_KEY, bytes: 32 }
   firstSignIn:
-    note: The first person to open Paperless creates the administrator's account.
+    user: admin
+    password: ADMIN_PASSWORD
+    note: For a scanner, create a shared folder called paperless-inbox, and allow it in the configuration of Paperless.
   data:
     - { path: ./documents, class: Files }
     - { path: ./inbox, class: Files }

@@ -8,6 +8,9 @@ spec:
   description: |
     Answers the name look-ups of your network and leaves out those of advertisers. Enter this server as DNS server in
     your router to use it everywhere.
+  notes:
+    - >-
+      While it is stopped or installs an update, devices that use it as their only DNS server find no websites.
   icon: pi-hole
   categories: [Network]
   links:

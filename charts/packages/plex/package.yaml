@@ -2,7 +2,10 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: plex }
 spec:
-  version: 1.43.3
+  version: 1.43.3-2
+  releaseNotes: >-
+    New installations keep covers, previews and the cache apart from what is copied before updates. Existing ones stay
+    where they are.
   title: Plex
   summary: Films and series on every television in the house
   description: |
@@ -25,13 +28,16 @@ spec:
   questions:
     - name: PLEX_CLAIM
       title: Code from plex.tv/claim
-      help: Connects the server with your Plex account. The code is valid for four minutes, so get it last.
+      help: Connects the server with your Plex account. It lasts four minutes, which the download may exceed; you can leave it empty and sign in afterwards.
       type: Text
       default: ""
   firstSignIn:
+    visitorBecomesAdmin: true
     note: >-
       Without a valid code, Plex has no owner yet. Open http://ADDRESS:32400/web at home, with this server's IP address,
       and sign in.
   data:
     - { path: ./config, class: State }
+    - { path: ./artwork, class: Files }
+    - { path: ./cache, class: Cache }
     - { path: ./transcode, class: Cache }

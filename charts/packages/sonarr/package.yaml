@@ -23,8 +23,9 @@ spec:
     apps:
       - { name: qbittorrent, need: Recommended, reason: Hands downloads to qBittorrent }
   firstSignIn:
+    visitorBecomesAdmin: true
     note: >-
-      The first person to open Sonarr chooses a user name and a password. Series belong in /media/series, and
+      Choose a user name and a password, and require them from all addresses. Series belong in /media/series;
       qBittorrent answers at its .local name on port 80.
   data:
     - { path: ./config, class: State }

@@ -21,6 +21,7 @@ spec:
     capabilities:
       - { name: NET_RAW, need: Recommended, reason: Checks devices with ping }
   firstSignIn:
-    note: The first person to open Uptime Kuma creates the administrator's account.
+    visitorBecomesAdmin: true
+    note: Create the administrator's account.
   data:
     - { path: ./data, class: State }

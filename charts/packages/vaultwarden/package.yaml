@@ -8,6 +8,15 @@ spec:
   description: |
     Works with the Bitwarden apps for phones, computers and browsers. Passwords are encrypted on your devices, so the
     server never sees them.
+  notes:
+    - >-
+      It works only on devices that find .local names and trust Hearth's certificate; the IP address is no substitute.
+    - >-
+      Bitwarden's apps update themselves and can stop working with an old server. Undoing an update sets aside the
+      passwords that were saved since then.
+    - >-
+      Everybody in your network can create an account until you turn that off in its configuration. Nobody gets to see
+      the passwords of others that way.
   icon: vaultwarden
   categories: [Security]
   links:

@@ -4,6 +4,7 @@
 
 mod corpus;
 mod oracle;
+mod package_commands;
 mod admission;
 mod hostile;
 mod importing;
