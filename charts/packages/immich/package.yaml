@@ -24,6 +24,7 @@ spec:
   mainPort: 2283
   memory: 6Gi
   healthDeadlineSeconds: 600
+  migrationDeadlineSeconds: 7200
   permissions:
     folders:
       - { folder: photos, path: /mnt/photos, access: Read, need: Optional, reason: Shows photos that are already on this server }

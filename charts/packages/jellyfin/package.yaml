@@ -21,6 +21,7 @@ spec:
   mainPort: 8096
   memory: 1Gi
   healthDeadlineSeconds: 300
+  migrationDeadlineSeconds: 14400
   permissions:
     ports:
       - { name: discovery, containerPort: 7359, protocol: UDP, hostPort: 7359, need: Recommended, reason: Some player apps find the server by themselves }

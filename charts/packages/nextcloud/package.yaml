@@ -27,6 +27,7 @@ spec:
   mainPort: 80
   memory: 1Gi
   healthDeadlineSeconds: 900
+  migrationDeadlineSeconds: 7200
   secrets:
     - { name: ADMIN_PASSWORD, bytes: 9 }
     - { name: DB_PASSWORD }

@@ -20,6 +20,7 @@ spec:
   mainPort: 8000
   memory: 2Gi
   healthDeadlineSeconds: 600
+  migrationDeadlineSeconds: 7200
   permissions:
     folders:
       - folder: paperless-inbox

@@ -56,6 +56,19 @@ fn update_does_not_close_app_for_setup() {
 }
 
 #[test]
+fn package_only_raises_the_migration_deadline() {
+    let mut source = source(json!({}));
+    let mut app = plan(&source, None, &json!({})).app;
+    source.package.file.spec.migration_deadline_seconds = Some(7200);
+    assert_eq!(plan(&source, None, &json!({})).app.spec.migration_deadline_seconds, Some(7200));
+    for (installed, expected) in [(None, 7200), (Some(600), 7200), (Some(9000), 9000)] {
+        app.spec.migration_deadline_seconds = installed;
+        let updated = plan(&source, Some(&app), &json!({})).app;
+        assert_eq!(updated.spec.migration_deadline_seconds, Some(expected));
+    }
+}
+
+#[test]
 fn wider_permission_needs_decision() {
     for (old, new, id) in [
         (with_folder("Read"), with_folder("Write"), "folder:media"),
