@@ -19,6 +19,7 @@ use crate::policy::Throttle;
 pub(crate) mod api;
 mod password_hash;
 mod record;
+mod succession;
 
 use password_hash::PasswordHash;
 use record::RecordFile;
@@ -46,7 +47,12 @@ impl Approvals {
     /// Fails unless every grant of the object is approved.
     pub(crate) fn check(&self, object: &Object) -> Result<(), BackendError> {
         let mut missing = Grant::list(object);
-        missing.retain(|grant| !self.is_approved(&grant.privilege, |approved| approved == grant));
+        let is_missing = |grant: &Grant| !self.is_approved(&grant.privilege, |approved| approved == grant);
+        if missing.iter().any(is_missing) {
+            // A Container that has just arrived may not have received the approvals of its predecessor yet.
+            self.revoke_undeclared()?;
+        }
+        missing.retain(is_missing);
         if missing.is_empty() {
             return Ok(());
         }
@@ -105,7 +111,10 @@ impl Approvals {
             return Err(BackendError::Conflict("the grants have changed; review them again".into()));
         }
         let before = self.record.read();
-        self.record.update(|record| record.approved.extend(grants.iter().cloned()))?;
+        self.record.update(|record| {
+            record.approved.extend(grants.iter().cloned());
+            record.follow(&self.store);
+        })?;
         tracing::info!(approver, ?grants, "approved");
         for grant in grants.iter().filter(|grant| !before.approved.contains(grant)) {
             let (about, uid) = (grant.object.clone(), grant.uid.clone());
@@ -118,10 +127,7 @@ impl Approvals {
 
     /// A grant that is removed and declared again needs a new approval.
     pub(crate) fn revoke_undeclared(&self) -> Result<(), BackendError> {
-        let is_declared = |grant: &Grant| {
-            self.store.by_uid(&grant.uid).is_some_and(|object| Grant::list(&object).contains(grant))
-        };
-        self.record.update(|record| record.approved.retain(is_declared))
+        self.record.update(|record| record.follow(&self.store))
     }
 
     /// For root.

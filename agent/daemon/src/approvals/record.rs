@@ -18,6 +18,9 @@ use super::PasswordHash;
 #[serde(rename_all = "camelCase")]
 pub(super) struct Record {
     pub(super) approved: BTreeSet<Grant>,
+    /// The UID of the app of each approved Container, by the UID of the Container.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) apps: BTreeMap<String, String>,
     pub(super) approvers: BTreeMap<String, PasswordHash>,
     /// Never true again, or the server would remove every approver to name a new one.
     pub(super) awaits_first_approver: bool,

@@ -1,7 +1,9 @@
 use hearth_backends::accounts::{AccountRef, AccountSettings};
 use hearth_backends::folders::{FolderRef, FolderState};
+use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{OpenOptions, SystemClock, WriteOptions};
 use hearth_fake::{Latency, Machine};
+use hearth_meta::labels::OWNER_UID;
 use serde_json::{Value, json};
 use tempfile::TempDir;
 
@@ -49,6 +51,26 @@ impl Fixture {
         };
         self.approvals.revoke_undeclared().unwrap();
         stored.unwrap()
+    }
+
+    /// Creates the object `anna` of this kind as a part of an app.
+    async fn add_to_app(&self, app: &str, kind: &str, spec: Value) -> Arc<Object> {
+        let metadata = json!({ "name": "anna", "namespace": "anna", "labels": { OWNER_UID: app } });
+        let new = json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": metadata, "spec": spec });
+        let options = WriteOptions::controller("test");
+        let stored = self.approvals.store.create(Object::from_typed(&new), &options).await.unwrap();
+        self.approvals.revoke_undeclared().unwrap();
+        stored
+    }
+
+    async fn remove(&self, object: &Object) {
+        let store = &self.approvals.store;
+        let deletion = Deletion { key: object.key(), preconditions: Preconditions::default() };
+        store.delete(deletion, &WriteOptions::controller("test")).await.unwrap();
+        for finalizer in object.metadata.finalizers.iter().flatten() {
+            store.remove_finalizer(&object.key(), object.uid(), finalizer).await.unwrap();
+        }
+        self.approvals.revoke_undeclared().unwrap();
     }
 
     async fn add_account(&self, name: &str, password: &str) -> AccountRef {
@@ -136,6 +158,35 @@ async fn approval_covers_one_grant_while_it_is_declared() {
             .unwrap();
         approvals.approve(&Grant::list(&container), "root").await.unwrap_err();
         approvals.check(&*declare(spec).await).unwrap_err();
+    }
+}
+
+#[tokio::test]
+async fn approval_passes_only_to_successor_in_same_app() {
+    let spec = |capability: &str| json!({ "image": { "ref": "image", "digest": "sha256:0" }, "capabilities": [capability] });
+    for (app, capability, is_uninstalled, is_approved) in [
+        ("lamps", "NET_RAW", false, true),
+        ("lamps", "NET_ADMIN", false, false),
+        ("another", "NET_RAW", false, false),
+        ("lamps", "NET_RAW", true, false),
+    ] {
+        let fixture = Fixture::new(true).await;
+        let network = fixture.add_to_app("lamps", "Network", json!({})).await;
+        let first = fixture.add_to_app("lamps", "Container", spec("NET_RAW")).await;
+        fixture.approvals.approve(&Grant::list(&first), "root").await.unwrap();
+        fixture.remove(&first).await;
+        if is_uninstalled {
+            fixture.remove(&network).await;
+        }
+        // The agent may restart in the middle of a rollback.
+        let fixture = Fixture { approvals: fixture.reopen(), ..fixture };
+        let second = fixture.add_to_app(app, "Container", spec(capability)).await;
+        assert_eq!(
+            fixture.approvals.check(&second).is_ok(),
+            is_approved,
+            "{app} {capability} {is_uninstalled}"
+        );
+        assert_eq!(fixture.approvals.record.read().approved.len(), usize::from(is_approved));
     }
 }
 

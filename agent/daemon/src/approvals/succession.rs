@@ -1,0 +1,53 @@
+//! How long an approval lasts.
+//!
+//! A rollback deletes the Containers of an app and creates them again, also at night after a failed update. So the
+//! approval of a Container passes to its successor of the same name and app. That gives a compromised server nothing:
+//! it could as well keep the first Container and change its program.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hearth_agent_client::approvals::Grant;
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_meta::labels::OWNER_UID;
+
+use super::record::Record;
+
+impl Record {
+    /// Removes the approvals that have ended, and passes on those of replaced Containers.
+    pub(super) fn follow(&mut self, store: &Store) {
+        let (mut approved, mut apps) = (BTreeSet::new(), BTreeMap::new());
+        for (grant, app) in self.approved.iter().filter_map(|grant| self.find_holder(grant, store)) {
+            apps.extend(app.map(|app| (grant.uid.clone(), app)));
+            approved.insert(grant);
+        }
+        (self.approved, self.apps) = (approved, apps);
+    }
+
+    /// Returns the grant that the approval covers now, with the UID of its app if it belongs to a Container.
+    fn find_holder(&self, grant: &Grant, store: &Store) -> Option<(Grant, Option<String>)> {
+        if let Some(object) = store.by_uid(&grant.uid) {
+            let app = app_of(&object).filter(|_| object.kind == "Container").cloned();
+            return Grant::list(&object).contains(grant).then(|| (grant.clone(), app));
+        }
+        let app = self.apps.get(&grant.uid)?;
+        let namespace = grant.object.namespace.as_deref().unwrap_or_default();
+        let holder = match store.get(&Key::new("Container", namespace, grant.object.name.as_str())) {
+            Some(successor) if app_of(&successor) == Some(app) => {
+                Grant::list(&successor).into_iter().find(|new| new.privilege == grant.privilege)
+            }
+            Some(_) => None,
+            None => is_installed(app, store).then(|| grant.clone()),
+        };
+        Some((holder?, Some(app.clone())))
+    }
+}
+
+fn app_of(object: &Object) -> Option<&String> {
+    object.metadata.labels.as_ref()?.get(OWNER_UID)
+}
+
+/// The agent has no copies of Apps, but every app has a Network until it is uninstalled.
+fn is_installed(app: &str, store: &Store) -> bool {
+    let networks = store.list(&Query::of("Network")).items;
+    networks.iter().any(|network| app_of(network).is_some_and(|owner| owner == app))
+}
