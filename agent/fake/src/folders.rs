@@ -93,7 +93,7 @@ impl Machine {
         self.update(|state| state.disk.shared.fat_disks.insert(mount_point.to_owned()));
     }
 
-    /// Leaves all folders as a version does that neither hands them over nor mounts them a second time.
+    /// Leaves all folders as a version does that neither changes their owner nor mounts them a second time.
     pub fn downgrade_folders(&self) {
         self.update(|state| {
             let folders = &mut state.disk.shared;

@@ -15,7 +15,7 @@ async fn wait_for_page(server: &TestServer, part: &str) {
 }
 
 #[test]
-fn fake_address_answers_old_or_new_if_server_is_killed_during_a_flip() {
+fn fake_address_keeps_answering_if_server_dies_during_a_flip() {
     on_fake(async |server| {
         let machine = server.machine.fake().unwrap();
         server.install(&web_app(server, "page").await).await;

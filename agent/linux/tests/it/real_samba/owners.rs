@@ -23,7 +23,7 @@ async fn app_sets_mode_and_time_of_peoples_files() {
 }
 
 #[tokio::test]
-async fn hands_over_only_open_files_of_own_folders() {
+async fn only_open_files_of_own_folders_change_owner() {
     if !private_host::enter(&[]) {
         return;
     }
