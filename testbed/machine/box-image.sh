@@ -21,13 +21,13 @@ choose_platform() {
         ;;
     *) fail "unknown platform $PLATFORM; the platforms are debian-12, debian-13 and docker-28" ;;
     esac
-    BARE_IMAGE=hearth/box-bare:$(cat "$TESTBED"/images/box/* - <<<"$BARE_RECIPE" | checksum)
-    DEBIAN_IMAGE=hearth/box:$(checksum <<<"$BARE_IMAGE $SERVER_PACKAGES")
+    BARE_IMAGE=hearth/box-bare:$(cat "$TESTBED"/images/box/* - <<<"$BARE_RECIPE" | tag_of)
+    DEBIAN_IMAGE=hearth/box:$(tag_of <<<"$BARE_IMAGE $SERVER_PACKAGES")
     BOX_IMAGE=$DEBIAN_IMAGE
-    [ "$PLATFORM" != docker-28 ] || BOX_IMAGE=hearth/box:$(newest_docker_recipe | checksum)
+    [ "$PLATFORM" != docker-28 ] || BOX_IMAGE=hearth/box:$(newest_docker_recipe | tag_of)
 }
 
-checksum() { sha256sum | cut -c 1-12; }
+tag_of() { sha256sum | cut -c 1-12; }
 
 has_image() { docker image inspect "$1" >/dev/null 2>&1; }
 

@@ -13,7 +13,7 @@ const HOME: &str = "homenetwork/home";
 const STRANGER: &str = "203.0.113.9";
 const MACHINE: &str = "203.0.113.1";
 
-fn home_network() -> Value {
+pub(super) fn home_network() -> Value {
     json!({ "apiVersion": "hearth.dev/v1", "kind": "HomeNetwork", "metadata": { "name": "home" }, "spec": {} })
 }
 

@@ -8,6 +8,7 @@ use hearth_server::serve::wiring::folder_mounts;
 use serde_json::json;
 
 use super::{port, wait_for_check};
+use crate::stories::home_network::home_network;
 use crate::test_server::{TestServer, app, free_port, on_real};
 
 /// Calls a port of this machine from a network namespace of its own. The sample image has no program for UDP, so the
@@ -67,6 +68,8 @@ fn apps_use_ports_folder_device_and_host_network() {
         let (number, device) = (free_port(), format!("/dev/serial/by-path/{}", server.config.name_prefix));
         let stick = Stick::plug_in(&device);
         let listener = TcpListener::bind(("127.0.0.1", number)).unwrap();
+        // The app on the host's network calls from the address of this machine, which may not be a private one.
+        server.apply(&home_network()).await;
         apply_apps(server, number, &device).await;
         server
             .wait_for_why("app/loader", &format!("(process {}); the next free port", std::process::id()))
