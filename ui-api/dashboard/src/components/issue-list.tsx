@@ -10,7 +10,10 @@ import { FixButton } from './fix-button';
 import { issueDetail, issueTitle, SEVERITY_MARKS } from './issue-words';
 import './issue-list.css';
 
-const IssueSheet = lazy(() => import('./issue-sheet'));
+// An issue often appears just before the server goes away. The list must stay even if this download fails.
+const IssueSheet = lazy<typeof import('./issue-sheet').default>(() =>
+  import('./issue-sheet').catch(() => ({ default: () => <span hidden /> })),
+);
 
 export function IssueList({ issues, showsTime = false }: { issues: Issue[]; showsTime?: boolean }) {
   return (
