@@ -3,6 +3,7 @@
 //! Only root can mount one. If that fails, the test is skipped, or fails if `HEARTH_REAL=1` is set.
 #![expect(clippy::disallowed_methods, reason = "these tests mount and fill a disk")]
 #![allow(dead_code, reason = "each crate uses a part")]
+#![allow(clippy::print_stderr, reason = "a skipped test says why")]
 
 use std::fs::File;
 use std::io::Write;

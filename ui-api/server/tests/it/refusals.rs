@@ -6,6 +6,7 @@ use serde_json::{Value, json};
 use super::test_server::{APPS, TestServer, app_of};
 
 /// Waits until the messages of the refusals contain `last`. Events are written in the background.
+#[expect(clippy::panic, reason = "part of a test")]
 async fn refusals_until(server: &TestServer, last: &str) -> Vec<String> {
     for _ in 0..600 {
         let events = server.get("/api/v1/events").await.body;
