@@ -22,7 +22,9 @@ test('the executable alone runs an app', { tag: ['@real', '@box', '@long'] }, ({
       await server.copy(process.env.HEARTH_TEST_CADDY ?? '', '/tmp/caddy');
       await server.run('mv /tmp/caddy /usr/local/bin');
       await applyApp(server, 'notes');
-      await eventually(() => laptop.run('curl --fail --no-progress-meter --max-time 5 http://notes.local | grep Hello'));
+      await eventually(() =>
+        laptop.run('curl --fail --no-progress-meter --max-time 5 http://notes.local | grep Hello'),
+      );
       await eventually(async () => expect(await images()).not.toContain('caddy:2.'));
     });
   }),
