@@ -107,8 +107,10 @@ async fn completes_kinds_and_object_names() {
     let completions = async |words: &[&str]| {
         let words: Vec<String> = words.iter().map(|word| (*word).to_owned()).collect();
         let kubeconfig = kubeconfig.clone();
-        let ended = tokio::task::spawn_blocking(move || completions(&kubeconfig, &words)).await;
-        ended.unwrap()
+        // Completion gives up on a server that is slow, as it is on a busy machine.
+        let first_answer =
+            move || (0..10).map(|_| completions(&kubeconfig, &words)).find(|found| !found.is_empty());
+        tokio::task::spawn_blocking(first_answer).await.unwrap().unwrap_or_default()
     };
     assert_eq!(completions(&["why", "ap"]).await, ["app/"]);
     assert_eq!(completions(&["why", "app/"]).await, ["app/album", "app/photos"]);

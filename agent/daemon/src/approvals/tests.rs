@@ -55,10 +55,12 @@ impl Fixture {
 
     /// Creates the object `anna` of this kind as a part of an app.
     async fn add_to_app(&self, app: &str, kind: &str, spec: Value) -> Arc<Object> {
-        let metadata = json!({ "name": "anna", "namespace": "anna", "labels": { OWNER_UID: app } });
+        let uid = format!("copy-{}", self.approvals.store.resource_version());
+        let metadata =
+            json!({ "name": "anna", "namespace": "anna", "uid": uid, "labels": { OWNER_UID: app } });
         let new = json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": metadata, "spec": spec });
         let options = WriteOptions::controller("test");
-        let stored = self.approvals.store.create(Object::from_typed(&new), &options).await.unwrap();
+        let stored = self.approvals.store.mirror(Object::from_typed(&new), &options).await.unwrap();
         self.approvals.revoke_undeclared().unwrap();
         stored
     }
