@@ -97,6 +97,7 @@ impl HomeNetworkController {
         for object in self.store.list(&Query::of("Container")).items.iter().filter(|it| has_home_ports(it)) {
             let container: Container = object.typed().map_err(Unavailable)?;
             let may_be_taken = container.spec.power == Power::Stopped
+                || object.status()["state"] != "running"
                 || object.status()["reason"] == Reason::PortUnavailable.as_str();
             for port in container.spec.home_ports {
                 // A grant of the port of SSH must not lock an admin out.
@@ -129,7 +130,8 @@ impl Controller for HomeNetworkController {
         let home = |_: &Object, store: &Store| Vec::from_iter(store.get(&key()).map(|home| home.key()));
         let containers = Watch::new("Container", home).if_changed(|old, new| {
             (has_home_ports(old) || has_home_ports(new))
-                && (old.spec() != new.spec() || old.status()["reason"] != new.status()["reason"])
+                && (old.spec() != new.spec()
+                    || ["reason", "state"].iter().any(|field| old.status()[field] != new.status()[field]))
         });
         let shares = Watch::new("Share", home).if_changed(|_, _| false);
         Watches { owned: Vec::new(), related: vec![containers, shares] }

@@ -69,16 +69,18 @@ pub(super) fn secrets_hash(observed: &ContainerObservation) -> String {
 /// Includes the hashes of secrets, so that a changed secret is a new desired state and not drift.
 pub(super) fn desired_hash(desired: &Desired<Container>, observed: &ContainerObservation) -> String {
     let secrets = secrets(observed);
+    // An upgrade of Hearth adds this field, which must not undo a manual change that waits for a decision.
+    let spec = &ContainerSpec { readiness_port: None, ..desired.object.spec.clone() };
     let files_hash = observed.files.as_ref().map(|files| files.hash.as_str()).unwrap_or_default();
     if let Some(grants) = observed.grants.fingerprint() {
         // A device that is plugged in again, or another address of the machine, is no drift either.
-        return spec_hash(&(&desired.object.spec, secrets, files_hash, grants));
+        return spec_hash(&(spec, secrets, files_hash, grants));
     }
     if files_hash.is_empty() {
         // Equal to the hash of versions without mounted files, so that an upgrade looks like no change.
-        return spec_hash(&(&desired.object.spec, secrets));
+        return spec_hash(&(spec, secrets));
     }
-    spec_hash(&(&desired.object.spec, secrets, files_hash))
+    spec_hash(&(spec, secrets, files_hash))
 }
 
 /// A field is not compared while something that it refers to is missing.

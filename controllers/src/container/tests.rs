@@ -198,6 +198,13 @@ fn changed_field_is_reported_and_container_is_recreated() {
 }
 
 #[test]
+fn readiness_port_is_no_new_desired_state() {
+    let hash = |spec| super::diff::desired_hash(&desired(spec), &observed());
+    assert_eq!(hash(ContainerSpec { readiness_port: Some(8080), ..spec() }), hash(spec()));
+    assert_ne!(hash(ContainerSpec { init: !spec().init, ..spec() }), hash(spec()));
+}
+
+#[test]
 fn disabled_health_check_equals_none() {
     let check = |test: &str| HealthCheck {
         test: vec![test.to_owned()],
