@@ -80,8 +80,9 @@ async fn app_reaches_only_granted_apps(server: &TestServer) {
 
 /// An app that answers with the request, and claims the names of the containers of another app.
 async fn install_echo(server: &TestServer) {
-    let answer = r#"printf 'HTTP/1.0 200 OK\n\n'
-        while read -r line && [ $${#line} -gt 1 ]; do echo "$$line"; done"#;
+    // The proxy discards an answer that arrives before it has sent its request.
+    let answer = r#"request=$$(while read -r line && [ $${#line} -gt 1 ]; do echo "$$line"; done)
+        printf 'HTTP/1.0 200 OK\n\n%s\n' "$$request""#;
     let command = r#"exec nc -ll -p 8080 -e sh -c "$$ANSWER""#;
     let names = [server.docker_name("other-web"), "other-web".to_owned(), "other.local".to_owned()];
     let web = json!({
