@@ -53,6 +53,12 @@ fn app_proxy(address: &str, deleted: &[&str]) -> Value {
     let mut handler = render::reverse_proxy(address, deleted);
     handler["headers"]["request"]["replace"] =
         json!({ "Cookie": [{ "search_regexp": OWN_COOKIES }, { "search_regexp": r"^[;\s]+" }] });
+    // A web server behind the proxy sees only http, so its own redirects would lead a visitor away from https. Those of
+    // Apache tell calendar apps where Nextcloud's calendars are.
+    handler["headers"]["response"] = json!({ "replace": { "Location": [{
+        "search": "http://{http.request.hostport}/",
+        "replace": "{http.request.scheme}://{http.request.hostport}/",
+    }] } });
     handler
 }
 

@@ -13,8 +13,6 @@ spec:
     apps, such as notes and recipes, can be added inside Nextcloud.
   notes:
     - >-
-      Calendar and contact apps need its address with /remote.php/dav at the end.
-    - >-
       Pause the sync apps of your devices before you undo an update: they may delete their copies of files that were
       added since then.
   icon: nextcloud

@@ -67,7 +67,7 @@ async fn serve_wrapped_app(fixture: &Fixture, wrap: impl FnOnce(RouteAction) -> 
     port
 }
 
-/// Echoes a WebSocket. Other requests get their own head and the size of their body, after `Delay` seconds. The
+/// Echoes a WebSocket, and redirects to `Redirect`. Other requests get their own head and the size of their body, after `Delay` seconds. The
 /// body is read after `Busy` seconds.
 fn answer(mut stream: &TcpStream) -> std::io::Result<()> {
     let mut reader = BufReader::new(stream);
@@ -78,6 +78,9 @@ fn answer(mut stream: &TcpStream) -> std::io::Result<()> {
             "HTTP/1.1 101 Switching Protocols\r\nConnection: Upgrade\r\nUpgrade: websocket\r\n\r\n"
         )?;
         return std::io::copy(&mut reader, &mut stream).map(drop);
+    }
+    if let Some(target) = head.lines().find_map(|line| line.strip_prefix("redirect: ")) {
+        return write!(stream, "HTTP/1.1 301 Moved\r\nLocation: {target}\r\nConnection: close\r\n\r\n");
     }
     let number =
         |name: &str| head.lines().find_map(|line| line.strip_prefix(name)?.parse().ok()).unwrap_or(0);
@@ -119,6 +122,18 @@ async fn large_upload_arrives_with_true_forwarded_headers() {
         );
         assert!(expected.lines().all(|expected| request.lines().any(|line| line == expected)), "{request}");
         assert!(!request.contains("forged"), "{request}");
+    }
+}
+
+#[tokio::test]
+async fn redirect_within_an_app_keeps_the_visitors_scheme() {
+    let Some(fixture) = fixture().await else { return };
+    let own_port = serve_app(&fixture).await;
+    for (scheme, port) in [("http", fixture.port), ("https", fixture.https_port), ("http", own_port)] {
+        let follow =
+            |target: &str| curl(scheme, port, &[&format!("-HRedirect: {target}"), "-w%{redirect_url}"]);
+        assert_eq!(follow(&format!("http://a.local:{port}/dav/")), format!("{scheme}://a.local:{port}/dav/"));
+        assert_eq!(follow("http://b.local/"), "http://b.local/");
     }
 }
 
