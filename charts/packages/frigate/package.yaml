@@ -2,10 +2,10 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: frigate }
 spec:
-  version: 0.17.2-2
+  version: 0.17.2-3
   releaseNotes: >-
-    An update after which Frigate rejects its settings is undone. The video decoder of a Raspberry Pi 4 can be
-    allowed.
+    An update after which Frigate rejects its settings is undone. The video decoder of a Raspberry Pi 4 and a Coral
+    card can be allowed.
   title: Frigate
   summary: Records your cameras and notices people and cars
   description: |
@@ -31,6 +31,7 @@ spec:
     devices:
       - { path: /dev/dri, need: Recommended, reason: Reads the cameras' pictures with the graphics chip }
       - { path: /dev/video11, need: Optional, reason: Reads the cameras' pictures with the decoder of a Raspberry Pi 4 }
+      - { path: /dev/apex_0, need: Optional, reason: Recognises people faster with a Google Coral card }
       - { path: /dev/bus/usb, need: Optional, reason: Recognises people faster with a Google Coral stick }
   secrets:
     - { name: ADMIN_PASSWORD, bytes: 9 }

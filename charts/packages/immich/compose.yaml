@@ -27,7 +27,7 @@ services:
       - ./models:/cache
 
   database:
-    image: ghcr.io/immich-app/postgres:18-vectorchord0.5.3
+    image: ghcr.io/immich-app/postgres:18-vectorchord1.1.1
     restart: unless-stopped
     shm_size: 128mb
     environment:

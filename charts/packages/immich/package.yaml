@@ -2,9 +2,10 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: immich }
 spec:
-  version: 3.1.0-2
+  version: 3.1.0-3
   releaseNotes: >-
-    The search for faces and things can be turned off for a machine with little memory.
+    The search for faces and things can be turned off for a machine with little memory. The database gets
+    a newer search extension, so Immich builds its search index again at the first start.
   title: Immich
   summary: All photos and videos of your phones, safe at home
   description: |

@@ -4,6 +4,8 @@
 pub enum DeviceClass {
     Serial,
     Graphics,
+    /// A chip that runs neural networks, such as a Coral or Hailo card.
+    Accelerator,
     Video,
     Sound,
     Usb,
@@ -21,12 +23,14 @@ impl DeviceClass {
         match parts[..] {
             ["serial", "by-id" | "by-path", _] => Some(Self::Serial),
             ["dri", ..] | ["kfd"] => Some(Self::Graphics),
+            ["accel", ..] => Some(Self::Accelerator),
             ["v4l", "by-id" | "by-path", _] | ["dvb", ..] => Some(Self::Video),
             ["snd", ..] => Some(Self::Sound),
             ["bus", "usb", ..] => Some(Self::Usb),
             ["net", "tun"] => Some(Self::Tunnel),
             [name] => match name.trim_end_matches(|c: char| c.is_ascii_digit()) {
                 "ttyUSB" | "ttyACM" | "ttyAMA" => Some(Self::Serial),
+                "apex_" | "hailo" => Some(Self::Accelerator),
                 "video" => Some(Self::Video),
                 _ => None,
             },

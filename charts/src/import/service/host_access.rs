@@ -38,6 +38,9 @@ impl ServiceConverter<'_, '_> {
             }
             Some(DeviceClass::Tunnel) => (Need::Required, "Creates a VPN connection"),
             Some(DeviceClass::Graphics) => (Need::Recommended, "Works faster with the graphics chip"),
+            Some(DeviceClass::Accelerator) => {
+                (Need::Recommended, "Works faster with a chip for machine learning")
+            }
             Some(DeviceClass::Serial) => (Need::Recommended, "Uses a stick or another serial device"),
             Some(DeviceClass::Video) => (Need::Recommended, "Uses a camera, tuner or video chip"),
             Some(DeviceClass::Sound) => (Need::Recommended, "Plays and records sound"),

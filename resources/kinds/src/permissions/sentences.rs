@@ -49,6 +49,7 @@ impl DeviceGrant {
         let action = match DeviceClass::of(&self.path) {
             Some(DeviceClass::Serial) => "use a serial device, such as a radio stick",
             Some(DeviceClass::Graphics) => "use the graphics chip",
+            Some(DeviceClass::Accelerator) => "use a chip for machine learning",
             Some(DeviceClass::Video) => "use a camera or another video device",
             Some(DeviceClass::Sound) => "use speakers and microphones",
             Some(DeviceClass::Usb) => "control USB devices, including disks",
