@@ -8,7 +8,7 @@ use hearth_backends::containers::{Health, ObservedContainer};
 use hearth_engine::controller::{Desired, StatusEvent};
 use hearth_engine::store::EventKind;
 use hearth_kinds::{Container, ContainerStatus, Power};
-use hearth_meta::{Reason, SignedDuration, Timestamp};
+use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
 
 /// More crashes than this within [`WINDOW`] are a crash loop.
 const MAX_CRASHES: usize = 5;
@@ -108,7 +108,7 @@ fn has_crash_loop_delay(now: Timestamp, container: &ObservedContainer) -> bool {
     usize::try_from(state.restarts).unwrap_or(0) > MAX_CRASHES && delay >= CRASH_LOOP_DELAY
 }
 
-/// One event when a crash loop starts, and one when it is over.
+/// One event when a crash loop starts, and one when it is over. Deleting the container is no recovery.
 pub(super) fn status_events(before: Option<&ContainerStatus>, after: &ContainerStatus) -> Vec<StatusEvent> {
     let was_looping = before.is_some_and(|before| before.crash_loop.is_some());
     let event = |kind, reason, message: &str| vec![StatusEvent { kind, reason, message: message.to_owned() }];
@@ -118,7 +118,9 @@ pub(super) fn status_events(before: Option<&ContainerStatus>, after: &ContainerS
             Reason::CrashLoopBackOff.as_str(),
             "Crashed more than 5 times within 60 s; Docker restarts it with increasing delays",
         ),
-        (true, false) => event(EventKind::Normal, "CrashLoopOver", "Recovered from a crash loop"),
+        (true, false) if after.common.summary != Some(Summary::Removing) => {
+            event(EventKind::Normal, "CrashLoopOver", "Recovered from a crash loop")
+        }
         _ => Vec::new(),
     }
 }

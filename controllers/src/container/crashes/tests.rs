@@ -200,4 +200,7 @@ fn crash_loop_has_one_event_for_start_and_end() {
     assert_eq!(reasons(Some(&stable), &looping), ["CrashLoopBackOff"]);
     assert_eq!(reasons(Some(&looping), &looping), Vec::<&str>::new());
     assert_eq!(reasons(Some(&looping), &stable), ["CrashLoopOver"]);
+    let mut deleted = stable.clone();
+    deleted.common.summary = Some(hearth_meta::Summary::Removing);
+    assert_eq!(reasons(Some(&looping), &deleted), Vec::<&str>::new());
 }
