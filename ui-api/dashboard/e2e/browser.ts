@@ -37,16 +37,8 @@ export async function newDevice(browser: Browser, baseURL: string): Promise<Brow
 /** Opens a new link on a new device, and returns the page at Home. */
 export async function signIn(browser: Browser, server: Server, url = server.url): Promise<Page> {
   const page = await (await newDevice(browser, url)).newPage();
-  const open = async () => {
-    await page.goto(await server.signInLink());
-    await expect(page.getByRole('navigation', { name: 'Main' })).toBeVisible();
-  };
-  // Chromium aborts its requests when Docker adds or removes a network, and a link works only once.
-  await open().catch(async (error) => {
-    console.log(`    signing in again after: ${String(error).split('\n')[0]}`);
-    await page.goto('about:blank');
-    await open();
-  });
+  await page.goto(await server.signInLink());
+  await expect(page.getByRole('navigation', { name: 'Main' })).toBeVisible();
   return page;
 }
 

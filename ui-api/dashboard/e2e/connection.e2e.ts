@@ -59,6 +59,26 @@ test('a wrong link is explained, and the right one works in the same tab', async
   await page.context().close();
 });
 
+test('a link works although the connection is refused before its exchange', async ({ browser, server }) => {
+  const page = await (await newDevice(browser, server.url)).newPage();
+  let refuse: (() => Promise<void>) | undefined;
+  await page.routeWebSocket('**/hearth/v1/live', (socket) => {
+    if (refuse) socket.connectToServer();
+    refuse ??= () => socket.close();
+  });
+  // A slow server lets the page notice both that the connection opened and that it closed.
+  await page.route('**/hearth/v1/session', async (route) => {
+    await expect.poll(() => refuse).toBeDefined();
+    await page.waitForTimeout(300);
+    await refuse?.();
+    await page.waitForTimeout(300);
+    await route.continue();
+  });
+  await page.goto(await server.signInLink());
+  await expect(tile(page, 'Jellyfin')).toBeVisible();
+  await page.context().close();
+});
+
 test('twelve tabs are all live', async ({ ownHome }) => {
   const { page, server } = await ownHome(NOTES);
   const device = page.context();

@@ -29,7 +29,7 @@ export function Gate() {
     forgetRecoveryCode();
     setRecoveryCode(null);
   };
-  if (!invite && !recoveryCode) return <SessionGate />;
+  if (!invite && !recoveryCode) return <LinkGate />;
   return (
     <Suspense>
       {recoveryCode ? <RecoveryCode code={recoveryCode} onSaved={saved} /> : invite && <Invite code={invite} />}
@@ -47,19 +47,31 @@ function useReloadOnChange(person: Person | null | undefined): void {
   }, [identity]);
 }
 
-function SessionGate() {
+function Waiting() {
+  return (
+    <div className="page">
+      <Loading />
+    </div>
+  );
+}
+
+/** Exchanges the code of a link first. The server's answer to who is signed in is kept, so it must not be asked earlier. */
+function LinkGate() {
   // Starts the live connection while the session is still being checked.
   useHome();
-  const { isLive } = useConnection();
   const exchange = useQuery({
     queryKey: ['sign-in'],
     queryFn: () => (code ? signIn(code).then(() => true) : true),
     retry: false,
     staleTime: Number.POSITIVE_INFINITY,
   });
+  return exchange.isPending ? <Waiting /> : <SessionGate isLinkExpired={exchange.isError} />;
+}
+
+function SessionGate({ isLinkExpired }: { isLinkExpired: boolean }) {
+  const { isLive } = useConnection();
   const person = useQuery({
     ...personQuery,
-    enabled: !exchange.isPending,
     refetchInterval: ({ state }) => (state.data && !isLive ? SESSION_CHECK : false),
   });
   useReloadOnChange(person.data);
@@ -71,16 +83,11 @@ function SessionGate() {
   }, [isLive, person.refetch]);
   useEffect(() => onNewSessionKey(person.refetch), [person.refetch]);
   if (person.data) return <Shell person={person.data.displayName ?? readableName(person.data.name)} />;
-  if (person.isPending)
-    return (
-      <div className="page">
-        <Loading />
-      </div>
-    );
+  if (person.isPending) return <Waiting />;
   if (person.data === null) {
     return (
       <Suspense>
-        <SignIn isExpired={exchange.isError} />
+        <SignIn isExpired={isLinkExpired} />
       </Suspense>
     );
   }
