@@ -29,7 +29,7 @@ impl Agent {
         let store = open_store(&config.agent_dir()).await?;
         let is_new_machine = hearth_linux::LinuxAccounts::has_records() == Ok(false);
         let approvals = Approvals::open(&config.agent_dir(), store.clone(), is_new_machine)?;
-        let backends = policy::guard(backends, &approvals);
+        let backends = policy::guard(backends, &approvals, &config);
         let mirror = Mirror::new(store.clone(), &backends, &config);
         Ok(Arc::new(Self { config, launcher: Launcher::default(), store, mirror, backends, approvals }))
     }

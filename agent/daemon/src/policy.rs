@@ -3,21 +3,23 @@
 
 use std::sync::Arc;
 
-use crate::Backends;
 use crate::approvals::Approvals;
+use crate::{Backends, Config};
 
 mod accounts;
 mod folders;
 pub(crate) mod paths;
 pub(crate) mod probes;
+mod shares;
 mod throttle;
 
 pub(crate) use throttle::Throttle;
 
-pub(crate) fn guard(backends: Backends, approvals: &Approvals) -> Backends {
+pub(crate) fn guard(backends: Backends, approvals: &Approvals, config: &Config) -> Backends {
     Backends {
         accounts: Arc::new(accounts::GuardedAccounts::new(backends.accounts, approvals.clone())),
         folders: Arc::new(folders::GuardedFolders { inner: backends.folders, approvals: approvals.clone() }),
+        shares: Arc::new(shares::GuardedShares { inner: backends.shares, data_dir: config.data_dir.clone() }),
         ..backends
     }
 }

@@ -99,6 +99,11 @@ pub(crate) fn running_version() -> String {
         .unwrap_or_else(|_| env!("CARGO_PKG_VERSION").to_owned())
 }
 
+/// Whether the earlier version may still return.
+pub(crate) fn is_on_trial(data_dir: &Path) -> Result<bool> {
+    Ok(Directory { data_dir: data_dir.to_owned() }.load()?.trial.is_some())
+}
+
 pub(crate) fn find_held_version(data_dir: &Path) -> Option<HeldVersion> {
     let held = Directory { data_dir: data_dir.to_owned() }.load().ok()?.held?;
     Some(HeldVersion { version: held.version.name, reason: held.reason })
