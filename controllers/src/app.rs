@@ -13,7 +13,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use futures::stream::BoxStream;
-use hearth_backends::{Snapshots, Volumes};
+use hearth_backends::{InstanceFiles, Snapshots};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusEvent, StatusReport, StepContext,
     StepError, Trigger, Unavailable, Watch, Watches,
@@ -64,7 +64,7 @@ pub const INSTALL_SLOTS: usize = 3;
 pub struct AppController {
     store: Store,
     typed: TypedObjects,
-    volumes: Arc<dyn Volumes>,
+    files: Arc<dyn InstanceFiles>,
     snapshots: Arc<dyn Snapshots>,
     settings: AppSettings,
     findings: Findings,
@@ -72,11 +72,11 @@ pub struct AppController {
 }
 
 impl AppController {
-    pub fn new(store: Store, volumes: Arc<dyn Volumes>, snapshots: Arc<dyn Snapshots>) -> Self {
+    pub fn new(store: Store, files: Arc<dyn InstanceFiles>, snapshots: Arc<dyn Snapshots>) -> Self {
         Self {
             store,
             typed: TypedObjects::default(),
-            volumes,
+            files,
             snapshots,
             findings: Findings::default(),
             notes: NotesByApp::default(),

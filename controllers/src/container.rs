@@ -15,14 +15,12 @@
 //!   the data or the name is the problem, `Degraded` with the last log lines in a crash loop, and `Failed` if
 //!   the container did not become healthy or answer in time, or a job exited with an error or did not end in time.
 
-use std::sync::{Arc, OnceLock};
+use std::sync::OnceLock;
 
 use async_trait::async_trait;
 use futures::stream::BoxStream;
 use hearth_backends::containers::HostInfo;
-use hearth_backends::{
-    BackendEvent, Containers, Events, FileSystems, Folders, Host, Images, Networks, Probes, Volumes,
-};
+use hearth_backends::{BackendEvent, Backends};
 use hearth_engine::Store;
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Guarantee, Outcome, Plan, StatusEvent, StatusReport,
@@ -60,26 +58,13 @@ pub use plan::{ContainerAction, ContainerStep};
 
 pub struct ContainerController {
     store: Store,
-    backends: ContainerBackends,
+    backends: Backends,
     naming: Naming,
     host: OnceLock<HostInfo>,
 }
 
-#[derive(Clone)]
-pub struct ContainerBackends {
-    pub containers: Arc<dyn Containers>,
-    pub probes: Arc<dyn Probes>,
-    pub networks: Arc<dyn Networks>,
-    pub images: Arc<dyn Images>,
-    pub volumes: Arc<dyn Volumes>,
-    pub file_systems: Arc<dyn FileSystems>,
-    pub folders: Arc<dyn Folders>,
-    pub host: Arc<dyn Host>,
-    pub events: Arc<dyn Events>,
-}
-
 impl ContainerController {
-    pub fn new(store: Store, backends: ContainerBackends, naming: Naming) -> Self {
+    pub fn new(store: Store, backends: Backends, naming: Naming) -> Self {
         Self { store, backends, naming, host: OnceLock::new() }
     }
 

@@ -110,7 +110,8 @@ impl HomeNetworkController {
     }
 
     async fn has_other_program(&self, HostPort { port, protocol }: HostPort) -> bool {
-        self.host.find_program(port, protocol).await.is_some_and(|program| !program.starts_with("docker"))
+        let program = self.host.find_program(port, protocol).await.unwrap_or_default();
+program.is_some_and(|program| !program.starts_with("docker"))
     }
 }
 

@@ -33,7 +33,7 @@ mod unit;
 
 use step::HostStep;
 
-pub fn add_controllers(engine: &mut Engine, store: &Store, config: &Arc<dyn HostConfig>) {
+pub(crate) fn add_controllers(engine: &mut Engine, store: &Store, config: &Arc<dyn HostConfig>) {
     engine.add(HostController::<HostFile>::new(store, config));
     engine.add(HostController::<HostUnit>::new(store, config));
     engine.add(HostController::<HostPackage>::new(store, config));

@@ -63,7 +63,7 @@ pub(crate) async fn check_listeners(
     {
         return Ok(None);
     }
-    let program = host.find_program(port, protocol).await;
+    let program = host.find_program(port, protocol).await.unwrap_or_default();
     Ok(Some(taken(store, &listeners, port, protocol, program.as_deref().unwrap_or("another program"))))
 }
 

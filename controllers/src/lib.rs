@@ -30,7 +30,8 @@ pub mod route;
 pub mod mdns_name;
 pub mod home_network;
 pub mod user;
-pub mod host;
+mod host;
+pub mod machine;
 pub mod app;
 pub mod catalog_source;
 

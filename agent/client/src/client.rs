@@ -7,11 +7,12 @@ use std::time::Duration;
 
 use axum::body::{Body, to_bytes};
 use hearth_backends::BackendError;
+use hearth_backends::remote::decode;
 use hyper::header::{CONTENT_TYPE, HOST};
 use hyper::{Method, Request};
 use hyper_util::rt::TokioIo;
 use serde::Serialize;
-use serde::de::{DeserializeOwned, IgnoredAny};
+use serde::de::DeserializeOwned;
 use tokio::net::UnixStream;
 
 use crate::{HEALTH_PATH, MAX_BODY_BYTES, PROTOCOL, PROTOCOL_HEADER};
@@ -38,7 +39,7 @@ impl Client {
     }
 
     pub async fn get<R: DeserializeOwned>(&self, path: &str) -> Result<R, BackendError> {
-        self.send(Method::GET, path, Body::empty()).await
+        decode(&self.request(Method::GET, path, Body::empty()).await?)
     }
 
     pub async fn post<T: Serialize, R: DeserializeOwned>(
@@ -46,20 +47,15 @@ impl Client {
         path: &str,
         body: &T,
     ) -> Result<R, BackendError> {
-        self.send(Method::POST, path, encode(body)?.into()).await
+        decode(&self.request(Method::POST, path, encode(body)?.into()).await?)
     }
 
     pub async fn check_health(&self) -> Result<(), BackendError> {
-        let probe = self.exchange::<IgnoredAny>(Method::GET, HEALTH_PATH, Body::empty());
+        let probe = self.exchange(Method::GET, HEALTH_PATH, Body::empty());
         tokio::time::timeout(PROBE_TIMEOUT, probe).await.map_err(|_| unavailable("timed out"))?.map(drop)
     }
 
-    pub(crate) async fn send<R: DeserializeOwned>(
-        &self,
-        method: Method,
-        path: &str,
-        body: Body,
-    ) -> Result<R, BackendError> {
+    pub(crate) async fn request(&self, method: Method, path: &str, body: Body) -> Result<Vec<u8>, BackendError> {
         tokio::select! {
             biased;
             result = Box::pin(self.exchange(method, path, body)) => result,
@@ -71,19 +67,14 @@ impl Client {
     async fn frozen(&self) {
         loop {
             tokio::time::sleep(PROBE_INTERVAL).await;
-            let probe = self.exchange::<IgnoredAny>(Method::GET, HEALTH_PATH, Body::empty());
+            let probe = self.exchange(Method::GET, HEALTH_PATH, Body::empty());
             if tokio::time::timeout(PROBE_TIMEOUT, probe).await.is_err() {
                 return;
             }
         }
     }
 
-    pub(crate) async fn exchange<R: DeserializeOwned>(
-        &self,
-        method: Method,
-        path: &str,
-        body: Body,
-    ) -> Result<R, BackendError> {
+    pub(crate) async fn exchange(&self, method: Method, path: &str, body: Body) -> Result<Vec<u8>, BackendError> {
         let request = Request::builder()
             .method(method)
             .uri(path)
@@ -101,7 +92,7 @@ impl Client {
         let (head, body) = sender.send_request(request).await.map_err(unavailable)?.into_parts();
         let body = to_bytes(Body::new(body), MAX_BODY_BYTES).await.map_err(unavailable)?;
         if head.status.is_success() {
-            return serde_json::from_slice(&body).map_err(|_| unavailable("invalid response"));
+            return Ok(body.into());
         }
         Err(serde_json::from_slice(&body)
             .unwrap_or_else(|_| unavailable(format!("{} for {path}", head.status))))

@@ -3,12 +3,10 @@
 
 pub mod approvals;
 mod backends;
-mod probes;
-pub mod calls;
 mod client;
 pub mod mirror;
 
-pub use backends::RemoteFolders;
+pub use backends::{CHANGE_PATH, READ_PATH, UNPACK_PATH};
 pub use client::{Client, is_agent_away};
 pub use hearth_backends::BackendError;
 

@@ -7,6 +7,7 @@
 use std::time::Duration;
 
 use hearth_backends::BackendError;
+use hearth_backends::remote::decode;
 use hearth_engine::controller::{Blocked, PreviewedStep};
 use hearth_engine::engine::Resync;
 use hearth_engine::{Object, Store};
@@ -29,8 +30,6 @@ mod approvals;
 mod delivery;
 mod status;
 mod barrier;
-
-pub use barrier::Barrier;
 
 /// Three missed heartbeats.
 const SILENCE_TIMEOUT: Duration = messages::HEARTBEAT_INTERVAL.saturating_mul(3);
@@ -157,7 +156,7 @@ impl Mirror {
         request: &(impl Serialize + Sync),
     ) -> Result<R, BackendError> {
         let answer = Box::pin(self.client.exchange(Method::POST, path, encode(request)?.into()));
-        timeout(SILENCE_TIMEOUT, answer).await.map_err(|_| silence())?
+        decode(&timeout(SILENCE_TIMEOUT, answer).await.map_err(|_| silence())??)
     }
 }
 

@@ -2,10 +2,8 @@
 
 use std::sync::Arc;
 
-use hearth_backends::{
-    Accounts, Containers, FileSystems, Folders, Host, HostConfig, Names, Networks, Perimeter, Probes, Shares,
-    Snapshots, Volumes,
-};
+use hearth_backends::Backends;
+use hearth_backends::remote::Remote;
 use hearth_engine::Store;
 
 use crate::approvals::Approvals;
@@ -35,88 +33,28 @@ impl Agent {
     }
 }
 
-/// All backends of the agent.
-#[derive(Clone)]
-pub struct Backends {
-    pub containers: Arc<dyn Containers>,
-    pub probes: Arc<dyn Probes>,
-    pub networks: Arc<dyn Networks>,
-    pub names: Arc<dyn Names>,
-    pub volumes: Arc<dyn Volumes>,
-    pub snapshots: Arc<dyn Snapshots>,
-    pub folders: Arc<dyn Folders>,
-    pub shares: Arc<dyn Shares>,
-    pub accounts: Arc<dyn Accounts>,
-    pub host: Arc<dyn Host>,
-    pub perimeter: Arc<dyn Perimeter>,
-    pub host_config: Arc<dyn HostConfig>,
-    pub file_systems: Arc<dyn FileSystems>,
-}
-
-impl Backends {
-    /// The backends of this machine. None of its services needs to be running.
-    pub fn connect(config: &Config) -> anyhow::Result<Self> {
-        let docker = Arc::new(hearth_docker::Docker::connect(&config.docker)?);
-        let volumes = Arc::new(
-            hearth_linux::LinuxVolumes::new(config.instances_dir())?
-                .with_former_paths(config.agent_dir().join("former-paths")),
-        );
-        Ok(Self {
-            containers: docker.clone(),
-            probes: docker.clone(),
-            networks: docker,
-            names: Arc::new(hearth_avahi::Avahi::new(None)),
-            volumes: volumes.clone(),
-            snapshots: volumes,
-            folders: Arc::new(
-                hearth_linux::LinuxFolders::new(config.data_dir.clone(), config.folder_mounts())
-                    .without_system_directories(),
-            ),
-            shares: Arc::new(hearth_linux::Samba),
-            accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir).without_ssh_passwords()),
-            host: Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses }),
-            perimeter: Arc::new(hearth_linux::LinuxPerimeter::new(
-                &config.name_prefix,
-                hearth_avahi::interface_addresses,
-            )),
-            file_systems: Arc::new(hearth_linux::LinuxFileSystems),
-            host_config: Arc::new(hearth_linux::LinuxHostConfig),
-        })
-    }
-
-    /// The backends of a simulated machine.
-    pub fn simulated<M>(machine: M) -> Self
-    where
-        M: Containers
-            + Probes
-            + Networks
-            + Names
-            + Volumes
-            + Snapshots
-            + Folders
-            + Shares
-            + Accounts
-            + Host
-            + HostConfig
-            + Perimeter
-            + FileSystems
-            + 'static,
-    {
-        let machine = Arc::new(machine);
-        Self {
-            containers: machine.clone(),
-            probes: machine.clone(),
-            networks: machine.clone(),
-            names: machine.clone(),
-            volumes: machine.clone(),
-            snapshots: machine.clone(),
-            folders: machine.clone(),
-            shares: machine.clone(),
-            accounts: machine.clone(),
-            host: machine.clone(),
-            perimeter: machine.clone(),
-            host_config: machine.clone(),
-            file_systems: machine,
-        }
-    }
+/// The backends of this machine. None of its services needs to be running.
+pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
+    let docker = Arc::new(hearth_docker::Docker::connect(&config.docker)?);
+    let volumes = hearth_linux::LinuxVolumes::new(config.instances_dir())?;
+    let volumes = Arc::new(volumes.with_former_paths(config.agent_dir().join("former-paths")));
+    let folders = hearth_linux::LinuxFolders::new(config.data_dir.clone(), config.folder_mounts());
+    Ok(Backends {
+        containers: docker.clone(),
+        probes: docker.clone(),
+        networks: docker,
+        names: Arc::new(hearth_avahi::Avahi::new(None)),
+        volumes: volumes.clone(),
+        instance_files: volumes.clone(),
+        snapshots: volumes,
+        folders: Arc::new(folders.without_system_directories()),
+        shares: Arc::new(hearth_linux::Samba),
+        accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir).without_ssh_passwords()),
+        host: Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses }),
+        perimeter: Arc::new(hearth_linux::LinuxPerimeter::new(&config.name_prefix, hearth_avahi::interface_addresses)),
+        file_systems: Arc::new(hearth_linux::LinuxFileSystems),
+        host_config: Arc::new(hearth_linux::LinuxHostConfig),
+        // Images, events and the proxy are the server's concern.
+        ..Backends::of(Remote::default())
+    })
 }

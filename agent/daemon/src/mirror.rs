@@ -11,14 +11,14 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use hearth_agent_client::mirror::messages::Metric;
+use hearth_backends::Backends;
 use hearth_engine::{Engine, Store};
 use hearth_meta::Timestamp;
 use tokio_util::sync::CancellationToken;
 
-use crate::{Backends, Config};
+use crate::Config;
 
 mod store;
-mod controllers;
 mod apply;
 mod report;
 mod routes;
@@ -53,8 +53,12 @@ struct State {
 
 impl Mirror {
     pub(crate) fn new(store: Store, backends: &Backends, config: &Config) -> Self {
+        let published = [config.listen].into_iter().chain(config.lan_listen);
+        let server_ports = published.filter(|address| !address.ip().is_loopback()).map(|address| address.port());
+        let mut engine = Engine::new(store.clone(), store.epoch().unsigned_abs());
+        hearth_controllers::machine::add_controllers(&mut engine, &store, backends, server_ports.collect());
         Self {
-            engine: controllers::build_engine(&store, backends, config),
+            engine,
             store,
             data_dir: config.data_dir.clone(),
             docker_socket: config.docker.trim_start_matches("unix://").into(),

@@ -3,13 +3,16 @@
 
 use std::sync::Arc;
 
+use hearth_backends::Backends;
+
 use crate::approvals::Approvals;
-use crate::{Backends, Config};
+use crate::Config;
 
 mod accounts;
 mod folders;
-pub(crate) mod paths;
+mod paths;
 pub(crate) mod probes;
+pub(crate) mod requests;
 mod shares;
 mod throttle;
 

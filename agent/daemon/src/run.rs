@@ -7,10 +7,11 @@ use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
+use crate::agent::connect_backends;
 use crate::api::Peer;
 use crate::disk::DataDisks;
 use crate::systemd::Notifier;
-use crate::{Agent, Backends, Config, api, disk, gate, socket, upgrade};
+use crate::{Agent, Config, api, disk, gate, socket, upgrade};
 
 /// Each costs memory, but a few that hang on a dead disk must not block a sign-in.
 const BLOCKING_THREADS: usize = 16;
@@ -41,7 +42,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
         };
     }
     disk::make_room_for_start(&config);
-    let backends = Backends::connect(&config)?;
+    let backends = connect_backends(&config)?;
     let agent = Agent::open(config, backends).await?;
     let config = &agent.config;
     finish_deletions(config);

@@ -9,7 +9,7 @@ use hearth_backends::accounts::{
 use hearth_backends::{Accounts, BackendError};
 use serde::{Deserialize, Serialize};
 
-use crate::faults::Op;
+use hearth_backends::{Op};
 use crate::machine::Machine;
 use crate::state::fingerprint;
 

@@ -15,7 +15,7 @@ use hearth_backends::containers::{
 };
 use hearth_meta::labels;
 
-use crate::faults::Op;
+use hearth_backends::{Op};
 use crate::machine::Machine;
 use crate::state::State;
 use program::{Program, parse_program};

@@ -8,7 +8,7 @@ use hearth_backends::events::{BackendEvent, Events};
 use hearth_kinds::container::ExitCause;
 use tokio::sync::mpsc::UnboundedReceiver;
 
-use crate::faults::{Backend, Op};
+use hearth_backends::{Backend, Op};
 use crate::machine::Machine;
 
 type Item = Result<BackendEvent, BackendError>;

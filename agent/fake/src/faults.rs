@@ -3,165 +3,11 @@
 use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::time::Duration;
 
-use hearth_backends::BackendError;
+use hearth_backends::{Backend, BackendError, Op};
 
 use crate::machine::Machine;
 use crate::rewrites::Rewrites;
 use crate::state::State;
-
-/// Defines the enum together with the list of all its values.
-macro_rules! ops {
-    ($($op:ident)*) => {
-        /// A backend call.
-        #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Hash)]
-        pub enum Op {
-            $($op,)*
-        }
-
-        impl Op {
-            pub const ALL: &[Self] = &[$(Self::$op),*];
-        }
-    };
-}
-
-ops! {
-    ListContainers
-    InspectContainer
-    CreateContainer
-    StartContainer
-    StopContainer
-    RemoveContainer
-    ReadLogs
-    ReadUsage
-    ReadEngineInfo
-    ListNetworks
-    InspectNetwork
-    CreateNetwork
-    RemoveNetwork
-    ConnectNetwork
-    DisconnectNetwork
-    InspectImage
-    PullImage
-    FindNewerImage
-    FindRunUser
-    RemoveImage
-    Subscribe
-    ReadProxy
-    ResetProxy
-    WriteProxy
-    ReadShares
-    WriteShare
-    RemoveShare
-    InspectDataDir
-    CreateDataDir
-    SetDataDirPermissions
-    RemoveDataDir
-    ListDataDirs
-    SaveFiles
-    LoadFiles
-    RemoveFiles
-    FindMountedFiles
-    WriteMountedFiles
-    RemoveMountedFiles
-    ReadPackage
-    AdoptDataDir
-    ListInstances
-    InspectAccount
-    WriteAccount
-    MeasureData
-    ListSnapshots
-    InspectSnapshot
-    CreateSnapshot
-    RestoreSnapshot
-    RemoveSnapshot
-}
-
-/// A part of the machine that can become unreachable on its own.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
-pub enum Backend {
-    /// Containers, networks, images and events.
-    Engine,
-    Proxy,
-    /// Data directories, instance files and accounts.
-    Disk,
-}
-
-impl Op {
-    /// The part of the machine that executes this call.
-    pub fn backend(self) -> Backend {
-        match self {
-            Self::ReadProxy | Self::ResetProxy | Self::WriteProxy => Backend::Proxy,
-            Self::InspectDataDir
-            | Self::CreateDataDir
-            | Self::SetDataDirPermissions
-            | Self::RemoveDataDir
-            | Self::ListDataDirs
-            | Self::ReadShares
-            | Self::WriteShare
-            | Self::RemoveShare
-            | Self::SaveFiles
-            | Self::LoadFiles
-            | Self::RemoveFiles
-            | Self::FindMountedFiles
-            | Self::WriteMountedFiles
-            | Self::RemoveMountedFiles
-            | Self::AdoptDataDir
-            | Self::ListInstances
-            | Self::InspectAccount
-            | Self::WriteAccount
-            | Self::MeasureData
-            | Self::ListSnapshots
-            | Self::InspectSnapshot
-            | Self::CreateSnapshot
-            | Self::RestoreSnapshot
-            | Self::RemoveSnapshot
-            | Self::ReadPackage => Backend::Disk,
-            _ => Backend::Engine,
-        }
-    }
-
-    /// The name under which a change is counted; `None` for calls that only read.
-    pub fn write_name(self) -> Option<&'static str> {
-        match self {
-            Self::CreateContainer => Some("create container"),
-            Self::StartContainer => Some("start container"),
-            Self::StopContainer => Some("stop container"),
-            Self::RemoveContainer => Some("remove container"),
-            Self::CreateNetwork => Some("create network"),
-            Self::RemoveNetwork => Some("remove network"),
-            Self::ConnectNetwork => Some("connect network"),
-            Self::DisconnectNetwork => Some("disconnect network"),
-            Self::PullImage => Some("pull image"),
-            Self::RemoveImage => Some("remove image"),
-            Self::ResetProxy => Some("reset proxy"),
-            Self::WriteProxy => Some("write proxy"),
-            Self::WriteShare => Some("write share"),
-            Self::RemoveShare => Some("remove share"),
-            Self::CreateDataDir => Some("create data directory"),
-            Self::SetDataDirPermissions => Some("set data directory permissions"),
-            Self::RemoveDataDir => Some("remove data directory"),
-            Self::CreateSnapshot => Some("create snapshot"),
-            Self::RestoreSnapshot => Some("restore snapshot"),
-            Self::RemoveSnapshot => Some("remove snapshot"),
-            Self::SaveFiles => Some("save files"),
-            Self::RemoveFiles => Some("remove files"),
-            Self::WriteMountedFiles => Some("write mounted files"),
-            Self::RemoveMountedFiles => Some("remove mounted files"),
-            Self::WriteAccount => Some("write account"),
-            Self::AdoptDataDir => Some("adopt data directory"),
-            _ => None,
-        }
-    }
-
-    fn delay(self, latency: &Latency) -> Duration {
-        match self {
-            Self::StartContainer => latency.start,
-            Self::PullImage | Self::Subscribe => Duration::ZERO,
-            _ if self.write_name().is_some() => latency.write,
-            _ => latency.read,
-        }
-    }
-}
 
 /// How long calls take on the machine's clock.
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]
@@ -183,6 +29,15 @@ impl Latency {
         start: Duration::ZERO,
         pull_step: Duration::ZERO,
     };
+
+    fn of(&self, op: Op) -> Duration {
+        match op {
+            Op::StartContainer => self.start,
+            Op::PullImage | Op::Subscribe => Duration::ZERO,
+            _ if op.write_name().is_some() => self.write,
+            _ => self.read,
+        }
+    }
 }
 
 impl Default for Latency {
@@ -240,7 +95,7 @@ pub(crate) enum Delay {
 
 impl Faults {
     pub(crate) fn delay_of(&self, op: Op) -> Delay {
-        if self.hung.contains(&op) { Delay::Blocked } else { Delay::For(op.delay(&self.latency)) }
+        if self.hung.contains(&op) { Delay::Blocked } else { Delay::For(self.latency.of(op)) }
     }
 
     pub(crate) fn is_unreachable(&self, backend: Backend) -> bool {

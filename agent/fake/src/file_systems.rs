@@ -5,7 +5,7 @@ use hearth_backends::containers::ObservedContainer;
 use hearth_backends::file_systems::Space;
 use hearth_backends::{BackendError, FileSystems};
 
-use crate::faults::Backend;
+use hearth_backends::{Backend};
 use crate::machine::Machine;
 
 pub(crate) const DISK_BYTES: u64 = 1 << 40;

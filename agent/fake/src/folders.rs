@@ -8,7 +8,7 @@ use hearth_backends::folders::{FileSystem, FolderRef, FolderState, ObservedFolde
 use hearth_backends::{BackendError, Folders};
 use serde::{Deserialize, Serialize};
 
-use crate::faults::Backend;
+use hearth_backends::{Backend};
 use crate::machine::Machine;
 
 pub(crate) const MOUNT_DIR: &str = "/run/hearth-folders/";

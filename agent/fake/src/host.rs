@@ -80,12 +80,12 @@ impl Host for Machine {
         Ok(self.read_state(|state| listeners(state).into_iter().map(|(_, listener)| listener).collect()))
     }
 
-    async fn find_program(&self, port: u16, protocol: Protocol) -> Option<String> {
+    async fn find_program(&self, port: u16, protocol: Protocol) -> Result<Option<String>, BackendError> {
         self.read_state(|state| {
             let found = listeners(state)
                 .into_iter()
                 .find(|(_, other)| (other.port, other.protocol) == (port, protocol));
-            found.map(|(program, _)| program.to_owned())
+            Ok(found.map(|(program, _)| program.to_owned()))
         })
     }
 

@@ -14,7 +14,7 @@ use hearth_kinds::container::HealthCheck;
 use serde::{Deserialize, Serialize};
 
 use crate::families::{Family, find_account};
-use crate::faults::{Backend, Op};
+use hearth_backends::{Backend, Op};
 use crate::machine::Machine;
 use crate::state::{State, fingerprint};
 

@@ -54,7 +54,8 @@ mod host_config;
 mod mounted_files;
 mod persistence;
 
-pub use faults::{Backend, Latency, Op};
+pub use faults::Latency;
+pub use hearth_backends::{Backend, Op};
 pub use http::HttpResponse;
 pub use images::ImageStore;
 pub use machine::Machine;

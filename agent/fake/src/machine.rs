@@ -12,7 +12,8 @@ use hearth_meta::Time;
 use tokio::sync::{Notify, mpsc, watch};
 
 use crate::containers::lifecycle;
-use crate::faults::{Backend, Delay, Delivery, Faults, Op};
+use hearth_backends::{Backend, Op};
+use crate::faults::{Delay, Delivery, Faults};
 use crate::state::{Moment, State};
 
 /// A fake machine. Clones share its state.

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use hearth_backends::BackendError;
-use hearth_backends::volumes::{MountedFile, MountedFiles};
+use hearth_backends::instance_files::{MountedFile, MountedFiles};
 use serde::{Deserialize, Serialize};
 
 use crate::machine::Machine;

@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::containers::record::{Endpoint, sorted};
 use crate::containers::{check_name, no_container};
-use crate::faults::Op;
+use hearth_backends::{Op};
 use crate::machine::Machine;
 use crate::state::State;
 

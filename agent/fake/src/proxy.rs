@@ -11,7 +11,7 @@ use hearth_backends::proxy::{
 use hearth_kinds::permissions::Protocol;
 use serde::{Deserialize, Serialize};
 
-use crate::faults::Op;
+use hearth_backends::{Op};
 use crate::machine::Machine;
 use crate::state::State;
 

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use hearth_backends::containers::ObservedContainer;
 
 use crate::containers::observe_container;
-use crate::faults::Op;
+use hearth_backends::{Op};
 use crate::machine::Machine;
 use crate::state::State;
 

@@ -10,7 +10,7 @@ use hearth_backends::shares::{
 use hearth_backends::{BackendError, Shares};
 use serde::{Deserialize, Serialize};
 
-use crate::faults::Op;
+use hearth_backends::{Op};
 use crate::folders::MOUNT_DIR;
 use crate::machine::Machine;
 

@@ -13,7 +13,7 @@ use hearth_backends::{BackendError, Snapshots};
 use hearth_kinds::snapshot::SnapshotMethod;
 use serde::{Deserialize, Serialize};
 
-use crate::faults::Op;
+use hearth_backends::{Op};
 use crate::file_systems::DISK_BYTES;
 use crate::machine::Machine;
 use crate::state::State;

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::accounts::AccountTable;
 use crate::containers::record::Container;
-use crate::faults::Op;
+use hearth_backends::{Op};
 use crate::host::HostState;
 use crate::host_config::System;
 use crate::images::{Image, ImageStore, Registry};

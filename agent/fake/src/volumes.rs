@@ -6,12 +6,11 @@ use async_trait::async_trait;
 use futures::TryStreamExt as _;
 use hearth_backends::BackendError;
 use hearth_backends::archive::{Archive, owner_and_mode};
-use hearth_backends::volumes::{
-    DataDir, DataDirState, ListedDataDir, MountedFiles, ObservedDataDir, Volumes,
-};
+use hearth_backends::instance_files::{InstanceFiles, MountedFiles};
+use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, ObservedDataDir, Volumes};
 use serde::{Deserialize, Serialize};
 
-use crate::faults::Op;
+use hearth_backends::{Op};
 use crate::folders::{MOUNT_DIR, SharedFolders};
 use crate::machine::Machine;
 use crate::mounted_files;
@@ -335,10 +334,6 @@ impl Volumes for Machine {
         self.call(Op::AdoptDataDir, &describe(data_dir), |state| state.disk.adopt(data_dir, from, to)).await
     }
 
-    async fn list_instances(&self) -> Result<Vec<String>, BackendError> {
-        self.call(Op::ListInstances, "", |state| Ok(state.disk.instances.keys().cloned().collect())).await
-    }
-
     async fn list(&self) -> Result<Vec<ListedDataDir>, BackendError> {
         self.call(Op::ListDataDirs, "", |state| {
             let mut data_dirs = Vec::new();
@@ -353,6 +348,13 @@ impl Volumes for Machine {
             Ok(data_dirs)
         })
         .await
+    }
+}
+
+#[async_trait]
+impl InstanceFiles for Machine {
+    async fn list_instances(&self) -> Result<Vec<String>, BackendError> {
+        self.call(Op::ListInstances, "", |state| Ok(state.disk.instances.keys().cloned().collect())).await
     }
 
     async fn save_files(

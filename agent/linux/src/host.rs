@@ -45,9 +45,9 @@ impl Host for LinuxHost {
         .await
     }
 
-    async fn find_program(&self, port: u16, protocol: Protocol) -> Option<String> {
-        let Process { pid, name } = run_blocking(move || Ok(find_process(port, protocol))).await.ok()??;
-        Some(format!("{name} (process {pid})"))
+    async fn find_program(&self, port: u16, protocol: Protocol) -> Result<Option<String>, BackendError> {
+        let process = run_blocking(move || Ok(find_process(port, protocol))).await?;
+        Ok(process.map(|Process { pid, name }| format!("{name} (process {pid})")))
     }
 
     async fn is_firewalled(&self, port: u16, protocol: Protocol) -> Result<bool, BackendError> {

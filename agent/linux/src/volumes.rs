@@ -41,7 +41,8 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use hearth_backends::BackendError;
 use hearth_backends::archive::Archive;
-use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, MountedFiles, Volumes};
+use hearth_backends::instance_files::{InstanceFiles, MountedFiles};
+use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, Volumes};
 use rustix::fs::{FlockOperation, Mode};
 
 pub use deletion::remove_tree;
@@ -68,7 +69,7 @@ const MAX_NAME_BYTES: usize = 220;
 /// The maximum number of path components; limits the search for data directories.
 const MAX_DATA_DIR_DEPTH: usize = 8;
 
-/// Reads a package for its packager, with the rules of [`Volumes::read_package`], so that problems show up before the
+/// Reads a package for its packager, with the rules of [`InstanceFiles::read_package`], so that problems show up before the
 /// package is installed. Only the path to the directory may contain links.
 ///
 /// # Errors
@@ -199,12 +200,15 @@ impl Volumes for LinuxVolumes {
         self.run_blocking(move |disk| disk.adopt(&data_dir, from.as_deref(), &to)).await
     }
 
-    async fn list_instances(&self) -> Result<Vec<String>, BackendError> {
-        self.run_blocking(Disk::list_instances).await
-    }
-
     async fn list(&self) -> Result<Vec<ListedDataDir>, BackendError> {
         self.run_blocking(Disk::list).await
+    }
+}
+
+#[async_trait]
+impl InstanceFiles for LinuxVolumes {
+    async fn list_instances(&self) -> Result<Vec<String>, BackendError> {
+        self.run_blocking(Disk::list_instances).await
     }
 
     async fn save_files(

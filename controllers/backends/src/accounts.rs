@@ -2,11 +2,12 @@
 //!
 //! The backend records which User each account belongs to. Changing any other account is a [`BackendError::Conflict`].
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use hearth_kinds::User;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
+use crate::layer::Observation;
 
 /// The lowest ID of a person's account.
 pub const FIRST_UID: u32 = 3000;
@@ -14,32 +15,39 @@ const MIN_PASSWORD_LENGTH: usize = 8;
 /// Samba's tools cut off longer input.
 const MAX_PASSWORD_BYTES: usize = 250;
 
-#[async_trait]
+#[backend(Disk)]
 pub trait Accounts: Send + Sync {
+    #[read(InspectAccount, target = account.name, remote = Account)]
     async fn inspect(&self, account: &AccountRef) -> Result<AccountState, BackendError>;
 
     /// Creates or updates the account, and ends the sessions that the settings no longer allow.
+    #[write(WriteAccount, target = account.name, remote = EnsureAccount)]
     async fn ensure(&self, account: &AccountRef, settings: &AccountSettings) -> Result<(), BackendError>;
 
     /// Assigns an [`AccountState::Orphaned`] account to this User.
+    #[write(WriteAccount, target = account.name, remote = AdoptAccount)]
     async fn adopt(&self, account: &AccountRef) -> Result<(), BackendError>;
 
     /// Removes a disabled account and moves the person's folders to [`Reservation::archive_path`]. Its ID is never
     /// used again.
+    #[write(WriteAccount, target = account.name, remote = RemoveAccount)]
     async fn remove(&self, account: &AccountRef) -> Result<(), BackendError>;
 
     /// Sets the password for the system and for Samba. It is [`BackendError::Rejected`] if it fails
     /// [`check_password`] or the account is disabled, and [`BackendError::NotFound`] if the User has no account.
+    #[write(WriteAccount, target = account.name, remote = SetPassword)]
     async fn set_password(&self, account: &AccountRef, password: &str) -> Result<(), BackendError>;
 
     /// Like [`Accounts::set_password`], for a person who knows the current password. Only this also replaces the
     /// password with which they approve grants.
+    #[write(WriteAccount, target = account.name, remote = ReplacePassword)]
     async fn change_password(&self, account: &AccountRef, _old: &str, new: &str) -> Result<(), BackendError> {
         self.set_password(account, new).await
     }
 
     /// `false` also if the User has no enabled account or no password. The caller throttles attempts. Samba gets a
     /// correct password if it lacks it.
+    #[read(InspectAccount, target = account.name, remote = VerifyPassword)]
     async fn verify_password(&self, account: &AccountRef, password: &str) -> Result<bool, BackendError>;
 }
 
@@ -79,6 +87,8 @@ pub enum AccountState {
     Missing(Reservation),
     Present(Reservation, ObservedAccount),
 }
+
+impl Observation for AccountState {}
 
 /// What a User keeps even without an account.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -5,37 +5,45 @@ use std::fmt;
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use futures::stream::BoxStream;
 use hearth_kinds::container::{HealthCheck, PublishedPort, Restart, RuntimeOptions};
 use hearth_meta::Timestamp;
 
 use crate::BackendError;
+use crate::layer::Observation;
 
-#[async_trait]
+#[backend(Engine)]
 pub trait Containers: Send + Sync {
     /// Every container with Hearth's UID label, running or not.
+    #[read(ListContainers)]
     async fn list(&self) -> Result<Vec<ListedContainer>, BackendError>;
 
     /// The container with this name, including containers that Hearth did not create.
+    #[read(InspectContainer, target = name)]
     async fn inspect(&self, name: &str) -> Result<Option<ObservedContainer>, BackendError>;
 
     /// Creates a container without starting it and returns its id. It is attached to its first network only.
     ///
     /// Returns [`BackendError::Conflict`] if the name is taken, and [`BackendError::NotFound`] if the image is not
     /// available locally.
+    #[write(CreateContainer, target = config.name)]
     async fn create(&self, config: &NewContainer) -> Result<String, BackendError>;
 
     /// Starts a container by id.
+    #[write(StartContainer, target = id)]
     async fn start(&self, id: &str) -> Result<(), BackendError>;
 
     /// Stops a container by id and waits until its process has exited.
+    #[write(StopContainer, target = id)]
     async fn stop(&self, id: &str, grace: Duration) -> Result<(), BackendError>;
 
     /// Removes a container by id, running or not.
+    #[write(RemoveContainer, target = id)]
     async fn remove(&self, id: &str) -> Result<(), BackendError>;
 
     /// Log lines, oldest first. With `follow` the stream stays open for new lines.
+    #[read(ReadLogs, target = id, stream)]
     async fn logs(
         &self,
         id: &str,
@@ -43,8 +51,10 @@ pub trait Containers: Send + Sync {
     ) -> Result<BoxStream<'static, Result<LogLine, BackendError>>, BackendError>;
 
     /// Current resource usage by container id; `None` if the container does not run or does not exist.
+    #[read(ReadUsage, target = id)]
     async fn usage(&self, id: &str) -> Result<Option<Usage>, BackendError>;
 
+    #[read(ReadEngineInfo)]
     async fn engine_info(&self) -> Result<EngineInfo, BackendError>;
 }
 
@@ -339,6 +349,8 @@ pub struct EngineInfo {
     pub data_root: String,
     pub host: HostInfo,
 }
+
+impl Observation for EngineInfo {}
 
 /// The machine as the engine reports it. Hearth itself may run in a container and see less of the machine.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

@@ -1,23 +1,28 @@
 //! Events of the container engine. They only trigger reconciles: events may be lost, duplicated, late or out of
 //! order, and that may cost time but never correctness.
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use futures::stream::BoxStream;
 use hearth_kinds::container::ExitCause;
 
 use crate::BackendError;
+use crate::layer::Observation;
 use crate::containers::ObservedContainer;
 
 /// Events of the container engine, as they happen and as far as the engine remembers them.
-#[async_trait]
+#[backend(Engine)]
 pub trait Events: Send + Sync {
     /// The first item is [`BackendEvent::Subscribed`]: a list read after it misses no change. When the connection is
     /// lost, the stream ends, possibly after an error; subscribe again, then list again.
+    #[read(Subscribe)]
     fn subscribe(&self) -> BoxStream<'static, Result<BackendEvent, BackendError>>;
 
     /// What ended the last run of a container that has exited.
+    #[read(ReadExitCause, target = container.name)]
     async fn exit_cause(&self, container: &ObservedContainer) -> Result<ExitCause, BackendError>;
 }
+
+impl Observation for ExitCause {}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum BackendEvent {

@@ -1,15 +1,17 @@
 //! File systems of the machine: their free space, and what running containers still have mounted of them.
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
+use crate::layer::Observation;
 use crate::containers::ObservedContainer;
 
-#[async_trait]
+#[backend(Disk)]
 pub trait FileSystems: Send + Sync {
     /// The space of the file system that holds this host path.
-    async fn space(&self, host_path: &str) -> Result<Space, BackendError>;
+    #[read(ReadSpace, target = path, remote = Space)]
+    async fn space(&self, path: &str) -> Result<Space, BackendError>;
 
     /// The mounts of a running container, by path in the container, whose source is no longer what exists at its host
     /// path. A container keeps the directory or file that it was started with, even if that was deleted, replaced by a
@@ -17,6 +19,7 @@ pub trait FileSystems: Send + Sync {
     ///
     /// A mount that cannot be compared is left out. If no mount can be compared, for example because the process is not
     /// visible from here, the result is [`BackendError::Unavailable`].
+    #[read(FindReplacedMounts, target = container.name, by_hand)]
     async fn replaced_mounts(&self, container: &ObservedContainer) -> Result<Vec<String>, BackendError>;
 }
 
@@ -26,6 +29,8 @@ pub struct Space {
     pub free_bytes: u64,
     pub total_bytes: u64,
 }
+
+impl Observation for Space {}
 
 /// The space that one tree of the data directory takes up.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

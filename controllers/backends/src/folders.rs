@@ -8,10 +8,11 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
+use crate::layer::Observation;
 
 /// The user and group that most apps run as. Only the owner of a file may set its mode and its times.
 pub const APP_USER: u32 = 1000;
@@ -26,9 +27,10 @@ pub fn share_path(mount_path: &str) -> String {
     format!("{directory}/{SHARE_MOUNT_PREFIX}{name}")
 }
 
-#[async_trait]
+#[backend(Disk)]
 pub trait Folders: Send + Sync {
     /// Reads a folder, all its mounts, and which of these subfolders exist.
+    #[read(InspectFolder, target = folder.mount_name(""), remote = Folder)]
     async fn inspect(
         &self,
         folder: &FolderRef,
@@ -36,18 +38,23 @@ pub trait Folders: Send + Sync {
     ) -> Result<ObservedFolder, BackendError>;
 
     /// Creates the directory of a folder without a path, atomically. Every app may change all that is created in it.
+    #[write(CreateFolder, target = folder.mount_name(""))]
     async fn create(&self, folder: &FolderRef, subfolders: &[String]) -> Result<(), BackendError>;
 
     /// Gives a folder without a path to [`APP_USER`], with those of root's files in it that everybody may change already.
+    #[write(HandOverFolder, target = folder.mount_name(""))]
     async fn hand_over(&self, folder: &FolderRef) -> Result<(), BackendError>;
 
     /// Disables setuid programs and device files in the directory until the next reboot.
+    #[write(ProtectFolder, target = folder.mount_name(""))]
     async fn protect(&self, folder: &FolderRef) -> Result<(), BackendError>;
 
     /// Mounts a directory at its [`Folders::mount_path`] and its [`share_path`]. Returns [`BackendError::NotFound`] if it
     /// is absent or a link.
+    #[write(MountFolder, target = folder.mount_name(subfolder))]
     async fn mount(&self, folder: &FolderRef, subfolder: &str) -> Result<(), BackendError>;
 
+    #[write(UnmountFolder, target = folder.mount_name(subfolder))]
     async fn unmount(&self, folder: &FolderRef, subfolder: &str) -> Result<(), BackendError>;
 
     /// The host path for containers. It exists only while the directory is mounted.
@@ -88,6 +95,8 @@ pub struct ObservedFolder {
     #[serde(default)]
     pub file_system: FileSystem,
 }
+
+impl Observation for ObservedFolder {}
 
 /// What a file system can store.
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

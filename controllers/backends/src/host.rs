@@ -2,31 +2,37 @@
 
 use std::net::{IpAddr, Ipv4Addr};
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use hearth_kinds::permissions::Protocol;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 
-#[async_trait]
+#[backend(Disk)]
 pub trait Host: Send + Sync {
     /// Every port that a program listens on, including the published ports of running containers.
+    #[read(ListListeners, remote = Listeners)]
     async fn listeners(&self) -> Result<Vec<Listener>, BackendError>;
 
     /// The program that listens on a port, for messages; `None` if it is unknown.
-    async fn find_program(&self, port: u16, protocol: Protocol) -> Option<String>;
+    #[read(FindProgram, target = port, remote = Program)]
+    async fn find_program(&self, port: u16, protocol: Protocol) -> Result<Option<String>, BackendError>;
 
     /// Whether the firewall (ufw) keeps all other devices from this port.
+    #[read(ReadFirewall, target = port, remote = IsFirewalled)]
     async fn is_firewalled(&self, port: u16, protocol: Protocol) -> Result<bool, BackendError>;
 
     /// The addresses of this machine on local networks, sorted.
+    #[read(ListLanAddresses, remote = LanAddresses)]
     async fn lan_addresses(&self) -> Result<Vec<Ipv4Addr>, BackendError>;
 
     /// The device or directory of devices at a path, or with a final `*` all that match, sorted. Only character devices
     /// count; a directory that also has a disk is left out.
+    #[read(FindDevices, target = pattern, remote = Devices)]
     async fn find_devices(&self, pattern: &str) -> Result<Vec<Device>, BackendError>;
 
     /// Returns [`BackendError::ApprovalRequired`] if the machine would refuse a grant of the Container with this UID.
+    #[read(CheckApproval, target = uid, needs_declaration, remote = Approval)]
     async fn check_approval(&self, _uid: &str) -> Result<(), BackendError> {
         Ok(())
     }

@@ -2,32 +2,40 @@
 //!
 //! No method takes a path, a name or a text: their arguments can only come from the tables in `hearth_kinds`.
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 pub use hearth_kinds::host_file::AllowedFile;
 pub use hearth_kinds::host_package::AllowedPackage;
 pub use hearth_kinds::host_unit::AllowedUnit;
 
 use crate::BackendError;
+use crate::layer::Observation;
 
-#[async_trait]
+#[backend(Disk)]
 pub trait HostConfig: Send + Sync {
+    #[read(InspectHostFile, target = file.template().path)]
     async fn inspect_file(&self, file: AllowedFile) -> Result<ObservedFile, BackendError>;
 
     /// Replaces the file atomically and makes its program read it.
+    #[write(WriteHostFile, target = file.template().path)]
     async fn write_file(&self, file: AllowedFile) -> Result<(), BackendError>;
 
+    #[write(RemoveHostFile, target = file.template().path)]
     async fn remove_file(&self, file: AllowedFile) -> Result<(), BackendError>;
 
+    #[read(InspectUnit, target = unit.name())]
     async fn inspect_unit(&self, unit: AllowedUnit) -> Result<ObservedUnit, BackendError>;
 
     /// Enables and starts, or disables and stops. Returns [`BackendError::Rejected`] unless the unit is loaded.
+    #[write(SetUnitEnabled, target = unit.name())]
     async fn set_unit_enabled(&self, unit: AllowedUnit, enabled: bool) -> Result<(), BackendError>;
 
+    #[read(InspectPackage, target = package.name())]
     async fn inspect_package(&self, package: &AllowedPackage) -> Result<ObservedPackage, BackendError>;
 
     /// Installs the version that the machine's sources offer, unless the package is satisfied. It never removes or
     /// downgrades a package, and goes on if the caller dies. After an interruption of dpkg it returns
     /// [`BackendError::Conflict`], unless it may `repair` that first.
+    #[write(InstallPackage, target = package.name())]
     async fn install_package(&self, package: &AllowedPackage, repair: bool) -> Result<(), BackendError>;
 }
 
@@ -38,6 +46,8 @@ pub struct ObservedFile {
     /// A write or removal ended before the program read the change. Repeating it repairs that.
     pub needs_reload: bool,
 }
+
+impl Observation for ObservedFile {}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ObservedUnit {
@@ -52,6 +62,8 @@ pub enum ObservedUnit {
     },
 }
 
+impl Observation for ObservedUnit {}
+
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct ObservedPackage {
     /// `None` unless it is completely installed.
@@ -60,6 +72,8 @@ pub struct ObservedPackage {
     pub is_satisfied: bool,
     pub dpkg: DpkgState,
 }
+
+impl Observation for ObservedPackage {}
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq)]
 pub enum DpkgState {

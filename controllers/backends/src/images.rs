@@ -2,15 +2,16 @@
 
 use std::collections::BTreeMap;
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 
 use crate::BackendError;
 use crate::archive::Archive;
 
-#[async_trait]
+#[backend(Engine)]
 pub trait Images: Send + Sync {
     /// The local image for a reference (tag, `name@digest` or id); `None` if there is none. An earlier version of a tag
     /// is still found as `name@digest`.
+    #[read(InspectImage, target = reference)]
     async fn inspect(&self, reference: &str) -> Result<Option<ObservedImage>, BackendError>;
 
     /// Pulls an image and reports progress. A pull may take long, has no timeout of its own, and is cancelled by dropping
@@ -18,6 +19,7 @@ pub trait Images: Send + Sync {
     ///
     /// Returns [`BackendError::Rejected`] if the registry does not know the image, and [`BackendError::Failed`] if the
     /// registry cannot be reached.
+    #[write(PullImage, target = reference)]
     async fn pull(
         &self,
         reference: &str,
@@ -27,6 +29,7 @@ pub trait Images: Send + Sync {
 
     /// The digest that a tag has in its registry, if that is another image for this machine than the digest `current`.
     /// Nothing is pulled. A reference with a digest has no newer version. The errors are those of [`Images::pull`].
+    #[read(FindNewerImage, target = reference, needs_declaration)]
     async fn find_newer(
         &self,
         reference: &str,
@@ -36,6 +39,7 @@ pub trait Images: Send + Sync {
 
     /// Whether the local image `digest` came from the registry of `reference`. The containerd image store gives every
     /// image a digest, also one that was built on this machine under a name that belongs to a stranger in the registry.
+    #[read(FindNewerImage, target = digest, needs_declaration)]
     async fn is_published(
         &self,
         reference: &str,
@@ -47,14 +51,17 @@ pub trait Images: Send + Sync {
     ///
     /// `user` overrides the image's user, as in `docker run --user`. Names are resolved with the image's `/etc/passwd`
     /// and `/etc/group`; an unknown name returns [`BackendError::Rejected`].
+    #[read(FindRunUser, target = reference, needs_declaration)]
     async fn run_user(&self, reference: &str, user: Option<&str>) -> Result<Option<RunUser>, BackendError>;
 
     /// A directory of an image; `None` if the image has no directory at this path. Returns
     /// [`BackendError::NotFound`] if the image is absent.
+    #[read(ReadImageDirectory, target = image_id, needs_declaration, stream)]
     async fn read_directory(&self, image_id: &str, path: &str) -> Result<Option<Archive>, BackendError>;
 
     /// Removes a local reference, and the image with its last reference. Returns [`BackendError::Conflict`] while a
     /// container uses the image, and if a digest cannot be removed without a tag.
+    #[write(RemoveImage, target = reference)]
     async fn remove(&self, reference: &str) -> Result<(), BackendError>;
 }
 

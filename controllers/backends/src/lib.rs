@@ -4,6 +4,9 @@
 //! [`contract`] holds one test suite for each capability. The real and the fake backend both pass it, which keeps the
 //! simulation accurate.
 //!
+//! A method is declared once, in its trait. Its [`Op`], its way through a [`layer`] and its [`remote`] call follow from its
+//! attributes; see [`hearth_backend_macros::backend`]. [`Backends`] has one backend for each trait.
+//!
 //! Rules for every method of every trait:
 //!
 //! - It is idempotent: creating what exists, or removing what is absent, succeeds.
@@ -12,6 +15,10 @@
 #![forbid(unsafe_code)]
 
 pub mod error;
+mod backends;
+mod op;
+pub mod layer;
+pub mod remote;
 pub mod accounts;
 pub mod containers;
 pub mod names;
@@ -30,9 +37,11 @@ pub mod proxy;
 pub mod shares;
 pub mod snapshots;
 pub mod volumes;
+pub mod instance_files;
 pub mod contract;
 
 pub use accounts::Accounts;
+pub use backends::{Backends, Request};
 pub use containers::Containers;
 pub use error::BackendError;
 pub use events::{BackendEvent, Events};
@@ -41,8 +50,10 @@ pub use folders::Folders;
 pub use host::Host;
 pub use host_config::HostConfig;
 pub use images::Images;
+pub use instance_files::InstanceFiles;
 pub use names::Names;
 pub use networks::Networks;
+pub use op::{Backend, Op};
 pub use perimeter::Perimeter;
 pub use probes::Probes;
 pub use proxy::Proxy;

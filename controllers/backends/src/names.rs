@@ -3,22 +3,26 @@
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use futures::stream::BoxStream;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
+use crate::layer::Observation;
 
 /// Publishes names for as long as this process runs.
-#[async_trait]
+#[backend(Disk)]
 pub trait Names: Send + Sync {
+    #[read(ReadNames, remote = Names)]
     async fn read(&self) -> Result<ObservedNames, BackendError>;
 
     /// Publishes names for the current addresses of this machine, in place of older addresses. Returns once other devices
     /// had the time to object, so that each name is then published or in conflict.
+    #[write(PublishNames)]
     async fn publish(&self, hosts: &[String]) -> Result<(), BackendError>;
 
     /// Withdraws names; those that are not published are ignored.
+    #[write(WithdrawNames)]
     async fn withdraw(&self, hosts: &[String]) -> Result<(), BackendError>;
 
     /// Emits an item when the result of [`Names::read`] may have changed. Items may be lost, like any event.
@@ -34,6 +38,8 @@ pub struct ObservedNames {
     pub addresses: Vec<Ipv4Addr>,
     pub names: BTreeMap<String, PublishedName>,
 }
+
+impl Observation for ObservedNames {}
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum PublishedName {

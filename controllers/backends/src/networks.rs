@@ -3,38 +3,45 @@
 use std::collections::BTreeMap;
 use std::fmt;
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use hearth_kinds::network::Subnet;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 use crate::containers::NetworkAttachment;
 
-#[async_trait]
+#[backend(Engine)]
 pub trait Networks: Send + Sync {
     /// Every network with Hearth's UID label.
+    #[read(ListNetworks)]
     async fn list(&self) -> Result<Vec<ListedNetwork>, BackendError>;
 
     /// The network with this name, including networks that Hearth did not create.
+    #[read(InspectNetwork, target = name)]
     async fn inspect(&self, name: &str) -> Result<Option<ObservedNetwork>, BackendError>;
 
     /// Every address range that is in use: by networks of the engine, including those that Hearth did not create, and by
     /// the host itself.
+    #[read(ListNetworks, target = "ranges")]
     async fn used_ranges(&self) -> Result<Vec<UsedRange>, BackendError>;
 
     /// Creates a bridge network and returns its id. Returns [`BackendError::Conflict`], with the name of the other
     /// network, if the name is taken or the subnet overlaps.
     ///
     /// The engine assigns only addresses from the upper half of the subnet, so that the others can be fixed.
+    #[write(CreateNetwork, target = config.name)]
     async fn create(&self, config: &NewNetwork) -> Result<String, BackendError>;
 
     /// Removes a network by id. Returns [`BackendError::Conflict`] while containers are connected.
+    #[write(RemoveNetwork, target = id)]
     async fn remove(&self, id: &str) -> Result<(), BackendError>;
 
     /// Connects a container by name or id.
+    #[write(ConnectNetwork, target = format!("{} {container}", network.name))]
     async fn connect(&self, network: &NetworkAttachment, container: &str) -> Result<(), BackendError>;
 
     /// Disconnects a container by name or id.
+    #[write(DisconnectNetwork, target = format!("{network} {container}"))]
     async fn disconnect(&self, network: &str, container: &str) -> Result<(), BackendError>;
 }
 

@@ -3,20 +3,24 @@
 use std::collections::BTreeSet;
 use std::net::IpAddr;
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use hearth_kinds::home_network::IpNet;
 use hearth_kinds::permissions::HostPort;
 
 use crate::BackendError;
+use crate::layer::Observation;
 
-#[async_trait]
+#[backend(Disk)]
 pub trait Perimeter: Send + Sync {
+    #[read(ReadSurroundings)]
     async fn surroundings(&self) -> Result<Surroundings, BackendError>;
 
     /// Compares the machine's rules with this filter.
+    #[read(InspectFilter)]
     async fn inspect_filter(&self, filter: &PortFilter) -> Result<FilterState, BackendError>;
 
     /// Replaces Hearth's rules, and no others. They last until the machine restarts.
+    #[write(WriteFilter)]
     async fn write_filter(&self, filter: &PortFilter) -> Result<(), BackendError>;
 }
 
@@ -28,6 +32,8 @@ pub struct Surroundings {
     /// The domains in which the machine looks up bare names. Routers and VPNs add theirs.
     pub search_domains: Vec<String>,
 }
+
+impl Observation for Surroundings {}
 
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct InterfaceAddress {
@@ -50,3 +56,5 @@ pub struct FilterState {
     /// The ports at which a packet was dropped since the rules were written.
     pub refused_at: BTreeSet<HostPort>,
 }
+
+impl Observation for FilterState {}

@@ -1,19 +1,22 @@
 //! Whether a running container works yet. The engine first runs a health check after a whole interval, and knows nothing
 //! of ports.
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
+use crate::layer::Observation;
 use crate::containers::ObservedContainer;
 
-#[async_trait]
+#[backend(Engine)]
 pub trait Probes: Send + Sync {
     /// Runs the container's own health check, unless it is running already, and returns the newest result since the
     /// container started. It does not wait for a slow check, and the health that the engine reports stays as it is.
+    #[read(RunHealthCheck, target = container.name, by_hand)]
     async fn run_health_check(&self, container: &ObservedContainer) -> Result<CheckResult, BackendError>;
 
     /// Whether the container accepts a TCP connection from the host, as the proxy makes it.
+    #[read(ProbePort, target = container.name, by_hand)]
     async fn is_listening(&self, container: &ObservedContainer, port: u16) -> Result<bool, BackendError>;
 }
 
@@ -24,3 +27,5 @@ pub enum CheckResult {
     Passed,
     Failed,
 }
+
+impl Observation for CheckResult {}

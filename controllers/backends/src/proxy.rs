@@ -1,9 +1,10 @@
 //! The reverse proxy. All its routes are read and written as one set.
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
+use crate::layer::Observation;
 
 /// Followed by the uid of a Route, the path at which the proxy asks the server about a request. 204 lets the request pass;
 /// any other response is sent to the visitor.
@@ -15,16 +16,19 @@ pub const IDENTITY_HEADERS: [&str; 3] = ["Remote-User", "Remote-Name", "Remote-G
 /// The path at which the proxy notifies the server of a visitor whom it has refused.
 pub const REFUSED_PATH: &str = "/hearth/v1/refused-visitor";
 
-#[async_trait]
+#[backend(Proxy)]
 pub trait Proxy: Send + Sync {
     /// Reads the configuration in one request.
+    #[read(ReadProxy)]
     async fn read(&self) -> Result<ObservedProxy, BackendError>;
 
     /// Replaces the whole configuration: Hearth's base settings, these routes in this order, and the catch-all last.
+    #[write(ResetProxy)]
     async fn reset(&self, routes: &[ProxyRoute], listeners: &Listeners) -> Result<(), BackendError>;
 
     /// Replaces all routes and listeners in one request; the catch-all stays last. `etag` comes from the read on which
     /// the change is based. Returns [`BackendError::Conflict`] and writes nothing if the routes have changed since.
+    #[write(WriteProxy)]
     async fn write(
         &self,
         routes: &[ProxyRoute],
@@ -33,6 +37,7 @@ pub trait Proxy: Send + Sync {
     ) -> Result<(), BackendError>;
 
     /// Those of these ports that are in use. A write with a new listener on one of them would fail as a whole.
+    #[read(FindTakenPorts)]
     async fn find_taken_ports(&self, ports: &[u16]) -> Result<Vec<u16>, BackendError>;
 }
 
@@ -50,6 +55,8 @@ pub struct ObservedProxy {
     /// Version of the routes, for [`Proxy::write`].
     pub etag: String,
 }
+
+impl Observation for ObservedProxy {}
 
 /// Where the proxy answers besides its HTTP port, and what holds at all its ports.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]

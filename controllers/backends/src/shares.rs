@@ -2,24 +2,29 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
+use crate::layer::Observation;
 use crate::folders::FileSystem;
 
-#[async_trait]
+#[backend(Disk)]
 pub trait Shares: Send + Sync {
+    #[read(ReadShares, remote = Shares)]
     async fn read(&self) -> Result<ObservedShares, BackendError>;
 
     /// Creates or replaces a share, also while Samba is stopped, and disconnects those who lost a right.
     /// Returns [`BackendError::Conflict`] if the name belongs to a share that this server did not create.
+    #[write(WriteShare, target = name)]
     async fn write(&self, name: &str, share: &ShareConfig) -> Result<(), BackendError>;
 
     /// Disconnects everybody and removes the share, if it was written with this uid.
+    #[write(RemoveShare, target = name)]
     async fn remove(&self, name: &str, uid: &str) -> Result<(), BackendError>;
 
     /// Who is connected to any share of the machine.
+    #[read(ListConnections, remote = ShareConnections)]
     async fn list_connections(&self) -> Result<Vec<Connection>, BackendError>;
 }
 
@@ -55,6 +60,8 @@ pub struct ObservedShares {
     #[serde(default)]
     pub has_outdated_guest_rules: bool,
 }
+
+impl Observation for ObservedShares {}
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub enum SambaState {

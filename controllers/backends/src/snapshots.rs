@@ -3,32 +3,39 @@
 //! A restore is the creation of a snapshot too: that of the data which it replaces. So it never destroys data, and it
 //! has happened exactly if that snapshot is complete.
 
-use async_trait::async_trait;
+use hearth_backend_macros::backend;
 use hearth_kinds::snapshot::SnapshotMethod;
 use hearth_meta::Time;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
+use crate::layer::Observation;
 
-#[async_trait]
+#[backend(Disk)]
 pub trait Snapshots: Send + Sync {
     /// What a snapshot of these data directories needs. It visits every file, and works while the app runs. A
     /// directory that is absent returns [`BackendError::NotFound`], one without a marker [`BackendError::Conflict`].
+    #[read(MeasureData, target = instance, remote = MeasureData)]
     async fn measure(&self, instance: &str, paths: &[String]) -> Result<Estimate, BackendError>;
 
     /// Starts or continues the creation of a snapshot, and returns after about a second at most. Call it again while it
     /// returns [`Creation::Running`]. Nothing may write to the data directories meanwhile.
+    #[write(CreateSnapshot, RestoreSnapshot if new.restore_from.is_some(), target = new.id.uid, remote = CreateSnapshot)]
     async fn create(&self, new: &NewSnapshot) -> Result<Creation, BackendError>;
 
+    #[read(InspectSnapshot, target = id.uid, remote = Snapshot)]
     async fn inspect(&self, id: &SnapshotId) -> Result<Option<SnapshotState>, BackendError>;
 
     /// The snapshots of all instances, including incomplete ones.
+    #[read(ListSnapshots, remote = Snapshots)]
     async fn list(&self) -> Result<Vec<(SnapshotId, SnapshotState)>, BackendError>;
 
     /// Ends a creation. The snapshot is then absent and the app's data unchanged or, if it was too late for that, complete.
+    #[write(RemoveSnapshot, target = id.uid, remote = CancelSnapshot)]
     async fn cancel(&self, id: &SnapshotId) -> Result<(), BackendError>;
 
     /// Like [`Snapshots::cancel`], but also removes a complete snapshot.
+    #[write(RemoveSnapshot, target = id.uid, remote = RemoveSnapshot)]
     async fn remove(&self, id: &SnapshotId) -> Result<(), BackendError>;
 }
 
@@ -94,6 +101,8 @@ pub struct Estimate {
     pub needed_bytes: u64,
     pub free_bytes: u64,
 }
+
+impl Observation for Estimate {}
 
 impl Estimate {
     /// A sentence for people if the disk is too small.

@@ -20,13 +20,13 @@ impl AppController {
         match step {
             AppStep::SaveFiles | AppStep::SaveRecord { .. } => {
                 let observed = self.observe_again(desired).await?;
-                self.volumes.save_files(desired.uid(), &observed.files).await.map_err(step_error)
+                self.files.save_files(desired.uid(), &observed.files).await.map_err(step_error)
             }
             AppStep::Decide(journal) => self.save_journal(journal, desired).await,
             AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
             AppStep::RecordDeletion => self.record_deletion(desired).await,
             AppStep::Rename { local_name } => self.rename(desired, local_name.clone()).await,
-            AppStep::RemoveFiles => self.volumes.remove_files(desired.uid()).await.map_err(step_error),
+            AppStep::RemoveFiles => self.files.remove_files(desired.uid()).await.map_err(step_error),
             AppStep::Apply(children) => {
                 // All are tried, even if one is rejected; the first error is reported.
                 let results = join_all(children.iter().map(|child| self.apply(child, desired))).await;
@@ -50,10 +50,10 @@ impl AppController {
         let mut files = if observed.files_saved && !desired.deleting {
             observed.files
         } else {
-            self.volumes.load_files(desired.uid()).await.map_err(step_error)?.unwrap_or_default()
+            self.files.load_files(desired.uid()).await.map_err(step_error)?.unwrap_or_default()
         };
         journal.write(&observed.updates.sources, &mut files);
-        self.volumes.save_files(desired.uid(), &files).await.map_err(step_error)
+        self.files.save_files(desired.uid(), &files).await.map_err(step_error)
     }
 
     async fn check_space(&self, paths: &[String], desired: &Desired<App>) -> Result<(), StepError> {
@@ -96,13 +96,13 @@ impl AppController {
 
     /// Changes only the recovery record; the other files stay for a later recovery.
     async fn record_deletion(&self, desired: &Desired<App>) -> Result<(), StepError> {
-        let Some(mut files) = self.volumes.load_files(desired.uid()).await.map_err(step_error)? else {
+        let Some(mut files) = self.files.load_files(desired.uid()).await.map_err(step_error)? else {
             return Ok(());
         };
         let children = list_children(&self.store, desired);
         let record = deletion_record(&desired.object, self.store.lineage(), &children);
         files.insert(RECORD.to_owned(), record);
-        self.volumes.save_files(desired.uid(), &files).await.map_err(step_error)
+        self.files.save_files(desired.uid(), &files).await.map_err(step_error)
     }
 
     async fn apply(&self, child: &Object, desired: &Desired<App>) -> Result<(), StepError> {

@@ -125,7 +125,7 @@ impl AppObservation {
 
 impl AppController {
     pub(super) async fn observe_app(&self, desired: &Desired<App>) -> Result<AppObservation, Unavailable> {
-        let saved = self.volumes.load_files(desired.uid()).await.map_err(unavailable)?;
+        let saved = self.files.load_files(desired.uid()).await.map_err(unavailable)?;
         let is_orphaning = is_orphaning(desired);
         let mut objects = list_children(&self.store, desired);
         // They would keep the host name of the app for ever.
@@ -168,7 +168,7 @@ impl AppController {
             (Some(compose), _) => inline_files(compose),
             (None, Some(package)) => match saved.filter(|saved| is_package_copy_current(app, saved)) {
                 Some(copy) => copy.clone(),
-                None => match self.volumes.read_package(&package.path).await {
+                None => match self.files.read_package(&package.path).await {
                     Ok(files) => files,
                     Err(BackendError::Unavailable(message)) => return Err(Unavailable(message)),
                     Err(error) => return Ok(Err(Problem::new("spec.package.path", error.to_string()))),

@@ -35,8 +35,8 @@ impl ContainerController {
             let successor = self.store.get(&key).filter(|object| owner_uid(object) == instance);
             // A new Container of the same name and app uses the same place for its files.
             if successor.is_none() {
-                let volumes = &self.backends.volumes;
-                volumes.remove_mounted_files(instance, &key.name).await.map_err(step_error)?;
+                let files = &self.backends.instance_files;
+                files.remove_mounted_files(instance, &key.name).await.map_err(step_error)?;
             }
         }
         containers.remove(&container.id).await.map_err(step_error)
@@ -67,8 +67,8 @@ impl ContainerController {
             ContainerAction::Stop { id, grace } => containers.stop(id, *grace).await.map_err(step_error),
             ContainerAction::Remove(id) => containers.remove(id).await.map_err(step_error),
             ContainerAction::RemoveMountedFiles => {
-                let volumes = &self.backends.volumes;
-                volumes.remove_mounted_files(desired.owner_uid(), desired.name()).await.map_err(step_error)
+                let files = &self.backends.instance_files;
+                files.remove_mounted_files(desired.owner_uid(), desired.name()).await.map_err(step_error)
             }
         }
     }
@@ -153,7 +153,7 @@ impl ContainerController {
         }
         let files = self.desired_files(desired).await.map_err(unavailable_step)?;
         let files = files.map_err(|(reason, message)| StepError::new(reason, message))?;
-        let paths = self.backends.volumes.write_mounted_files(&files).await.map_err(step_error)?;
+        let paths = self.backends.instance_files.write_mounted_files(&files).await.map_err(step_error)?;
         Ok(file_mounts(spec, &paths))
     }
 

@@ -4,7 +4,7 @@
 use std::collections::BTreeMap;
 
 use base64::prelude::{BASE64_STANDARD, Engine};
-use hearth_backends::volumes::{MountedFile, MountedFiles};
+use hearth_backends::instance_files::{MountedFile, MountedFiles};
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_kinds::Container;
 use hearth_kinds::container::{AppFile, MountedFile as DeclaredFile};
@@ -41,14 +41,14 @@ impl ContainerController {
         // Lengths first, so that moving bytes from one file to the next changes the hash.
         let lengths = mounted.files.iter().flat_map(|file| file.bytes.len().to_le_bytes());
         let content: Vec<u8> = lengths.chain(mounted.files.iter().flat_map(|f| f.bytes.clone())).collect();
-        let paths = self.backends.volumes.find_mounted_files(&mounted).await.map_err(unavailable)?;
+        let paths = self.backends.instance_files.find_mounted_files(&mounted).await.map_err(unavailable)?;
         Ok(Ok(MountedFilesState { paths, hash: self.store.keyed_hash(&content) }))
     }
 
     /// Whether any files exist for this container.
     pub(super) async fn has_mounted_files(&self, desired: &Desired<Container>) -> Result<bool, Unavailable> {
         let any = mounted_files(desired, Vec::new());
-        Ok(self.backends.volumes.find_mounted_files(&any).await.map_err(unavailable)?.is_some())
+        Ok(self.backends.instance_files.find_mounted_files(&any).await.map_err(unavailable)?.is_some())
     }
 
     /// The declared files with their content.
@@ -58,7 +58,7 @@ impl ContainerController {
     ) -> Result<Result<MountedFiles, Blocker>, Unavailable> {
         let declared = &desired.object.spec.files;
         let app_files = match declared.iter().any(|file| file.of_app.is_some()) {
-            true => self.backends.volumes.load_files(desired.owner_uid()).await.map_err(unavailable)?,
+            true => self.backends.instance_files.load_files(desired.owner_uid()).await.map_err(unavailable)?,
             false => None,
         };
         let app_files = app_files.unwrap_or_default();

@@ -175,7 +175,7 @@ impl ContainerController {
         else {
             return Ok(false);
         };
-        let files = self.backends.volumes.load_files(desired.owner_uid()).await.map_err(unavailable)?;
+        let files = self.backends.instance_files.load_files(desired.owner_uid()).await.map_err(unavailable)?;
         let journal = Journal::parse(&files.unwrap_or_default()).map_err(Unavailable)?;
         Ok(journal.required_digest(service).is_some_and(|digest| *digest != spec.image.digest))
     }
@@ -194,7 +194,7 @@ impl ContainerController {
         if desired.deleting || !may_complete(&desired.object.spec) || is_completed || is_running_service {
             return Ok(None);
         }
-        let files = self.backends.volumes.load_files(desired.owner_uid()).await.map_err(unavailable)?;
+        let files = self.backends.instance_files.load_files(desired.owner_uid()).await.map_err(unavailable)?;
         let mut jobs = completed_jobs::parse(&files.unwrap_or_default()).map_err(Unavailable)?;
         Ok(jobs.remove(desired.name()))
     }

@@ -11,7 +11,8 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
     ("hearth-engine", &["hearth-meta"], &[]),
     ("hearth-wire", &["hearth-meta", "hearth-engine"], &[]),
     ("hearth-charts", &["hearth-meta"], &[]),
-    ("hearth-backends", &["hearth-meta", "hearth-kinds"], &[]),
+    ("hearth-backend-macros", &[], &[]),
+    ("hearth-backends", &["hearth-meta", "hearth-kinds", "hearth-backend-macros"], &[]),
     (
         "hearth-controllers",
         &["hearth-meta", "hearth-kinds", "hearth-engine", "hearth-charts", "hearth-backends"],

@@ -19,7 +19,8 @@ use hearth_engine::{Clock, Engine, Store};
 use hearth_server::config::Config;
 use hearth_server::recover::rebuild::{RebuildReport, rebuild};
 use hearth_server::serve::RunningServer;
-use hearth_server::serve::wiring::{self, Backends};
+use hearth_backends::Backends;
+use hearth_server::serve::wiring;
 use tempfile::TempDir;
 use tokio::runtime::Runtime;
 

@@ -20,7 +20,7 @@ fn runs(simulation: &Simulation) -> u64 {
 /// Replaces the list of completed jobs and returns the old one.
 fn replace_record(simulation: &Simulation, record: &[u8]) -> Vec<u8> {
     let app = simulation.store().get(&key("App", "shop")).unwrap();
-    let mut files = now(Volumes::load_files(&simulation.machine, app.uid())).unwrap();
+    let mut files = now(InstanceFiles::load_files(&simulation.machine, app.uid())).unwrap();
     let old = files.insert(RECORD.to_owned(), record.to_vec()).expect("the migration is recorded");
     now(simulation.machine.save_files(app.uid(), &files));
     old

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use futures::FutureExt;
 use hearth_backends::Networks;
 use hearth_controllers::app::AppStep;
-use hearth_controllers::container::ContainerBackends;
+use hearth_backends::Backends;
 use hearth_controllers::{AppController, ContainerController, Naming, NetworkController};
 use hearth_engine::Clock;
 use hearth_engine::controller::{Controller, Desired, ExternalResource, StepContext};
@@ -36,18 +36,7 @@ fn orphan(simulation: &Simulation, name: &str) -> ExternalResource {
 }
 
 fn container_controller(simulation: &Simulation) -> ContainerController {
-    let machine = Arc::new(simulation.machine.clone());
-    let backends = ContainerBackends {
-        containers: machine.clone(),
-        probes: machine.clone(),
-        networks: machine.clone(),
-        images: machine.clone(),
-        volumes: machine.clone(),
-        file_systems: machine.clone(),
-        folders: machine.clone(),
-        host: machine.clone(),
-        events: machine,
-    };
+    let backends = Backends::of(simulation.machine.clone());
     ContainerController::new(simulation.store(), backends, Naming::new("hearth"))
 }
 

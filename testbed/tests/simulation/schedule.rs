@@ -84,7 +84,7 @@ const EXCLUDED: &[(Op, &str)] = &[
 /// Calls that may fail.
 pub(crate) fn calls() -> Vec<Op> {
     let is_excluded = |op: &Op| EXCLUDED.iter().any(|(excluded, _)| excluded == op);
-    Op::ALL.iter().copied().filter(|op| !is_excluded(op)).collect()
+    Op::all().filter(|op| !is_excluded(op)).collect()
 }
 
 const MAX_FAILING_CALLS: usize = 10;

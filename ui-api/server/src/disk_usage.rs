@@ -1,7 +1,7 @@
 //! What takes up the space on the server's disk: the answer of `GET /hearth/v1/disk`.
 
 use hearth_backends::file_systems::{SpaceUse, SpaceUser};
-use hearth_backends::{BackendError, Volumes};
+use hearth_backends::{BackendError, InstanceFiles};
 use hearth_controllers::app::{RECORD, Record};
 use hearth_engine::{Object, Store};
 use serde::{Deserialize, Serialize};
@@ -48,7 +48,7 @@ pub enum ItemKind {
 pub(crate) async fn describe(
     uses: Vec<SpaceUse>,
     store: &Store,
-    volumes: &dyn Volumes,
+    instance_files: &dyn InstanceFiles,
 ) -> Result<DiskUsage, BackendError> {
     let name_of = |app: &Object| (app.metadata.namespace.clone(), app.name().to_owned());
     let mut items = Vec::new();
@@ -64,7 +64,7 @@ pub(crate) async fn describe(
                     Some(app) if matches!(user, SpaceUser::Data { .. }) => (ItemKind::AppData, name_of(&app)),
                     Some(app) => (ItemKind::Snapshots, name_of(&app)),
                     None => {
-                        let files = volumes.load_files(instance).await?.unwrap_or_default();
+                        let files = instance_files.load_files(instance).await?.unwrap_or_default();
                         match files.get(RECORD).and_then(|bytes| Record::parse(bytes).ok()) {
                             Some(record) => (ItemKind::RemovedApp, name_of(&record.app)),
                             None => (ItemKind::AppData, (None, instance.clone())),

@@ -8,6 +8,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use hearth_agent_client::Client;
+use hearth_backends::Backends;
 use hearth_controllers::app::{RECORD, Record};
 use hearth_engine::store::OpenError;
 use hearth_engine::{Clock, Engine, Object, OpenOptions, Store, SystemClock, WriteError, WriteOptions};
@@ -201,7 +202,7 @@ impl RunningServer {
     pub async fn start_with(
         config: &Config,
         clock: Arc<dyn Clock>,
-        backends: wiring::Backends,
+        backends: Backends,
     ) -> anyhow::Result<Self> {
         let store = open(config, clock).await?;
         if let Some(socket) = config.agent.as_ref().filter(|_| store.initial_resource_version() == 0) {
@@ -310,14 +311,14 @@ async fn wait_for_agent(agent: &Client) {
 
 /// If the store is empty but the machine has apps, the old store was probably lost. Then the server only observes until a
 /// person decides. This runs before the first write to the store, so that it is repeated after a crash.
-async fn observe_only_if_store_lost(store: &Store, backends: &wiring::Backends) -> anyhow::Result<()> {
+async fn observe_only_if_store_lost(store: &Store, backends: &Backends) -> anyhow::Result<()> {
     if store.initial_resource_version() > 0 || store.observe_only().is_some() {
         return Ok(());
     }
     let context = "searching for apps of an earlier store";
     let mut apps = 0;
-    for instance in backends.volumes.list_instances().await.context(context)? {
-        let files = backends.volumes.load_files(&instance).await.context(context)?.unwrap_or_default();
+    for instance in backends.instance_files.list_instances().await.context(context)? {
+        let files = backends.instance_files.load_files(&instance).await.context(context)?.unwrap_or_default();
         let record = files.get(RECORD).map(|bytes| Record::parse(bytes));
         // An unreadable record may belong to an existing app.
         apps += usize::from(record.is_some_and(|record| record.map_or(true, |record| !record.is_deleted)));

@@ -24,7 +24,7 @@ use crate::catalog::Catalog;
 use crate::config::Config;
 use crate::install::upgrade;
 use crate::serve::app_settings;
-use crate::serve::wiring::Backends;
+use hearth_backends::Backends;
 use policy::Action;
 use search::{Packages, Search};
 

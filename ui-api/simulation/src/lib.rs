@@ -55,7 +55,6 @@ pub use scheduler::{EventKind, Fault, Operation, Scheduler};
 pub use step::{Observation, is_write};
 pub use trace::Trace;
 
-use backends::ScheduledBackends;
 use random::Random;
 use step::{OperationKind, run_until_idle};
 
@@ -199,7 +198,7 @@ impl Simulation {
         let hooks = StoreHooks { commit: Some(Arc::new(scheduler)), uid_bits: Some(uid_source(&self.uids)) };
         let store =
             runtime.block_on(Store::open_with_hooks(options, hooks)).map_err(SimulationError::setup)?;
-        let backends = ScheduledBackends::backends(&self.machine, &self.scheduler, &self.clock);
+        let backends = backends::scheduled(&self.machine, &self.scheduler, &self.clock);
         let (config, server_store) = (self.config.clone(), store.clone());
         let starting = runtime.spawn(async move {
             create_namespaces(&server_store).await?;

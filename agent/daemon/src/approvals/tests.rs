@@ -8,7 +8,8 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::*;
-use crate::{Backends, policy};
+use crate::{Config, policy};
+use hearth_backends::Backends;
 
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
 
@@ -29,7 +30,7 @@ impl Fixture {
         let namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": "anna" } });
         store.create(Object::from_typed(&namespace), &WriteOptions::controller("test")).await.unwrap();
         let approvals = Approvals::open(directory.path(), store, is_new_machine).unwrap();
-        Self { backends: policy::guard(Backends::simulated(machine), &approvals), approvals, directory }
+        Self { backends: policy::guard(Backends::of(machine), &approvals, &Config::in_folder(directory.path())), approvals, directory }
     }
 
     /// Creates or changes the object `anna` of this kind.

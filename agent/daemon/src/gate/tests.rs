@@ -2,7 +2,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use hearth_backends::networks::NewNetwork;
-use hearth_backends::volumes::{DataDir, MountedFile, MountedFiles};
+use hearth_backends::instance_files::{MountedFile, MountedFiles};
+use hearth_backends::volumes::{DataDir};
 use hearth_engine::{SystemClock, WriteOptions};
 use hearth_fake::Machine;
 use hearth_gate::{Declarations, DeclaredContainer, GateError, Rule, Source};
@@ -11,13 +12,14 @@ use serde_json::{Value, json};
 use tempfile::TempDir;
 
 use super::{StoredDeclarations, proxy};
-use crate::{Agent, Backends, Config};
+use crate::{Agent, Config};
+use hearth_backends::Backends;
 
 /// An agent with real data directories on a fake machine.
 async fn start() -> (StoredDeclarations, TempDir) {
     let folder = tempfile::tempdir().unwrap();
     let config = Config::in_folder(folder.path());
-    let mut backends = Backends::simulated(Machine::new(Arc::new(SystemClock::start())));
+    let mut backends = Backends::of(Machine::new(Arc::new(SystemClock::start())));
     backends.volumes = Arc::new(LinuxVolumes::new(config.instances_dir()).unwrap());
     let gate = StoredDeclarations::new(Agent::open(config, backends).await.unwrap());
     let metadata = json!({ "name": "household", "uid": "household", "generation": 1 });
@@ -70,7 +72,7 @@ async fn expects_mounted_files_where_they_are_written() {
     let account = gate.agent.config.account;
     let file = MountedFile { bytes: Vec::new(), mode: 0o400, uid: account.uid, gid: account.gid };
     let files = MountedFiles { instance: "web".into(), container: "web".into(), files: vec![file] };
-    let written = gate.agent.backends.volumes.write_mounted_files(&files).await.unwrap();
+    let written = gate.agent.backends.instance_files.write_mounted_files(&files).await.unwrap();
     let spec = json!({ "files": [{ "path": "/key", "mode": "0400", "uid": 0, "gid": 0 }] });
     let source = container(&gate, spec).await.unwrap().binds.remove(0).source;
     assert!(matches!(source, Source::FileIn(path) if Path::new(&written[0]).parent() == Some(path.as_ref())));

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::fs;
 
 use hearth_agent::disk::DataDisks;
-use hearth_agent::{Agent, Backends, Config, socket};
-use hearth_backends::Volumes;
+use hearth_agent::{Agent, Config, socket};
+use hearth_backends::{Backends, InstanceFiles, Volumes};
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_engine::reserve::{FOLDER, MAX_FILES, Reserve};
 use hearth_engine::{SystemClock, private_file};
@@ -22,7 +22,7 @@ fn disks() -> impl Iterator<Item = SmallDisk> {
 
 async fn open(config: &Config) -> anyhow::Result<std::sync::Arc<Agent>> {
     let machine = hearth_fake::Machine::new(std::sync::Arc::new(SystemClock::start()));
-    Agent::open(config.clone(), Backends::simulated(machine)).await
+    Agent::open(config.clone(), Backends::of(machine)).await
 }
 
 #[tokio::test]

@@ -9,18 +9,18 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use futures::{StreamExt, stream};
-use hearth_agent::{Agent, Backends, Config, api, socket};
+use hearth_agent::{Agent, Config, api, socket};
 use hearth_agent_client::approvals::{APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange};
-use hearth_agent_client::calls::{CHANGE_PATH, Change, NewDataDir, READ_PATH};
 use hearth_agent_client::mirror::messages::{ADOPT, PRUNE};
-use hearth_agent_client::{Client, MAX_BODY_BYTES, is_agent_away};
+use hearth_agent_client::{CHANGE_PATH, Client, MAX_BODY_BYTES, READ_PATH, is_agent_away};
 use hearth_backends::archive::{Archive, empty_directory};
 use hearth_backends::containers::{ImageDefaults, NewContainer, ObservedContainer};
 use hearth_backends::contract::host::HostFixture;
 use hearth_backends::host::Listener;
 use hearth_backends::probes::CheckResult;
+use hearth_backends::remote::{AgentRequest, NewDataDir, Remote};
 use hearth_backends::volumes::{DataDir, DataDirState};
-use hearth_backends::{BackendError, Containers, FileSystems, Host, Images, Probes, Volumes, contract};
+use hearth_backends::{BackendError, Backends, Containers, FileSystems, Host, Images, InstanceFiles, Probes, Volumes, contract};
 use hearth_controllers::Naming;
 use hearth_engine::SystemClock;
 use hearth_fake::{Latency, Machine, Op};
@@ -38,6 +38,7 @@ const OTHER_MARKER: &str = "e0f9b2f4-0000-4000-8000-000000000002";
 
 struct Served {
     client: Client,
+    remote: Remote,
     machine: Machine,
 }
 
@@ -45,9 +46,10 @@ struct Served {
 async fn serve(folder: &Path, volumes: Option<Arc<hearth_linux::LinuxVolumes>>) -> Served {
     let machine = Machine::new(Arc::new(SystemClock::start()));
     machine.set_latency(Latency::NONE);
-    let mut backends = Backends::simulated(machine.clone());
+    let mut backends = Backends::of(machine.clone());
     if let Some(volumes) = volumes {
         backends.snapshots = volumes.clone();
+        backends.instance_files = volumes.clone();
         backends.volumes = volumes;
     }
     let config = Config { data_dir: folder.into(), ..Config::in_folder(folder) };
@@ -55,12 +57,13 @@ async fn serve(folder: &Path, volumes: Option<Arc<hearth_linux::LinuxVolumes>>) 
     Arc::get_mut(&mut agent).unwrap().backends = backends;
     let listener = socket::bind(&config.agent_socket(), config.account.gid).unwrap();
     tokio::spawn(api::serve(api::router(agent), listener, api::Peer::Server, CancellationToken::new()));
-    Served { client: Client::new(config.agent_socket()), machine }
+    let client = Client::new(config.agent_socket());
+    Served { remote: Remote::new(client.clone(), config.folder_mounts()), client, machine }
 }
 
-async fn serve_disk() -> Option<disk::Fixture<Client>> {
+async fn serve_disk() -> Option<disk::Fixture<Remote>> {
     let disk::Fixture { directory, volumes } = disk::fixture()?;
-    let volumes = serve(directory.path(), Some(Arc::new(volumes))).await.client;
+    let volumes = serve(directory.path(), Some(Arc::new(volumes))).await.remote;
     Some(disk::Fixture { directory, volumes })
 }
 
@@ -90,7 +93,7 @@ async fn volumes_keep_their_contract() {
 
 impl HostFixture for Served {
     fn host(&self) -> &dyn Host {
-        &self.client
+        &self.remote
     }
 
     fn listen(&self, protocol: Protocol) -> u16 {
@@ -113,23 +116,53 @@ impl HostFixture for Served {
 async fn accounts_and_host_keep_their_contracts() {
     let folder = TempDir::new().unwrap();
     let served = serve(folder.path(), None).await;
-    contract::accounts::run(&served.client).await.unwrap();
+    contract::accounts::run(&served.remote).await.unwrap();
     contract::host::run_tests(&served).await;
 }
 
 #[tokio::test]
 async fn refuses_other_paths_of_the_host() {
     let folder = TempDir::new().unwrap();
-    let client = serve(folder.path(), None).await.client;
+    let client = serve(folder.path(), None).await.remote;
     assert!(matches!(client.read_package("/etc/ssh").await, Err(BackendError::Rejected(_))));
     assert!(matches!(client.find_devices("/root/*").await, Err(BackendError::Rejected(_))));
     assert!(matches!(client.space("/root").await, Err(BackendError::Rejected(_))));
 }
 
 #[tokio::test]
+async fn executes_only_the_calls_that_it_offers() {
+    let folder = TempDir::new().unwrap();
+    let Served { client, remote, machine } = serve(folder.path(), None).await;
+    let refused = Containers::remove(&remote, "web").await.unwrap_err();
+    assert_eq!(refused, BackendError::Rejected("the agent does not offer the call RemoveContainer".into()));
+    for forged in [json!({ "RemoveContainer": { "id": "web" } }), json!({ "RemoveShare": { "name": "a", "uid": "b" } })] {
+        assert!(client.post::<_, ()>(CHANGE_PATH, &forged).await.is_err(), "{forged}");
+    }
+    assert_eq!(machine.write_count(), 0);
+}
+
+#[tokio::test]
+async fn requests_keep_their_format() {
+    let folder = TempDir::new().unwrap();
+    let client = serve(folder.path(), None).await.client;
+    let files = json!({ "note": "SGk" });
+    let exchanges = [
+        (CHANGE_PATH, json!({ "SaveFiles": { "instance": "wiki", "files": files } }), json!(null)),
+        (READ_PATH, json!({ "Files": { "instance": "wiki" } }), files),
+        (READ_PATH, json!("Instances"), json!(["wiki"])),
+        (READ_PATH, json!({ "DataDir": { "instance": "wiki", "path": "pages" } }), json!("Absent")),
+        (READ_PATH, json!({ "MountedFiles": ["wiki", "web", [["SGk", 256, 0, 0]]] }), json!(null)),
+        (READ_PATH, json!({ "Approval": { "uid": MARKER } }), json!(null)),
+    ];
+    for (path, request, reply) in exchanges {
+        assert_eq!(client.post::<_, serde_json::Value>(path, &request).await, Ok(reply), "{request}");
+    }
+}
+
+#[tokio::test]
 async fn probes_only_containers_of_the_server() {
     let folder = TempDir::new().unwrap();
-    let Served { client, machine } = serve(folder.path(), None).await;
+    let Served { client, remote, machine } = serve(folder.path(), None).await;
     let check = HealthCheck { test: vec!["CMD".into(), "check".into()], ..HealthCheck::disabled() };
     let defaults =
         ImageDefaults { command: vec!["run".into()], health_check: Some(check), ..Default::default() };
@@ -143,15 +176,15 @@ async fn probes_only_containers_of_the_server() {
     };
     let naming = Naming::new(&Config::in_folder(folder.path()).name_prefix);
     let own = run(&naming.backend_name("household", "notes-web"), labels::UID).await;
-    assert_eq!(client.run_health_check(&own).await, Ok(CheckResult::Passed));
-    assert_eq!(client.is_listening(&own, 80).await, Ok(true));
+    assert_eq!(remote.run_health_check(&own).await, Ok(CheckResult::Passed));
+    assert_eq!(remote.is_listening(&own, 80).await, Ok(true));
 
     let unlabelled = run(&naming.backend_name("household", "other"), "other").await;
     for foreign in [unlabelled, run("backup", labels::UID).await] {
         // What the server says about a container does not count.
         let forged = ObservedContainer { id: foreign.id, ..own.clone() };
-        assert!(matches!(client.run_health_check(&forged).await, Err(BackendError::Rejected(_))));
-        assert!(matches!(client.is_listening(&forged, 80).await, Err(BackendError::Rejected(_))));
+        assert!(matches!(remote.run_health_check(&forged).await, Err(BackendError::Rejected(_))));
+        assert!(matches!(remote.is_listening(&forged, 80).await, Err(BackendError::Rejected(_))));
     }
     let with_command = json!({ "HealthCheck": { "id": own.id, "command": ["true"] } });
     assert!(client.post::<_, CheckResult>(READ_PATH, &with_command).await.is_err());
@@ -185,15 +218,15 @@ async fn send_change(folder: &Path, headers: &str, body: &str) -> UnixStream {
 #[tokio::test]
 async fn completes_change_after_caller_disconnects() {
     let folder = TempDir::new().unwrap();
-    let Served { client, machine } = serve(folder.path(), None).await;
+    let Served { remote: client, machine, .. } = serve(folder.path(), None).await;
     machine.hang(Op::CreateDataDir);
     let new = NewDataDir { data_dir: data_dir(), marker: MARKER.into(), owner: None, mode: None };
     let mut stream =
-        send_change(folder.path(), "", &serde_json::to_string(&Change::CreateDataDir(new)).unwrap()).await;
+        send_change(folder.path(), "", &serde_json::to_string(&AgentRequest::CreateDataDir(new)).unwrap()).await;
     stream.shutdown().await.unwrap();
     assert_eq!(stream.read(&mut [0]).await.unwrap(), 0, "the agent closes the connection");
     machine.release(Op::CreateDataDir);
-    wait_until(async || matches!(client.inspect(&data_dir()).await, Ok(DataDirState::Present(_)))).await;
+    wait_until(async || matches!(Volumes::inspect(&client, &data_dir()).await, Ok(DataDirState::Present(_)))).await;
 }
 
 #[tokio::test]
@@ -229,16 +262,16 @@ async fn reports_frozen_or_dead_agent_and_reaches_the_next() {
     let folder = TempDir::new().unwrap();
     let config = Config::in_folder(folder.path());
     let (path, group) = (config.agent_socket(), config.account.gid);
-    let (client, frozen) = (Client::new(&path), socket::bind(&path, group).unwrap());
+    let (client, frozen) = (Remote::new(Client::new(&path), config.folder_mounts()), socket::bind(&path, group).unwrap());
     assert!(socket::bind(&path, group).is_err(), "a socket in use is not replaced");
     tokio::time::pause();
-    assert!(is_agent_away(&client.list().await.unwrap_err()));
+    assert!(is_agent_away(&Volumes::list(&client).await.unwrap_err()));
     tokio::time::resume();
     drop(frozen);
-    assert!(is_agent_away(&client.list().await.unwrap_err()));
+    assert!(is_agent_away(&Volumes::list(&client).await.unwrap_err()));
 
     serve(folder.path(), None).await;
-    assert_eq!(client.list().await, Ok(Vec::new()));
+    assert_eq!(Volumes::list(&client).await, Ok(Vec::new()));
     let socket = path.metadata().unwrap();
     assert_eq!((socket.mode() & 0o777, socket.gid()), (0o660, group));
 }
@@ -251,6 +284,6 @@ async fn measures_only_its_own_data_directory() {
     let uses = client.disk_usage().await.unwrap();
     assert_eq!(Vec::from_iter(uses.iter().map(|used| used.files)), [1]);
     let with_path = json!({ "DiskUsage": { "path": folder.path() } });
-    let answer = client.post::<_, serde_json::Value>(hearth_agent_client::calls::READ_PATH, &with_path).await;
+    let answer = client.post::<_, serde_json::Value>(READ_PATH, &with_path).await;
     assert!(answer.is_err(), "{answer:?}");
 }

@@ -16,8 +16,9 @@ use hearth_backends::contract::volumes::VolumeFixture;
 use hearth_backends::host::Listener;
 use hearth_backends::proxy::ObservedRoute;
 use hearth_backends::snapshots::{SnapshotId, Snapshots};
-use hearth_backends::volumes::{DataDir, MountedFile};
-use hearth_backends::{Containers, Events, Images, Networks, Proxy, Volumes};
+use hearth_backends::instance_files::{MountedFile};
+use hearth_backends::volumes::{DataDir};
+use hearth_backends::{Containers, Events, Images, InstanceFiles, Networks, Proxy, Volumes};
 use hearth_engine::{Clock, ManualClock};
 use hearth_fake::{Backend, ImageStore, Latency, Machine};
 use hearth_kinds::permissions::Protocol;
@@ -244,6 +245,10 @@ fn other_route(id: Option<&str>, description: &str) -> ObservedRoute {
 #[async_trait]
 impl VolumeFixture for Fixture {
     fn volumes(&self) -> &dyn Volumes {
+        &self.machine
+    }
+
+    fn files(&self) -> &dyn InstanceFiles {
         &self.machine
     }
 

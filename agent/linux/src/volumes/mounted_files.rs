@@ -8,7 +8,7 @@ use std::io::Write as _;
 use std::os::fd::{AsFd, OwnedFd};
 
 use hearth_backends::BackendError;
-use hearth_backends::volumes::{MountedFile, MountedFiles};
+use hearth_backends::instance_files::{MountedFile, MountedFiles};
 use rustix::fs::{FileType, Gid, Mode, OFlags, Stat, Uid};
 
 use super::directory::Directory;

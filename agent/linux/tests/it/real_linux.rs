@@ -10,7 +10,8 @@ use std::os::unix::fs::{PermissionsExt as _, symlink};
 
 use hearth_backends::BackendError;
 use hearth_backends::contract::volumes::{VolumeFixture, run_test};
-use hearth_backends::volumes::{DataDir, DataDirState, MountedFile, MountedFiles, Volumes};
+use hearth_backends::instance_files::{InstanceFiles, MountedFile, MountedFiles};
+use hearth_backends::volumes::{DataDir, DataDirState, Volumes};
 use hearth_linux::LinuxVolumes;
 
 use fixture::{Fixture, fixture};

@@ -25,7 +25,7 @@ pub async fn run_tests(fixture: &dyn HostFixture) {
         let port = fixture.listen(protocol);
         let listener = Listener { address: Ipv4Addr::LOCALHOST.into(), port, protocol };
         assert!(host.listeners().await.expect("ports are readable").contains(&listener), "{listener:?}");
-        assert!(host.find_program(port, protocol).await.is_some());
+        assert!(matches!(host.find_program(port, protocol).await, Ok(Some(_))));
     }
     let path = fixture.plug_in();
     let devices = host.find_devices(&path).await.expect("devices are readable");

@@ -1,7 +1,7 @@
 //! Contract tests of mounted files.
 
 use super::volumes::{VolumeFixture, assert_rejected, create_data_dir, data_dir};
-use crate::volumes::{MountedFile, MountedFiles};
+use crate::instance_files::{MountedFile, MountedFiles};
 
 fn file(text: &str) -> MountedFile {
     MountedFile { bytes: text.as_bytes().to_vec(), mode: 0o440, uid: 0, gid: 0 }
@@ -16,13 +16,13 @@ fn mounted_files(files: &[&str]) -> MountedFiles {
 }
 
 async fn find(fixture: &dyn VolumeFixture, mounted_files: &MountedFiles) -> Option<Vec<String>> {
-    fixture.volumes().find_mounted_files(mounted_files).await.expect("find_mounted_files succeeds")
+    fixture.files().find_mounted_files(mounted_files).await.expect("find_mounted_files succeeds")
 }
 
 /// Writes the files and checks that they are found at the returned paths.
 async fn write(fixture: &dyn VolumeFixture, mounted_files: &MountedFiles) -> Vec<String> {
     let paths =
-        fixture.volumes().write_mounted_files(mounted_files).await.expect("write_mounted_files succeeds");
+        fixture.files().write_mounted_files(mounted_files).await.expect("write_mounted_files succeeds");
     assert_eq!(find(fixture, mounted_files).await.as_ref(), Some(&paths));
     assert_eq!(paths.len(), mounted_files.files.len());
     paths
@@ -73,12 +73,12 @@ pub(super) async fn remove_mounted_files_affects_only_its_container(fixture: &dy
         (mounted_files(&["one"]), MountedFiles { container: "db".to_owned(), ..mounted_files(&["one"]) });
     let (paths, others) = (write(fixture, &mine).await, write(fixture, &other).await);
     for _ in 0..2 {
-        fixture.volumes().remove_mounted_files("i", "web").await.expect("remove_mounted_files succeeds");
+        fixture.files().remove_mounted_files("i", "web").await.expect("remove_mounted_files succeeds");
     }
     assert_eq!(find(fixture, &mine).await, None);
     assert!(fixture.read_mounted_file(&paths[0]).await.is_none());
     assert_eq!(find(fixture, &other).await, Some(others));
-    fixture.volumes().remove_mounted_files("nobody", "web").await.expect("remove_mounted_files succeeds");
+    fixture.files().remove_mounted_files("nobody", "web").await.expect("remove_mounted_files succeeds");
 }
 
 pub(super) async fn find_without_files_reports_whether_any_exist(fixture: &dyn VolumeFixture) {
@@ -91,7 +91,7 @@ pub(super) async fn find_without_files_reports_whether_any_exist(fixture: &dyn V
         None,
         "container with a similar name"
     );
-    fixture.volumes().remove_mounted_files("i", "web").await.expect("remove_mounted_files succeeds");
+    fixture.files().remove_mounted_files("i", "web").await.expect("remove_mounted_files succeeds");
     assert_eq!(find(fixture, &anything).await, None);
 }
 
@@ -99,7 +99,7 @@ pub(super) async fn remove_files_deletes_mounted_files_and_keeps_data(fixture: &
     create_data_dir(fixture, &data_dir("i", "pgdata")).await;
     let requested = mounted_files(&["one"]);
     let paths = write(fixture, &requested).await;
-    fixture.volumes().remove_files("i").await.expect("remove_files succeeds");
+    fixture.files().remove_files("i").await.expect("remove_files succeeds");
     assert_eq!(find(fixture, &requested).await, None);
     assert!(fixture.read_mounted_file(&paths[0]).await.is_none());
     assert_eq!(fixture.volumes().list().await.expect("list succeeds").len(), 1);
@@ -108,11 +108,11 @@ pub(super) async fn remove_files_deletes_mounted_files_and_keeps_data(fixture: &
 pub(super) async fn mounted_files_reject_invalid_names_and_modes(fixture: &dyn VolumeFixture) {
     for bad in ["", "..", "a/b", ".hearth-new-x"] {
         let requested = MountedFiles { container: bad.to_owned(), ..mounted_files(&["one"]) };
-        assert_rejected(fixture.volumes().write_mounted_files(&requested).await);
-        assert_rejected(fixture.volumes().find_mounted_files(&requested).await);
-        assert_rejected(fixture.volumes().remove_mounted_files("i", bad).await);
+        assert_rejected(fixture.files().write_mounted_files(&requested).await);
+        assert_rejected(fixture.files().find_mounted_files(&requested).await);
+        assert_rejected(fixture.files().remove_mounted_files("i", bad).await);
     }
     let mut requested = mounted_files(&["one"]);
     requested.files[0].mode = 0o4755;
-    assert_rejected(fixture.volumes().write_mounted_files(&requested).await);
+    assert_rejected(fixture.files().write_mounted_files(&requested).await);
 }

@@ -29,13 +29,16 @@ use super::snapshots::{
     snapshot_is_listed_until_it_is_removed, snapshot_refuses_link_and_absent_directory,
 };
 use crate::snapshots::SnapshotId;
-use crate::volumes::{DataDir, DataDirState, ListedDataDir, MountedFile, ObservedDataDir};
-use crate::{BackendError, Snapshots, Volumes};
+use crate::instance_files::{MountedFile};
+use crate::volumes::{DataDir, DataDirState, ListedDataDir, ObservedDataDir};
+use crate::{BackendError, InstanceFiles, Snapshots, Volumes};
 
 /// An empty root directory for instances, and ways to tamper with it.
 #[async_trait]
 pub trait VolumeFixture: Send + Sync {
     fn volumes(&self) -> &dyn Volumes;
+
+    fn files(&self) -> &dyn InstanceFiles;
 
     fn snapshots(&self) -> &dyn Snapshots;
 
@@ -259,12 +262,12 @@ async fn adopt_rejects_absent_link_and_file(fixture: &dyn VolumeFixture) {
 }
 
 async fn list_instances_returns_every_instance_directory(fixture: &dyn VolumeFixture) {
-    assert_eq!(fixture.volumes().list_instances().await, Ok(Vec::new()));
+    assert_eq!(fixture.files().list_instances().await, Ok(Vec::new()));
     create_data_dir(fixture, &data_dir("b", "pgdata")).await;
     save(fixture, "a", &files(&[("compose.yaml", "services: {}")])).await;
-    assert_eq!(fixture.volumes().list_instances().await, Ok(vec!["a".to_owned(), "b".to_owned()]));
-    fixture.volumes().remove_files("a").await.expect("remove_files succeeds");
-    assert_eq!(fixture.volumes().list_instances().await, Ok(vec!["b".to_owned()]));
+    assert_eq!(fixture.files().list_instances().await, Ok(vec!["a".to_owned(), "b".to_owned()]));
+    fixture.files().remove_files("a").await.expect("remove_files succeeds");
+    assert_eq!(fixture.files().list_instances().await, Ok(vec!["b".to_owned()]));
 }
 
 async fn inspect_reports_absent_directory(fixture: &dyn VolumeFixture) {
@@ -384,9 +387,9 @@ async fn rejects_invalid_instance_and_path_names(fixture: &dyn VolumeFixture) {
     for bad in ["", ".", "..", "a/b", ".hearth-x"] {
         assert_rejected(fixture.volumes().inspect(&data_dir(bad, "pgdata")).await);
         assert_rejected(fixture.volumes().create(&data_dir(bad, "pgdata"), MARKER, None, None, None).await);
-        assert_rejected(fixture.volumes().save_files(bad, &BTreeMap::new()).await);
-        assert_rejected(fixture.volumes().load_files(bad).await);
-        assert_rejected(fixture.volumes().remove_files(bad).await);
+        assert_rejected(fixture.files().save_files(bad, &BTreeMap::new()).await);
+        assert_rejected(fixture.files().load_files(bad).await);
+        assert_rejected(fixture.files().remove_files(bad).await);
     }
 }
 

@@ -11,7 +11,7 @@ use hearth_backends::volumes::DataDir;
 use hearth_backends::{Containers, Networks};
 use hearth_fake::{Machine, Op};
 use hearth_server::config::Config;
-use hearth_server::serve::wiring::Backends;
+use hearth_backends::Backends;
 
 use super::clock::JumpingClock;
 use super::test_machine::{ContainerChange, PageResponse, TestMachine};

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use async_trait::async_trait;
 use hearth_backends::volumes::DataDir;
-use hearth_server::serve::wiring::Backends;
+use hearth_backends::Backends;
 
 use super::real_machine::RealMachine;
 

@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use hearth_engine::Query;
-use hearth_fake::faults::Backend;
+use hearth_fake::{Backend};
 use hearth_meta::labels;
 use hearth_simulation::{Simulation, SimulationError};
 

@@ -5,7 +5,7 @@ use std::path::Path;
 
 use futures::{Stream, StreamExt, TryStreamExt, stream};
 use hearth_agent_client::Client;
-use hearth_backends::Volumes;
+use hearth_backends::InstanceFiles;
 use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
 use hearth_engine::controller::join_problems;
 use hearth_kinds::CatalogSourceSpec;

@@ -6,7 +6,7 @@ use super::{
     Check, CheckStatus, ClockReading, agent, backends, certificates, clock, disk_space, objects, store,
 };
 use crate::serve::manifests::ManifestsFolder;
-use crate::serve::wiring::Backends;
+use hearth_backends::Backends;
 use crate::server::MachineAccess;
 
 /// The parts of a running server.

@@ -20,7 +20,7 @@ use super::{Package, PlanRequest};
 use crate::capacity::Capacity;
 use crate::credentials::hex;
 use crate::recover::inventory::{Instance, read_instances};
-use crate::serve::wiring::Backends;
+use hearth_backends::Backends;
 
 #[derive(Default)]
 pub(crate) struct Observed {

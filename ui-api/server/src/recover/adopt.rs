@@ -18,7 +18,7 @@ use hearth_kinds::{SYSTEM, Volume};
 
 use super::inventory::{Inventory, ManagedResource, qualified_name, read_inventory};
 use super::restore::restore;
-use crate::serve::wiring::Backends;
+use hearth_backends::Backends;
 
 /// Names Hearth's own resources in a request.
 const SYSTEM_RESOURCES: &str = "system";

@@ -11,7 +11,7 @@ use hearth_kinds::SYSTEM;
 use hearth_meta::labels;
 
 use crate::serve::bundle;
-use crate::serve::wiring::Backends;
+use hearth_backends::Backends;
 
 /// Everything that Hearth created on a machine, for any store.
 #[derive(Clone, Debug, Default)]
@@ -103,8 +103,8 @@ pub(crate) async fn read_instances(backends: &Backends) -> Result<Vec<Instance>,
         data_dirs.entry(data_dir.data_dir.instance.clone()).or_default().push(data_dir);
     }
     let mut instances = Vec::new();
-    for name in backends.volumes.list_instances().await? {
-        let files = backends.volumes.load_files(&name).await?;
+    for name in backends.instance_files.list_instances().await? {
+        let files = backends.instance_files.load_files(&name).await?;
         let record = files.as_ref().and_then(|files| files.get(RECORD)).map(|bytes| record(&name, bytes));
         let data_dirs = data_dirs.remove(&name).unwrap_or_default();
         instances.push(Instance { name, record, data_dirs });

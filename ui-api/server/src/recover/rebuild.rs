@@ -17,7 +17,7 @@ use super::inventory::{Inventory, read_inventory};
 use super::restore::restore;
 use super::store_condition::check_store;
 use crate::config::Config;
-use crate::serve::wiring::Backends;
+use hearth_backends::Backends;
 
 /// Folder in the data directory in which the new store is written.
 const STAGING_DIR: &str = "rebuilding";

@@ -5,20 +5,13 @@ use std::sync::Arc;
 
 use anyhow::Context;
 use hearth_agent_client::mirror::Mirror;
-use hearth_agent_client::{Client, RemoteFolders};
-use hearth_backends::{
-    Accounts, Containers, Events, FileSystems, Folders, Host, HostConfig, Images, Names, Networks, Perimeter,
-    Probes, Proxy, Shares, Snapshots, Volumes,
-};
+use hearth_agent_client::Client;
+use hearth_backends::remote::Remote;
+use hearth_backends::{Backends, Containers};
 use hearth_caddy::render::Listen;
 use hearth_controllers::app::{Findings, INSTALL_SLOTS};
 use hearth_controllers::catalog_source::{CatalogCopies, CatalogSourceController};
-use hearth_controllers::container::ContainerBackends;
-use hearth_controllers::{
-    AppController, ContainerController, FolderController, HomeNetworkController, ImageController,
-    MdnsNameController, Naming, NetworkController, RouteController, ShareController, SnapshotController,
-    UserController, VolumeController,
-};
+use hearth_controllers::{AppController, ContainerController, ImageController, Naming, NetworkController, RouteController, SnapshotController, UserController, VolumeController};
 use hearth_engine::{Clock, Engine, Store};
 use hearth_fake::Machine;
 use tokio::task::JoinHandle;
@@ -32,65 +25,6 @@ use crate::addresses::Addresses;
 use crate::config::Config;
 use crate::server::{MachineAccess, ProxyAccess, WebAuthority, dashboard_hosts};
 use crate::updates::Updater;
-
-/// All backends of a server.
-#[derive(Clone)]
-pub struct Backends {
-    pub containers: Arc<dyn Containers>,
-    pub probes: Arc<dyn Probes>,
-    pub networks: Arc<dyn Networks>,
-    pub images: Arc<dyn Images>,
-    pub events: Arc<dyn Events>,
-    pub proxy: Arc<dyn Proxy>,
-    pub names: Arc<dyn Names>,
-    pub volumes: Arc<dyn Volumes>,
-    pub snapshots: Arc<dyn Snapshots>,
-    pub folders: Arc<dyn Folders>,
-    pub shares: Arc<dyn Shares>,
-    pub accounts: Arc<dyn Accounts>,
-    pub host: Arc<dyn Host>,
-    /// `None` if an agent configures the machine.
-    pub host_config: Option<Arc<dyn HostConfig>>,
-    /// `None` if an agent guards the machine.
-    pub perimeter: Option<Arc<dyn Perimeter>>,
-    pub file_systems: Arc<dyn FileSystems>,
-}
-
-impl From<Machine> for Backends {
-    fn from(machine: Machine) -> Self {
-        Self {
-            containers: Arc::new(machine.clone()),
-            probes: Arc::new(machine.clone()),
-            networks: Arc::new(machine.clone()),
-            images: Arc::new(machine.clone()),
-            events: Arc::new(machine.clone()),
-            proxy: Arc::new(machine.clone()),
-            names: Arc::new(machine.clone()),
-            volumes: Arc::new(machine.clone()),
-            snapshots: Arc::new(machine.clone()),
-            folders: Arc::new(machine.clone()),
-            shares: Arc::new(machine.clone()),
-            accounts: Arc::new(machine.clone()),
-            host: Arc::new(machine.clone()),
-            host_config: Some(Arc::new(machine.clone())),
-            perimeter: Some(Arc::new(machine.clone())),
-            file_systems: Arc::new(machine),
-        }
-    }
-}
-
-impl Backends {
-    /// Makes the calls that need a declaration wait until the agent has it.
-    fn wait_for(&mut self, mirror: &Mirror) {
-        self.containers = mirror.barrier(self.containers.clone());
-        self.networks = mirror.barrier(self.networks.clone());
-        self.images = mirror.barrier(self.images.clone());
-        self.volumes = mirror.barrier(self.volumes.clone());
-        self.snapshots = mirror.barrier(self.snapshots.clone());
-        self.accounts = mirror.barrier(self.accounts.clone());
-        self.host = mirror.barrier(self.host.clone());
-    }
-}
 
 /// The running controllers.
 pub struct Controllers {
@@ -147,7 +81,7 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
     if config.fake {
         let machine = Machine::new(clock.clone());
         machine.persist_to(config.data_dir.join("fake.json")).context("loading the fake machine")?;
-        return Ok(machine.into());
+        return Ok(Backends::of(machine));
     }
     let docker = hearth_docker::Docker::connect(&config.docker)?;
     let socket = proxy_folder(config).join(bundle::SOCKET_NAME);
@@ -174,17 +108,18 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         proxy: Arc::new(PortConflicts(Arc::new(caddy), host.clone())),
         names: Arc::new(hearth_avahi::Avahi::new(None)),
         volumes: volumes.clone(),
+        instance_files: volumes.clone(),
         snapshots: volumes,
         folders: Arc::new(hearth_linux::LinuxFolders::new(config.data_dir.clone(), folder_mounts(config))),
         accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir)),
         shares: Arc::new(hearth_linux::Samba),
         host,
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
-        host_config: Some(Arc::new(hearth_linux::LinuxHostConfig)),
-        perimeter: Some(Arc::new(hearth_linux::LinuxPerimeter::new(
+        host_config: Arc::new(hearth_linux::LinuxHostConfig),
+        perimeter: Arc::new(hearth_linux::LinuxPerimeter::new(
             &config.name_prefix,
             hearth_avahi::interface_addresses,
-        ))),
+        )),
     })
 }
 
@@ -195,29 +130,19 @@ fn backends_of_agent(
     docker: hearth_docker::Docker,
     caddy: hearth_caddy::Caddy,
 ) -> Backends {
-    let agent = Arc::new(client.clone());
-    let folders = Arc::new(RemoteFolders { client: client.clone(), mounts: folder_mounts(config) });
+    let agent = Remote::new(client.clone(), folder_mounts(config));
+    let host = Arc::new(agent.clone());
     let docker = Arc::new(docker.with_host_routes(Arc::new(move || {
         let client = client.clone();
         Box::pin(async move { client.interface_ranges().await })
     })));
     Backends {
         containers: docker.clone(),
-        probes: agent.clone(),
         networks: docker.clone(),
         images: docker.clone(),
         events: docker,
-        proxy: Arc::new(PortConflicts(Arc::new(caddy.with_host(agent.clone())), agent.clone())),
-        names: agent.clone(),
-        volumes: agent.clone(),
-        snapshots: agent.clone(),
-        folders,
-        accounts: agent.clone(),
-        shares: agent.clone(),
-        host: agent.clone(),
-        file_systems: agent,
-        host_config: None,
-        perimeter: None,
+        proxy: Arc::new(PortConflicts(Arc::new(caddy.with_host(host.clone())), host)),
+        ..Backends::of(agent)
     }
 }
 
@@ -281,7 +206,9 @@ pub async fn start_controllers(
 ) -> anyhow::Result<Controllers> {
     let agent = config.agent.as_ref().map(Client::new);
     let mirror = agent.map(|agent| Mirror::new(store.clone(), agent));
-    mirror.iter().for_each(|mirror| backends.wait_for(mirror));
+    if let Some(mirror) = &mirror {
+        backends = backends.with_layer(mirror.clone());
+    }
     let findings = Findings::default();
     let mut engine = build_engine(store, &backends, config, findings.clone());
     engine.add(CatalogSourceController::new(catalog));
@@ -324,44 +251,19 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
         naming.clone(),
         pool,
     ));
-    let container_backends = ContainerBackends {
-        containers: backends.containers.clone(),
-        probes: backends.probes.clone(),
-        networks: backends.networks.clone(),
-        images: backends.images.clone(),
-        volumes: backends.volumes.clone(),
-        file_systems: backends.file_systems.clone(),
-        folders: backends.folders.clone(),
-        host: backends.host.clone(),
-        events: backends.events.clone(),
-    };
-    engine.add(ContainerController::new(store.clone(), container_backends, naming));
+    engine.add(ContainerController::new(store.clone(), backends.clone(), naming));
     let routes = RouteController::new(store.clone(), backends.proxy.clone(), backends.host.clone(), pool);
     let routes = routes.with_http_port(config.edge_http_port);
     engine.add(match config.fake {
         true => routes,
         false => routes.with_dashboard(dashboard_hosts(), API_SOCKET_IN_CONTAINER),
     });
-    if config.agent.is_none() {
-        engine.add(FolderController::new(store.clone(), backends.folders.clone()));
-        engine.add(ShareController::new(
-            store.clone(),
-            backends.shares.clone(),
-            backends.folders.clone(),
-            "hearth.local".into(),
-        ));
-        engine.add(MdnsNameController::new(backends.names.clone()));
-    }
-    let apps = AppController::new(store.clone(), backends.volumes.clone(), backends.snapshots.clone());
+    let apps = AppController::new(store.clone(), backends.instance_files.clone(), backends.snapshots.clone());
     let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
     engine.add_with_slots(apps, INSTALL_SLOTS);
     engine.add(UserController::new(store.clone(), backends.accounts.clone()));
-    if let (Some(perimeter), None) = (backends.perimeter.clone(), &config.agent) {
-        let (host, names) = (backends.host.clone(), backends.names.clone());
-        engine.add(HomeNetworkController::new(store.clone(), perimeter, host, names, Vec::new()));
-    }
-    if let (Some(host_config), None) = (&backends.host_config, &config.agent) {
-        hearth_controllers::host::add_controllers(&mut engine, store, host_config);
+    if config.agent.is_none() {
+        hearth_controllers::machine::add_controllers(&mut engine, store, backends, Vec::new());
     }
     engine
 }

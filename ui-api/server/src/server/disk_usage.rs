@@ -18,6 +18,6 @@ pub(super) async fn show(Authorized(access): Authorized) -> Result<Json<DiskUsag
         Some(agent) => agent.disk_usage().await,
         None => hearth_linux::disk_usage::measure(access.store().data_dir()).await,
     };
-    let usage = describe(uses.map_err(unavailable)?, access.store(), &*machine.backends.volumes).await;
+    let usage = describe(uses.map_err(unavailable)?, access.store(), &*machine.backends.instance_files).await;
     usage.map(Json).map_err(unavailable)
 }

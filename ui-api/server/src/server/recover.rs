@@ -21,7 +21,7 @@ use crate::recover::adopt::{Adoption, system_resources};
 use crate::recover::inventory::{Inventory, qualified_name, read_inventory};
 use crate::recover::restore::has_secret;
 use crate::serve::bundle;
-use crate::serve::wiring::Backends;
+use hearth_backends::Backends;
 
 /// The backends of the machine, and the names of Hearth's resources there.
 #[derive(Clone)]

@@ -92,8 +92,8 @@ fn parse_commit(value: &Value, nth: u64, times: u64) -> Result<ScheduledFault, S
 
 fn parse_call(value: &Value, nth: u64, times: u64) -> Result<ScheduledFault, String> {
     let name = value["call"].as_str().unwrap_or_default();
-    let op = Op::ALL.iter().copied().find(|op| call_name(*op) == name).ok_or_else(|| {
-        let known: Vec<String> = Op::ALL.iter().map(|op| call_name(*op)).collect();
+    let op = Op::all().find(|op| call_name(*op) == name).ok_or_else(|| {
+        let known: Vec<String> = Op::all().map(call_name).collect();
         let similar = hearth_meta::problem::nearest(name, known.iter().map(String::as_str));
         let hint = similar.map_or_else(
             || format!("it must be one of {}", known.join(", ")),

@@ -262,7 +262,7 @@ impl<'a> Parser<'a> {
 
     /// The count of an unknown write would always be 0.
     fn check_writes(&mut self, at: &str, value: &Value) {
-        let known: Vec<&str> = Op::ALL.iter().filter_map(|op| op.write_name()).collect();
+        let known: Vec<&str> = Op::all().filter_map(super::record::recorded_write).collect();
         for write in value.as_object().into_iter().flatten().map(|(write, _)| write) {
             let is_known =
                 |name: &&str| write.strip_prefix(*name).is_some_and(|target| target.starts_with(' '));

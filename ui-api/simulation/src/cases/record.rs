@@ -66,6 +66,16 @@ impl Record {
     }
 }
 
+/// The backends whose writes case files and their records name. People keep records beside their cases, so a further
+/// backend here would fail their tests.
+const RECORDED_BACKENDS: [&str; 9] =
+    ["Containers", "Networks", "Images", "Proxy", "Shares", "Volumes", "InstanceFiles", "Snapshots", "Accounts"];
+
+/// The name of a write in case files and their records.
+pub(super) fn recorded_write(op: Op) -> Option<&'static str> {
+    op.write_name().filter(|_| RECORDED_BACKENDS.contains(&op.trait_name()))
+}
+
 impl State {
     fn record_summaries(&mut self, store: &Store) {
         let objects = store.all();
@@ -91,7 +101,7 @@ impl State {
     }
 
     fn record_write(&mut self, store: &Store, op: Op, target: &str) {
-        let Some(name) = op.write_name() else { return };
+        let Some(name) = recorded_write(op) else { return };
         let write = format!("{name} {}", readable_target(target, &self.names)).trim_end().to_owned();
         let writes = &mut self.entries.entry(written_object(store, op, target)).or_default().writes;
         // How often such writes are repeated depends on the order of operations.

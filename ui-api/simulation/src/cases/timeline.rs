@@ -67,7 +67,7 @@ impl State {
             Operation::Call(op, target) => {
                 let fault = describe(observation.fault);
                 let target = readable_target(target, &self.names);
-                if let Some(write) = op.write_name() {
+                if let Some(write) = super::record::recorded_write(*op) {
                     self.add(observation.now, &format!("> {write} {target}{fault}"));
                 } else if !fault.is_empty() {
                     self.add(

@@ -14,7 +14,7 @@ use hearth_fake::{Backend, Machine, Op};
 use serde_json::json;
 
 use super::{InvariantChecker, is_ready};
-use crate::backends::ScheduledBackends;
+use crate::backends;
 use crate::settle::key;
 use crate::{ErrorKind, Fault, Operation, Simulation};
 
@@ -281,7 +281,7 @@ fn rejects_unrequested_data_removal_even_if_slow() {
             _ => Fault::None,
         });
         let backends =
-            ScheduledBackends::backends(&simulation.machine, &simulation.scheduler, &simulation.clock);
+            backends::scheduled(&simulation.machine, &simulation.scheduler, &simulation.clock);
         let removed = simulation.spawn(async move { backends.volumes.remove(&data_dir, "marker").await });
         let error = simulation.join(removed).unwrap_err();
         assert_eq!(error.kind, ErrorKind::InvariantViolated, "{fault:?}: {error}");

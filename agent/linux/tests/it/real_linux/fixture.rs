@@ -8,7 +8,8 @@ use std::path::{Path, PathBuf};
 use async_trait::async_trait;
 use hearth_backends::contract::volumes::VolumeFixture;
 use hearth_backends::snapshots::{SnapshotId, Snapshots};
-use hearth_backends::volumes::{DataDir, MountedFile, Volumes};
+use hearth_backends::instance_files::{InstanceFiles, MountedFile};
+use hearth_backends::volumes::{DataDir, Volumes};
 use hearth_linux::LinuxVolumes;
 use tempfile::TempDir;
 
@@ -51,8 +52,12 @@ fn clear(path: &Path) {
 }
 
 #[async_trait]
-impl<V: Volumes + Snapshots> VolumeFixture for Fixture<V> {
+impl<V: Volumes + InstanceFiles + Snapshots> VolumeFixture for Fixture<V> {
     fn volumes(&self) -> &dyn Volumes {
+        &self.volumes
+    }
+
+    fn files(&self) -> &dyn InstanceFiles {
         &self.volumes
     }
 

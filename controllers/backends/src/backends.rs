@@ -1,0 +1,87 @@
+//! The list of all backends, and what follows from it: [`Backends`], [`Op::all`] and [`Request`].
+
+use std::sync::Arc;
+
+use serde::{Deserialize, Serialize};
+
+use crate::layer::{Layer, Layered};
+use crate::{BackendError, Op};
+
+/// Each entry is the module and field, the trait, and the enum of requests that `#[backend]` generates beside it.
+macro_rules! backends {
+    ($($field:ident: $backend:ident, $requests:ident;)*) => {
+        /// One backend for each capability. Clones share them.
+        #[derive(Clone)]
+        pub struct Backends {
+            $(pub $field: Arc<dyn crate::$field::$backend>,)*
+        }
+
+        impl Backends {
+            /// The backends of something that has every capability, such as the fake machine.
+            pub fn of(machine: impl $(crate::$field::$backend +)* 'static) -> Self {
+                let machine = Arc::new(machine);
+                Self { $($field: machine.clone(),)* }
+            }
+
+            /// The same backends, with every call passing through the layer.
+            pub fn with_layer(self, layer: impl Layer) -> Self {
+                let layer = Arc::new(layer);
+                Self { $($field: Arc::new(Layered { backend: self.$field, layer: layer.clone() }),)* }
+            }
+        }
+
+        impl Op {
+            pub fn all() -> impl Iterator<Item = Self> {
+                [$(<dyn crate::$field::$backend>::OPS),*].into_iter().flatten().copied()
+            }
+        }
+
+        /// A call that is marked `remote`. It may hold passwords and secrets, so it cannot be printed.
+        #[derive(Serialize, Deserialize)]
+        #[serde(untagged)]
+        pub enum Request {
+            $($backend(crate::$field::$requests),)*
+        }
+
+        $(impl From<crate::$field::$requests> for Request {
+            fn from(request: crate::$field::$requests) -> Self {
+                Self::$backend(request)
+            }
+        })*
+
+        impl Request {
+            pub fn is_write(&self) -> bool {
+                match self {
+                    $(Self::$backend(request) => request.is_write(),)*
+                }
+            }
+
+            /// Makes the call, and returns its result as JSON. The caller decides whether it is allowed.
+            pub async fn execute(self, backends: &Backends) -> Result<Vec<u8>, BackendError> {
+                match self {
+                    $(Self::$backend(request) => request.execute(&*backends.$field).await,)*
+                }
+            }
+        }
+    };
+}
+
+backends! {
+    containers: Containers, ContainersRequest;
+    networks: Networks, NetworksRequest;
+    images: Images, ImagesRequest;
+    events: Events, EventsRequest;
+    probes: Probes, ProbesRequest;
+    proxy: Proxy, ProxyRequest;
+    names: Names, NamesRequest;
+    volumes: Volumes, VolumesRequest;
+    instance_files: InstanceFiles, InstanceFilesRequest;
+    snapshots: Snapshots, SnapshotsRequest;
+    file_systems: FileSystems, FileSystemsRequest;
+    folders: Folders, FoldersRequest;
+    shares: Shares, SharesRequest;
+    accounts: Accounts, AccountsRequest;
+    host: Host, HostRequest;
+    host_config: HostConfig, HostConfigRequest;
+    perimeter: Perimeter, PerimeterRequest;
+}

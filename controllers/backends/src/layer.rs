@@ -1,0 +1,77 @@
+//! [`Layer`]: code that runs around every call of every backend.
+//!
+//! The server makes calls wait for its agent with one, and the simulation delays, fails and falsifies them with another.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use futures::future::BoxFuture;
+
+use crate::{BackendError, Op};
+
+/// A call that has not begun. It is carried out when it is awaited.
+pub type Pending<'a, T> = BoxFuture<'a, Result<T, BackendError>>;
+
+/// What a [`Layer`] learns about a call.
+pub struct Call {
+    pub op: Op,
+    /// What the call is about, such as the name of a container; empty for a call about everything.
+    pub target: String,
+    /// Whether the agent must have the server's current objects before it can allow the call.
+    pub needs_declaration: bool,
+}
+
+/// See [`Backends::with_layer`](crate::Backends::with_layer).
+#[async_trait]
+pub trait Layer: Send + Sync + 'static {
+    async fn call<'a, T: Send + 'a>(&self, call: Call, pending: Pending<'a, T>) -> Result<T, BackendError>;
+
+    /// Like [`Layer::call`], for a read whose result can be kept and replaced.
+    async fn observe<'a, T: Observation>(&self, call: Call, pending: Pending<'a, T>) -> Result<T, BackendError> {
+        self.call(call, pending).await
+    }
+}
+
+/// The result of a read, with the wrong results that a backend might give instead.
+#[diagnostic::on_unimplemented(
+    message = "`{Self}` is the result of a backend's read, but no `Observation`",
+    note = "write `impl Observation for {Self} {{}}`, or mark a method that returns a stream with `stream`"
+)]
+pub trait Observation: Clone + Send + 'static {
+    /// The result if nothing existed; `None` if there is no such result.
+    fn empty() -> Option<Self> {
+        None
+    }
+
+    /// The result with only every second item; `None` if it has no items.
+    fn partial(&self) -> Option<Self> {
+        None
+    }
+}
+
+impl<T: Clone + Send + 'static> Observation for Vec<T> {
+    fn empty() -> Option<Self> {
+        Some(Vec::new())
+    }
+
+    fn partial(&self) -> Option<Self> {
+        Some(self.iter().step_by(2).cloned().collect())
+    }
+}
+
+impl<T: Clone + Send + 'static> Observation for Option<T> {
+    fn empty() -> Option<Self> {
+        Some(None)
+    }
+}
+
+impl Observation for () {}
+impl Observation for bool {}
+impl Observation for BTreeMap<String, Vec<u8>> {}
+
+/// A backend behind a layer. It implements the backend's trait.
+pub(crate) struct Layered<B: ?Sized, L> {
+    pub(crate) backend: Arc<B>,
+    pub(crate) layer: Arc<L>,
+}

@@ -1,0 +1,120 @@
+//! [`Remote`]: the backends of a server without privileges, whose calls the agent executes.
+//!
+//! Only methods that are marked `remote` or `by_hand` reach the agent. Its own policy decides about their arguments.
+
+use std::path::PathBuf;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use serde::de::DeserializeOwned;
+use serde::{Deserialize, Serialize};
+
+use crate::archive::Archive;
+use crate::volumes::DataDir;
+use crate::{BackendError, Op, Request};
+
+pub(crate) mod by_hand;
+mod encoding;
+
+pub use encoding::Base64;
+
+/// The connection to the agent.
+#[async_trait]
+pub trait Transport: Send + Sync {
+    /// Returns the result of the call as JSON.
+    async fn send(&self, message: &Message) -> Result<Vec<u8>, BackendError>;
+
+    /// Creates a data directory from an archive of any size.
+    async fn unpack(&self, new: NewDataDir, content: Archive) -> Result<(), BackendError>;
+}
+
+/// Everything that the server can ask of the agent's backends.
+#[derive(Serialize, Deserialize)]
+#[serde(untagged)]
+pub enum Message {
+    Derived(Request),
+    ByHand(AgentRequest),
+}
+
+/// The requests that are not just the arguments of a backend's method.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub enum AgentRequest {
+    CreateDataDir(NewDataDir),
+    /// The agent asks Docker for the process and the mounts, instead of believing the server.
+    ReplacedMounts {
+        name: String,
+        id: String,
+    },
+    /// Runs the health check that the container has. The server cannot name a command.
+    HealthCheck {
+        id: String,
+    },
+    IsListening {
+        id: String,
+        port: u16,
+    },
+    Addresses,
+    InterfaceRanges,
+    /// It has no arguments: the agent measures its own data directory and nothing else.
+    DiskUsage,
+}
+
+/// The desired state of a data directory.
+#[derive(Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NewDataDir {
+    pub data_dir: DataDir,
+    pub marker: String,
+    pub owner: Option<(u32, u32)>,
+    pub mode: Option<u32>,
+}
+
+impl Message {
+    pub fn is_write(&self) -> bool {
+        match self {
+            Self::Derived(request) => request.is_write(),
+            Self::ByHand(request) => matches!(request, AgentRequest::CreateDataDir(_)),
+        }
+    }
+}
+
+/// It implements every backend trait. The default has no agent, and refuses every call.
+#[derive(Clone, Default)]
+pub struct Remote {
+    transport: Option<Arc<dyn Transport>>,
+    /// The directory in which the agent mounts folders.
+    folder_mounts: PathBuf,
+}
+
+impl Remote {
+    pub fn new(transport: impl Transport + 'static, folder_mounts: PathBuf) -> Self {
+        Self { transport: Some(Arc::new(transport)), folder_mounts }
+    }
+
+    pub(crate) async fn send<R: DeserializeOwned>(&self, request: impl Into<Request>) -> Result<R, BackendError> {
+        decode(&self.transport()?.send(&Message::Derived(request.into())).await?)
+    }
+
+    async fn send_by_hand<R: DeserializeOwned>(&self, request: AgentRequest) -> Result<R, BackendError> {
+        decode(&self.transport()?.send(&Message::ByHand(request)).await?)
+    }
+
+    fn transport(&self) -> Result<&dyn Transport, BackendError> {
+        self.transport.as_deref().ok_or_else(|| BackendError::Rejected("this process has no such backend".into()))
+    }
+}
+
+pub(crate) fn not_offered(op: Op) -> BackendError {
+    BackendError::Rejected(format!("the agent does not offer the call {op:?}"))
+}
+
+/// Encodes the result of a call.
+pub fn encode(result: &impl Serialize) -> Result<Vec<u8>, BackendError> {
+    serde_json::to_vec(result).map_err(|error| BackendError::Failed(format!("cannot encode the result: {error}")))
+}
+
+/// Decodes the result of a call. The error leaves the response out, since it may hold secrets.
+pub fn decode<R: DeserializeOwned>(json: &[u8]) -> Result<R, BackendError> {
+    serde_json::from_slice(json).map_err(|_| BackendError::Unavailable("the agent's response is invalid".into()))
+}

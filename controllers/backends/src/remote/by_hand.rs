@@ -1,0 +1,62 @@
+//! The methods of [`Remote`] that do not simply send their arguments. Each is named after its method.
+
+use futures::stream::{self, BoxStream, StreamExt};
+
+use super::{AgentRequest, NewDataDir, Remote, not_offered};
+use crate::archive::Archive;
+use crate::containers::ObservedContainer;
+use crate::folders::FolderRef;
+use crate::probes::CheckResult;
+use crate::volumes::DataDir;
+use crate::{BackendError, BackendEvent, Op};
+
+pub(crate) async fn create(
+    remote: &Remote,
+    data_dir: &DataDir,
+    marker: &str,
+    owner: Option<(u32, u32)>,
+    mode: Option<u32>,
+    content: Option<Archive>,
+) -> Result<(), BackendError> {
+    let new = NewDataDir { data_dir: data_dir.clone(), marker: marker.into(), owner, mode };
+    match content {
+        Some(content) => remote.transport()?.unpack(new, content).await,
+        None => remote.send_by_hand(AgentRequest::CreateDataDir(new)).await,
+    }
+}
+
+pub(crate) async fn replaced_mounts(
+    remote: &Remote,
+    ObservedContainer { name, id, .. }: &ObservedContainer,
+) -> Result<Vec<String>, BackendError> {
+    remote.send_by_hand(AgentRequest::ReplacedMounts { name: name.clone(), id: id.clone() }).await
+}
+
+pub(crate) async fn run_health_check(
+    remote: &Remote,
+    container: &ObservedContainer,
+) -> Result<CheckResult, BackendError> {
+    remote.send_by_hand(AgentRequest::HealthCheck { id: container.id.clone() }).await
+}
+
+pub(crate) async fn is_listening(
+    remote: &Remote,
+    container: &ObservedContainer,
+    port: u16,
+) -> Result<bool, BackendError> {
+    remote.send_by_hand(AgentRequest::IsListening { id: container.id.clone(), port }).await
+}
+
+pub(crate) fn mount_path(remote: &Remote, folder: &FolderRef, subfolder: &str) -> String {
+    remote.folder_mounts.join(folder.mount_name(subfolder)).display().to_string()
+}
+
+/// Only the agent's controller follows the changes of names.
+pub(crate) fn changes(_: &Remote) -> BoxStream<'static, ()> {
+    stream::pending().boxed()
+}
+
+/// Docker's events come through the gate.
+pub(crate) fn subscribe(_: &Remote) -> BoxStream<'static, Result<BackendEvent, BackendError>> {
+    stream::iter([Err(not_offered(Op::Subscribe))]).boxed()
+}
