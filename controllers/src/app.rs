@@ -19,6 +19,7 @@ use hearth_engine::controller::{
     StepError, Trigger, Unavailable, Watch, Watches,
 };
 use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::registry::app_parts;
 use hearth_kinds::{App, AppStatus};
 use hearth_meta::labels;
 
@@ -98,16 +99,17 @@ impl AppController {
 #[async_trait]
 impl Controller for AppController {
     type Kind = App;
+    type Subject = Desired<App>;
     type Observed = AppObservation;
     type Step = AppStep;
 
     const NAME: &'static str = "app";
 
     fn watches(&self) -> Watches {
-        let kinds = ["Image", "Container", "Network", "Volume", "Route", "MdnsName", "Revision", "Snapshot"];
-        let related = kinds.map(|kind| Watch::new(kind, apps_of_child).if_changed(is_relevant_change));
-        let granted = Watch::new("App", apps_that_may_call).if_changed(has_new_host);
-        Watches { owned: Vec::new(), related: related.into_iter().chain([granted]).collect() }
+        let related = app_parts()
+            .map(|(kind, _)| Watch::new(kind.name(), apps_of_child).if_changed(is_relevant_change));
+        let granted = Watch::of::<App>(apps_that_may_call).if_changed(has_new_host);
+        Watches { owned: Vec::new(), related: related.chain([granted]).collect() }
     }
 
     fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
@@ -119,13 +121,8 @@ impl Controller for AppController {
         Ok(Vec::new())
     }
 
-    async fn observe(&self, desired: &[Desired<App>]) -> Result<AppObservation, Unavailable> {
-        match desired.first() {
-            Some(desired) => {
-                self.observe_app(desired).await.inspect_err(|_| self.notes.forget(desired.uid()))
-            }
-            None => Err(Unavailable("no App to observe".into())),
-        }
+    async fn observe(&self, desired: &Desired<App>) -> Result<AppObservation, Unavailable> {
+        self.observe_app(desired).await.inspect_err(|_| self.notes.forget(desired.uid()))
     }
 
     fn desired_hash(&self, desired: &Desired<App>, observed: &AppObservation) -> Option<String> {
@@ -136,24 +133,16 @@ impl Controller for AppController {
         plan::compare(desired, observed)
     }
 
-    fn plan(&self, desired: &[Desired<App>], observed: &AppObservation) -> Plan<AppStep> {
-        desired.first().map_or_else(Plan::nothing, |desired| plan::plan(desired, observed))
+    fn plan(&self, desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> {
+        plan::plan(desired, observed)
     }
 
     fn preview(&self, desired: &Desired<App>, observed: &AppObservation) -> Vec<AppStep> {
         plan::preview(desired, observed)
     }
 
-    async fn act(
-        &self,
-        step: &AppStep,
-        desired: &[Desired<App>],
-        _cx: &StepContext,
-    ) -> Result<(), StepError> {
-        match desired.first() {
-            Some(desired) => self.execute(step, desired).await,
-            None => Ok(()),
-        }
+    async fn act(&self, step: &AppStep, desired: &Desired<App>, _cx: &StepContext) -> Result<(), StepError> {
+        self.execute(step, desired).await
     }
 
     fn status(
@@ -186,7 +175,7 @@ fn apps_that_may_call(app: &Object, store: &Store) -> Vec<Key> {
         let granted = &caller.spec()["permissions"]["apps"];
         granted.as_array().is_some_and(|granted| granted.iter().any(|name| name == app.name()))
     };
-    let callers = store.list(&Query::of("App")).items;
+    let callers = store.list(&Query::of::<App>()).items;
     callers.iter().filter(|caller| may_call(caller)).map(|caller| caller.key()).collect()
 }
 

@@ -72,6 +72,7 @@ impl CatalogSourceController {
 #[async_trait]
 impl Controller for CatalogSourceController {
     type Kind = CatalogSource;
+    type Subject = Desired<CatalogSource>;
     type Observed = Option<CopySummary>;
     type Step = CatalogSourceStep;
 
@@ -82,8 +83,8 @@ impl Controller for CatalogSourceController {
         Ok(Vec::new())
     }
 
-    async fn observe(&self, desired: &[Desired<CatalogSource>]) -> Result<Self::Observed, Unavailable> {
-        self.copies.find(desired[0].uid()).await.map_err(unavailable)
+    async fn observe(&self, desired: &Desired<CatalogSource>) -> Result<Self::Observed, Unavailable> {
+        self.copies.find(desired.uid()).await.map_err(unavailable)
     }
 
     fn desired_hash(&self, desired: &Desired<CatalogSource>, _: &Self::Observed) -> Option<String> {
@@ -95,8 +96,7 @@ impl Controller for CatalogSourceController {
         observed.as_ref().map_or(Comparison::Absent, |_| Comparison::Owned(Vec::new()))
     }
 
-    fn plan(&self, desired: &[Desired<CatalogSource>], observed: &Self::Observed) -> Plan<Self::Step> {
-        let desired = &desired[0];
+    fn plan(&self, desired: &Desired<CatalogSource>, observed: &Self::Observed) -> Plan<Self::Step> {
         match observed {
             Some(_) if desired.deleting => Plan::steps(vec![CatalogSourceStep::Remove]),
             None if desired.deleting => Plan::nothing(),
@@ -108,17 +108,16 @@ impl Controller for CatalogSourceController {
     async fn act(
         &self,
         step: &Self::Step,
-        desired: &[Desired<CatalogSource>],
+        desired: &Desired<CatalogSource>,
         cx: &StepContext,
     ) -> Result<(), StepError> {
-        let source = &desired[0];
         match step.clone() {
             CatalogSourceStep::Refresh { desired_hash } => {
                 let stamp = CopyStamp { desired_hash, synced_at: Time(cx.store.clock().now()) };
-                let refreshed = self.copies.refresh(source.uid(), &source.object.spec, stamp).await;
+                let refreshed = self.copies.refresh(desired.uid(), &desired.object.spec, stamp).await;
                 refreshed.map_err(|message| StepError::new(Reason::StepFailed, message))
             }
-            CatalogSourceStep::Remove => self.copies.remove(source.uid()).await.map_err(step_error),
+            CatalogSourceStep::Remove => self.copies.remove(desired.uid()).await.map_err(step_error),
         }
     }
 

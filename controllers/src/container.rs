@@ -76,6 +76,7 @@ impl ContainerController {
 #[async_trait]
 impl Controller for ContainerController {
     type Kind = Container;
+    type Subject = Desired<Container>;
     type Observed = ContainerObservation;
     type Step = ContainerStep;
 
@@ -113,6 +114,7 @@ impl Controller for ContainerController {
             store_version: store_version(&container.labels),
             name: container.name,
             fingerprint: format!("{} {}", container.id, container.state),
+            keep_until: None,
         });
         let mut resources: Vec<ExternalResource> = resources.collect();
         for resource in &mut resources {
@@ -121,11 +123,8 @@ impl Controller for ContainerController {
         Ok(resources)
     }
 
-    async fn observe(&self, desired: &[Desired<Container>]) -> Result<ContainerObservation, Unavailable> {
-        match desired.first() {
-            Some(desired) => self.observe_container(desired).await,
-            None => Err(Unavailable("no Container to observe".into())),
-        }
+    async fn observe(&self, desired: &Desired<Container>) -> Result<ContainerObservation, Unavailable> {
+        self.observe_container(desired).await
     }
 
     fn desired_hash(&self, desired: &Desired<Container>, observed: &ContainerObservation) -> Option<String> {
@@ -144,8 +143,7 @@ impl Controller for ContainerController {
         accept_change::accept_change(spec, difference)
     }
 
-    fn plan(&self, desired: &[Desired<Container>], observed: &ContainerObservation) -> Plan<ContainerStep> {
-        let Some(desired) = desired.first() else { return Plan::nothing() };
+    fn plan(&self, desired: &Desired<Container>, observed: &ContainerObservation) -> Plan<ContainerStep> {
         let Plan { steps, wait, blocked, holds_slot } = plan::plan(desired, observed);
         Plan { steps: ContainerStep::for_container(desired, steps), wait, blocked, holds_slot }
     }
@@ -157,13 +155,10 @@ impl Controller for ContainerController {
     async fn act(
         &self,
         step: &ContainerStep,
-        desired: &[Desired<Container>],
+        desired: &Desired<Container>,
         _cx: &StepContext,
     ) -> Result<(), StepError> {
-        match desired.first() {
-            Some(desired) => self.execute(&step.action, desired).await,
-            None => Ok(()),
-        }
+        self.execute(&step.action, desired).await
     }
 
     fn status(

@@ -18,7 +18,7 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::folder::{STANDARD_FOLDERS, split_reference};
-use hearth_kinds::{Folder, FolderStatus, HOUSEHOLD};
+use hearth_kinds::{Container, Folder, FolderStatus, HOUSEHOLD, Share};
 use hearth_meta::{Reason, Summary, labels};
 
 use crate::errors::{step_error, unavailable};
@@ -49,7 +49,7 @@ impl FolderController {
 
     async fn observe_folder(&self, folder: &Folder) -> Result<FolderObservation, Unavailable> {
         let (mut subfolders, mut used_by) = (BTreeSet::new(), BTreeSet::new());
-        for container in self.store.list(&Query::of("Container")).items {
+        for container in self.store.list(&Query::of::<Container>()).items {
             let namespace = container.metadata.namespace.as_deref().unwrap_or_default();
             for (name, subfolder) in used_folders(&container) {
                 if find_folder(&self.store, namespace, name).is_some_and(|used| used.uid() == folder.uid()) {
@@ -61,7 +61,7 @@ impl FolderController {
                 }
             }
         }
-        let shares = Query { namespace: folder.metadata.namespace.clone(), ..Query::of("Share") };
+        let shares = Query { namespace: folder.metadata.namespace.clone(), ..Query::of::<Share>() };
         for share in self.store.list(&shares).items {
             for (_, subfolder) in used_folders(&share).filter(|(name, _)| *name == folder.name()) {
                 subfolders.insert(subfolder.to_owned());
@@ -81,7 +81,7 @@ pub fn used_folders(object: &Object) -> impl Iterator<Item = (&str, &str)> {
 
 /// A Folder in this namespace takes precedence over one in `household`.
 pub fn find_folder(store: &Store, namespace: &str, name: &str) -> Option<Arc<Object>> {
-    [namespace, HOUSEHOLD].iter().find_map(|namespace| store.get(&Key::new("Folder", *namespace, name)))
+    [namespace, HOUSEHOLD].iter().find_map(|namespace| store.get(&Key::of::<Folder>(*namespace, name)))
 }
 
 pub(crate) fn folder_ref(folder: &Folder) -> FolderRef {
@@ -92,15 +92,16 @@ pub(crate) fn folder_ref(folder: &Folder) -> FolderRef {
 #[async_trait]
 impl Controller for FolderController {
     type Kind = Folder;
+    type Subject = Desired<Folder>;
     type Observed = FolderObservation;
     type Step = FolderStep;
 
     const NAME: &'static str = "folder";
 
     fn watches(&self) -> Watches {
-        let containers = Watch::new("Container", |container, _| {
+        let containers = Watch::of::<Container>(|container, _| {
             let namespaces = [container.metadata.namespace.as_deref().unwrap_or_default(), HOUSEHOLD];
-            let keys = |(name, _)| namespaces.map(|namespace| Key::new("Folder", namespace, name));
+            let keys = |(name, _)| namespaces.map(|namespace| Key::of::<Folder>(namespace, name));
             used_folders(container).flat_map(keys).collect()
         });
         // A container may notice first that a directory is missing or back.
@@ -112,7 +113,7 @@ impl Controller for FolderController {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let mut resources = Vec::new();
-        for folder in self.typed.list::<Folder>(&self.store, &Query::of("Folder"))? {
+        for folder in self.typed.list::<Folder>(&self.store, &Query::of::<Folder>())? {
             // One unreadable disk does not make the others unavailable.
             let observed = self.observe_folder(&folder).await.map(|observed| observed.folder);
             resources.push(ExternalResource {
@@ -122,13 +123,13 @@ impl Controller for FolderController {
                 // Without a lineage it is never an orphan.
                 lineage: String::new(),
                 store_version: 0,
+                keep_until: None,
             });
         }
         Ok(resources)
     }
 
-    async fn observe(&self, desired: &[Desired<Folder>]) -> Result<FolderObservation, Unavailable> {
-        let desired = desired.first().ok_or_else(|| Unavailable("no Folder to observe".into()))?;
+    async fn observe(&self, desired: &Desired<Folder>) -> Result<FolderObservation, Unavailable> {
         self.observe_folder(&desired.object).await
     }
 
@@ -141,17 +142,17 @@ impl Controller for FolderController {
         if is_absent { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
     }
 
-    fn plan(&self, desired: &[Desired<Folder>], observed: &FolderObservation) -> Plan<FolderStep> {
-        desired.first().map_or_else(Plan::nothing, |desired| plan::plan(desired, &observed.folder))
+    fn plan(&self, desired: &Desired<Folder>, observed: &FolderObservation) -> Plan<FolderStep> {
+        plan::plan(desired, &observed.folder)
     }
 
     async fn act(
         &self,
         step: &FolderStep,
-        desired: &[Desired<Folder>],
+        desired: &Desired<Folder>,
         _cx: &StepContext,
     ) -> Result<(), StepError> {
-        let Some(folder) = desired.first().map(|desired| folder_ref(&desired.object)) else { return Ok(()) };
+        let folder = folder_ref(&desired.object);
         match step {
             FolderStep::Create(_) => self.folders.create(&folder, &first_subfolders(&folder.name)).await,
             FolderStep::HandOver(_) => self.folders.hand_over(&folder).await,

@@ -22,7 +22,7 @@ use hearth_engine::store::EventKind;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::home_network::{NAME, Reach, VISITOR_REFUSED};
 use hearth_kinds::permissions::{HostPort, Protocol};
-use hearth_kinds::{Container, HomeNetwork, HomeNetworkSpec, HomeNetworkStatus, Power};
+use hearth_kinds::{Container, HomeNetwork, HomeNetworkSpec, HomeNetworkStatus, Power, Share};
 use hearth_meta::{Reason, Summary};
 
 use crate::errors::{step_error, unavailable};
@@ -35,7 +35,7 @@ const SAMBA_PORTS: [(u16, Protocol); 4] =
     [(445, Protocol::Tcp), (139, Protocol::Tcp), (137, Protocol::Udp), (138, Protocol::Udp)];
 
 pub fn key() -> Key {
-    Key::new("HomeNetwork", "", NAME)
+    Key::of::<HomeNetwork>("", NAME)
 }
 
 /// The stored HomeNetwork. Without one, the defaults apply, so Hearth answers only at home.
@@ -82,7 +82,7 @@ impl HomeNetworkController {
         let mut ports = self.granted_ports().await?;
         if spec.reach == Reach::Home {
             // A server without Shares leaves Samba alone.
-            let has_shares = !self.store.list(&Query::of("Share")).items.is_empty();
+            let has_shares = !self.store.list(&Query::of::<Share>()).items.is_empty();
             let own = self.server_ports.iter().map(|port| (*port, Protocol::Tcp));
             let own = own.chain(SAMBA_PORTS.into_iter().filter(|_| has_shares));
             ports.extend(own.map(|(port, protocol)| HostPort { port, protocol }));
@@ -94,7 +94,8 @@ impl HomeNetworkController {
 
     async fn granted_ports(&self) -> Result<BTreeSet<HostPort>, Unavailable> {
         let mut ports = BTreeSet::new();
-        for object in self.store.list(&Query::of("Container")).items.iter().filter(|it| has_home_ports(it)) {
+        for object in self.store.list(&Query::of::<Container>()).items.iter().filter(|it| has_home_ports(it))
+        {
             let container: Container = object.typed().map_err(Unavailable)?;
             let may_be_taken = container.spec.power == Power::Stopped
                 || object.status()["state"] != "running"
@@ -111,7 +112,7 @@ impl HomeNetworkController {
 
     async fn has_other_program(&self, HostPort { port, protocol }: HostPort) -> bool {
         let program = self.host.find_program(port, protocol).await.unwrap_or_default();
-program.is_some_and(|program| !program.starts_with("docker"))
+        program.is_some_and(|program| !program.starts_with("docker"))
     }
 }
 
@@ -122,6 +123,7 @@ fn has_home_ports(container: &Object) -> bool {
 #[async_trait]
 impl Controller for HomeNetworkController {
     type Kind = HomeNetwork;
+    type Subject = Desired<HomeNetwork>;
     type Observed = HomeObservation;
     type Step = WriteFilter;
 
@@ -129,12 +131,12 @@ impl Controller for HomeNetworkController {
 
     fn watches(&self) -> Watches {
         let home = |_: &Object, store: &Store| Vec::from_iter(store.get(&key()).map(|home| home.key()));
-        let containers = Watch::new("Container", home).if_changed(|old, new| {
+        let containers = Watch::of::<Container>(home).if_changed(|old, new| {
             (has_home_ports(old) || has_home_ports(new))
                 && (old.spec() != new.spec()
                     || ["reason", "state"].iter().any(|field| old.status()[field] != new.status()[field]))
         });
-        let shares = Watch::new("Share", home).if_changed(|_, _| false);
+        let shares = Watch::of::<Share>(home).if_changed(|_, _| false);
         Watches { owned: Vec::new(), related: vec![containers, shares] }
     }
 
@@ -153,11 +155,11 @@ impl Controller for HomeNetworkController {
             name: NAME.into(),
             fingerprint: format!("{observed:?}"),
             store_version: 0,
+            keep_until: None,
         }])
     }
 
-    async fn observe(&self, desired: &[Desired<HomeNetwork>]) -> Result<HomeObservation, Unavailable> {
-        let desired = desired.first().ok_or_else(|| Unavailable("no HomeNetwork to observe".into()))?;
+    async fn observe(&self, desired: &Desired<HomeNetwork>) -> Result<HomeObservation, Unavailable> {
         self.read(&desired.object.spec).await
     }
 
@@ -166,10 +168,10 @@ impl Controller for HomeNetworkController {
         if desired.deleting { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
     }
 
-    fn plan(&self, desired: &[Desired<HomeNetwork>], observed: &HomeObservation) -> Plan<WriteFilter> {
+    fn plan(&self, desired: &Desired<HomeNetwork>, observed: &HomeObservation) -> Plan<WriteFilter> {
         match &observed.state {
             // Deleting the setting opens nothing: the rules stay for the default that replaces it.
-            _ if desired.iter().any(|desired| desired.deleting) => Plan::nothing(),
+            _ if desired.deleting => Plan::nothing(),
             Ok(state) if state.is_in_effect => Plan::nothing(),
             Ok(_) => Plan::steps(vec![WriteFilter(observed.filter.clone())]),
             Err(error) => Plan::blocked(
@@ -184,7 +186,7 @@ impl Controller for HomeNetworkController {
     async fn act(
         &self,
         step: &WriteFilter,
-        _: &[Desired<HomeNetwork>],
+        _: &Desired<HomeNetwork>,
         _: &StepContext,
     ) -> Result<(), StepError> {
         self.perimeter.write_filter(&step.0).await.map_err(step_error)

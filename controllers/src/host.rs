@@ -79,6 +79,7 @@ impl<K> HostController<K> {
 #[async_trait]
 impl<K: HostKind> Controller for HostController<K> {
     type Kind = K;
+    type Subject = Desired<K>;
     /// `None` for a deletion that leaves the machine alone, and so also works without systemd or dpkg.
     type Observed = Option<K::Observed>;
     type Step = HostStep;
@@ -89,7 +90,7 @@ impl<K: HostKind> Controller for HostController<K> {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let mut resources = Vec::new();
-        for object in self.typed.list::<K>(&self.store, &Query::of(&K::kind(&())))? {
+        for object in self.typed.list::<K>(&self.store, &Query::of_kind(&K::kind(&())))? {
             let fingerprint = match object.observe(&*self.config).await {
                 // Always new: the same edit may have been repaired and made again since the last listing.
                 Ok(observed) if object.diff(&observed) != Comparison::Owned(Vec::new()) => {
@@ -104,30 +105,28 @@ impl<K: HostKind> Controller for HostController<K> {
                 fingerprint,
                 lineage: String::new(),
                 store_version: 0,
+                keep_until: None,
             });
         }
         Ok(resources)
     }
 
-    async fn observe(&self, desired: &[Desired<K>]) -> Result<Self::Observed, Unavailable> {
-        match desired.first().filter(|desired| K::IS_OWNER || !desired.deleting) {
-            Some(desired) => desired.object.observe(&*self.config).await.map(Some).map_err(unavailable),
-            None => Ok(None),
+    async fn observe(&self, desired: &Desired<K>) -> Result<Self::Observed, Unavailable> {
+        if desired.deleting && !K::IS_OWNER {
+            return Ok(None);
         }
+        desired.object.observe(&*self.config).await.map(Some).map_err(unavailable)
     }
 
     fn diff(&self, desired: &Desired<K>, observed: &Self::Observed) -> Comparison {
         observed.as_ref().map_or(Comparison::Absent, |observed| desired.object.diff(observed))
     }
 
-    fn plan(&self, desired: &[Desired<K>], observed: &Self::Observed) -> Plan<HostStep> {
-        desired
-            .first()
-            .zip(observed.as_ref())
-            .map_or_else(Plan::nothing, |(desired, observed)| K::plan(desired, observed))
+    fn plan(&self, desired: &Desired<K>, observed: &Self::Observed) -> Plan<HostStep> {
+        observed.as_ref().map_or_else(Plan::nothing, |observed| K::plan(desired, observed))
     }
 
-    async fn act(&self, step: &HostStep, _: &[Desired<K>], _: &StepContext) -> Result<(), StepError> {
+    async fn act(&self, step: &HostStep, _: &Desired<K>, _: &StepContext) -> Result<(), StepError> {
         match step {
             HostStep::Write(file) => self.config.write_file(*file).await,
             HostStep::Remove(file) => self.config.remove_file(*file).await,

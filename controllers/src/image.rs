@@ -79,6 +79,7 @@ impl ImageController {
 #[async_trait]
 impl Controller for ImageController {
     type Kind = Image;
+    type Subject = Desired<Image>;
     type Observed = ImageObservation;
     type Step = ImageStep;
 
@@ -87,7 +88,7 @@ impl Controller for ImageController {
     const MAX_SLOW_STEPS: usize = 3;
 
     fn watches(&self) -> Watches {
-        let containers = Watch::new("Container", images_of_container).if_changed(|old, new| {
+        let containers = Watch::of::<Container>(images_of_container).if_changed(|old, new| {
             let has_new_status = |field: &str| old.status()[field] != new.status()[field];
             old.spec()["image"] != new.spec()["image"]
                 || has_new_status("imageId")
@@ -106,7 +107,7 @@ impl Controller for ImageController {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let mut resources = Vec::new();
-        for image in self.typed.list::<Image>(&self.store, &Query::of("Image"))? {
+        for image in self.typed.list::<Image>(&self.store, &Query::of::<Image>())? {
             let reference = &image.spec.reference;
             let observed = self.images.inspect(reference).await.map_err(unavailable)?;
             resources.push(ExternalResource {
@@ -115,16 +116,16 @@ impl Controller for ImageController {
                 name: reference.clone(),
                 fingerprint: observed.map(|observed| observed.id).unwrap_or_default(),
                 store_version: 0,
+                keep_until: None,
             });
         }
         Ok(resources)
     }
 
-    async fn observe(&self, desired: &[Desired<Image>]) -> Result<ImageObservation, Unavailable> {
-        let Some(desired) = desired.first() else { return Err(Unavailable("no Image to observe".into())) };
+    async fn observe(&self, desired: &Desired<Image>) -> Result<ImageObservation, Unavailable> {
         let image = self.images.inspect(&desired.object.spec.reference).await.map_err(unavailable)?;
-        let images = self.typed.list::<Image>(&self.store, &Query::of("Image"))?;
-        let containers = self.typed.list::<Container>(&self.store, &Query::of("Container"))?;
+        let images = self.typed.list::<Image>(&self.store, &Query::of::<Image>())?;
+        let containers = self.typed.list::<Container>(&self.store, &Query::of::<Container>())?;
         let mut superseded = refresh::find_superseded(&*self.images, desired, &containers).await?;
         if !superseded.is_empty() {
             let kept = retention::kept_digests(&self.store, &self.typed)?;
@@ -138,28 +139,25 @@ impl Controller for ImageController {
         if observed.image.is_some() && is_owned { Comparison::Owned(Vec::new()) } else { Comparison::Absent }
     }
 
-    fn plan(&self, desired: &[Desired<Image>], observed: &ImageObservation) -> Plan<ImageStep> {
-        desired.first().map_or_else(Plan::nothing, |desired| plan(desired, observed))
+    fn plan(&self, desired: &Desired<Image>, observed: &ImageObservation) -> Plan<ImageStep> {
+        plan(desired, observed)
     }
 
     async fn act(
         &self,
         step: &ImageStep,
-        desired: &[Desired<Image>],
+        desired: &Desired<Image>,
         cx: &StepContext,
     ) -> Result<(), StepError> {
         match step {
-            ImageStep::PullAgain { request, .. } => match desired.first() {
-                Some(desired) => refresh::pull_again(&*self.images, desired, request, cx).await,
-                None => Ok(()),
-            },
+            ImageStep::PullAgain { request, .. } => {
+                refresh::pull_again(&*self.images, desired, request, cx).await
+            }
             ImageStep::AbandonPull { reference, request } => {
-                let Some(desired) = desired.first() else { return Ok(()) };
                 let error = format!("{reference}: the download made no progress");
                 refresh::record_result(desired, request, Some(error), cx).await
             }
             ImageStep::Pull { reference } => {
-                let Some(desired) = desired.first() else { return Ok(()) };
                 let pulled = pull(&*self.images, &desired.object, cx).await;
                 pulled
                     .map_err(|error| StepError::new(Reason::ImagePullFailed, format!("{reference}: {error}")))
@@ -350,7 +348,7 @@ fn pull_progress(progress: PullProgress) -> Progress {
 /// The Image that a Container refers to, and the Images that wait for its replacement before they are
 /// deleted. Compares stored JSON, because this runs for every change of a Container.
 fn images_of_container(container: &Object, store: &Store) -> Vec<Key> {
-    let referenced = container.spec()["image"]["ref"].as_str().map(|name| Key::new("Image", "", name));
+    let referenced = container.spec()["image"]["ref"].as_str().map(|name| Key::of::<Image>("", name));
     let image_id = &container.status()["imageId"];
     let owner_uid = |object: &Object| object.metadata.labels.as_ref()?.get(OWNER_UID).cloned();
     let owner = owner_uid(container);
@@ -358,7 +356,7 @@ fn images_of_container(container: &Object, store: &Store) -> Vec<Key> {
         let is_current_image = image_id.is_string() && image.status()["imageId"] == *image_id;
         image.is_terminating() && (is_current_image || owner.is_some() && owner_uid(image) == owner)
     };
-    let images = store.list(&Query::of("Image")).items;
+    let images = store.list(&Query::of::<Image>()).items;
     referenced.into_iter().chain(images.iter().filter(may_wait).map(|image| image.key())).collect()
 }
 

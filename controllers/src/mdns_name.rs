@@ -43,11 +43,11 @@ impl MdnsNameController {
 #[async_trait]
 impl Controller for MdnsNameController {
     type Kind = MdnsName;
+    type Subject = [Desired<MdnsName>];
     type Observed = ObservedNames;
     type Step = MdnsNameStep;
 
     const NAME: &'static str = "mdnsname";
-    const IS_SET: bool = true;
 
     fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
         Some(self.names.changes().map(|()| Trigger::All).boxed())

@@ -107,7 +107,7 @@ impl NetworkController {
         let mut used = self.networks.used_ranges().await.map_err(unavailable)?;
         let own_name = RangeUser::Network(self.backend_name(desired));
         used.retain(|used| used.user != own_name);
-        let assigned = self.store.list(&Query::of("Network")).items;
+        let assigned = self.store.list(&Query::of::<Network>()).items;
         let assigned = assigned.iter().filter_map(|network| network.spec()["subnet"].as_str());
         Ok(subnet_change(old, self.pool, &assigned.collect(), &used))
     }
@@ -144,7 +144,7 @@ impl NetworkController {
             }
             Ok(edited)
         };
-        let key = Key::new("Network", desired.namespace(), desired.name());
+        let key = Key::of::<Network>(desired.namespace(), desired.name());
         let written = self.store.update(&key, &WriteOptions::controller("network"), edit).await;
         written.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
     }
@@ -153,6 +153,7 @@ impl NetworkController {
 #[async_trait]
 impl Controller for NetworkController {
     type Kind = Network;
+    type Subject = Desired<Network>;
     type Observed = NetworkObservation;
     type Step = NetworkStep;
 
@@ -177,12 +178,12 @@ impl Controller for NetworkController {
             store_version: store_version(&network.labels),
             fingerprint: network.id,
             name: network.name,
+            keep_until: None,
         });
         Ok(resources.collect())
     }
 
-    async fn observe(&self, desired: &[Desired<Network>]) -> Result<NetworkObservation, Unavailable> {
-        let Some(desired) = desired.first() else { return Err(Unavailable("no Network to observe".into())) };
+    async fn observe(&self, desired: &Desired<Network>) -> Result<NetworkObservation, Unavailable> {
         let network = self.networks.inspect(&self.backend_name(desired)).await.map_err(unavailable)?;
         let ownership = network
             .as_ref()
@@ -207,17 +208,16 @@ impl Controller for NetworkController {
         }
     }
 
-    fn plan(&self, desired: &[Desired<Network>], observed: &NetworkObservation) -> Plan<NetworkStep> {
-        desired.first().map_or_else(Plan::nothing, |desired| plan(desired, observed))
+    fn plan(&self, desired: &Desired<Network>, observed: &NetworkObservation) -> Plan<NetworkStep> {
+        plan(desired, observed)
     }
 
     async fn act(
         &self,
         step: &NetworkStep,
-        desired: &[Desired<Network>],
+        desired: &Desired<Network>,
         _cx: &StepContext,
     ) -> Result<(), StepError> {
-        let Some(desired) = desired.first() else { return Ok(()) };
         let name = self.backend_name(desired);
         match step {
             NetworkStep::Create { .. } => {

@@ -27,7 +27,7 @@ use hearth_engine::controller::{
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::network::{Pool, Subnet};
 use hearth_kinds::route::{RouteMode, Upstream};
-use hearth_kinds::{Container, HomeNetwork, Network, Route, RouteStatus, SYSTEM};
+use hearth_kinds::{App, Container, HomeNetwork, Network, Route, RouteStatus, SYSTEM};
 use hearth_meta::{FieldDiff, ObjectRef, Reason, Time};
 
 use crate::errors::{step_error, unavailable};
@@ -149,11 +149,11 @@ fn proxy_route(desired: &Desired<Route>, observed: &RouteObservation) -> ProxyRo
 #[async_trait]
 impl Controller for RouteController {
     type Kind = Route;
+    type Subject = [Desired<Route>];
     type Observed = RouteObservation;
     type Step = RouteStep;
 
     const NAME: &'static str = "route";
-    const IS_SET: bool = true;
 
     fn watches(&self) -> Watches {
         let addresses = |old: &Object, new: &Object| {
@@ -162,11 +162,11 @@ impl Controller for RouteController {
                 || old.status()["addresses"] != new.status()["addresses"]
         };
         let related = vec![
-            Watch::new("Container", routes_of_container).if_changed(addresses),
-            Watch::new("Network", all_routes)
+            Watch::of::<Container>(routes_of_container).if_changed(addresses),
+            Watch::of::<Network>(all_routes)
                 .if_changed(|old, new| old.spec()["subnet"] != new.spec()["subnet"]),
-            Watch::new("HomeNetwork", all_routes),
-            Watch::new("App", all_routes).if_changed(|old, new| {
+            Watch::of::<HomeNetwork>(all_routes),
+            Watch::of::<App>(all_routes).if_changed(|old, new| {
                 app_access::has_new_host(old, new)
                     || old.spec()["permissions"]["apps"] != new.spec()["permissions"]["apps"]
             }),
@@ -176,7 +176,7 @@ impl Controller for RouteController {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let observed = self.proxy.read().await.map_err(unavailable)?;
-        let routes = self.typed.list::<Route>(&self.store, &Query::of("Route"))?;
+        let routes = self.typed.list::<Route>(&self.store, &Query::of::<Route>())?;
         let ports = routes.iter().filter_map(|route| listeners::port(route)).collect();
         // A port that becomes free and a certificate that becomes due are changes too.
         let blocked = self.find_blocked_ports(ports, &observed).await?;
@@ -193,6 +193,7 @@ impl Controller for RouteController {
             fingerprint: fingerprint.clone(),
             store_version: 0,
             uid,
+            keep_until: None,
         };
         Ok(uids.map(resource).collect())
     }
@@ -407,12 +408,12 @@ fn precedes_catch_all(observed: &ObservedProxy, id: &str) -> bool {
 
 /// Routes are written as one set, so any key triggers all of them.
 fn all_routes(_changed: &Object, _store: &Store) -> Vec<Key> {
-    vec![Key::new("Route", "", "*")]
+    vec![Key::of::<Route>("", "*")]
 }
 
 fn routes_of_container(container: &Object, store: &Store) -> Vec<Key> {
     let namespace = container.metadata.namespace.as_deref().unwrap_or_default();
-    let routes = || store.list(&Query::of("Route").in_namespace(namespace)).items;
+    let routes = || store.list(&Query::of::<Route>().in_namespace(namespace)).items;
     let is_upstream = |route: &Arc<Object>| route.spec()["upstream"]["container"] == container.name();
     if is_proxy(container) || routes().iter().any(is_upstream) {
         all_routes(container, store)

@@ -70,14 +70,14 @@ impl ShareController {
 
     /// The people who may use shares. An account that Hearth did not create is never among them.
     fn active_people(&self) -> Result<BTreeSet<String>, Unavailable> {
-        let users = self.typed.list::<User>(&self.store, &Query::of("User"))?;
+        let users = self.typed.list::<User>(&self.store, &Query::of::<User>())?;
         Ok(users.iter().filter(|user| can_use_shares(user)).map(|user| user.name().to_owned()).collect())
     }
 
     async fn check_folder(&self, desired: &Desired<Share>) -> Result<SharedDirectory, Unavailable> {
         let (name, subfolder) = split_reference(&desired.object.spec.folder);
         let unknown = |wait| Ok(SharedDirectory { wait, ..SharedDirectory::default() });
-        let Some(folder) = self.store.get(&Key::new("Folder", desired.namespace(), name)) else {
+        let Some(folder) = self.store.get(&Key::of::<Folder>(desired.namespace(), name)) else {
             let message = format!(
                 "There is no Folder {name} in {}; create it, or change spec.folder",
                 desired.namespace()
@@ -116,26 +116,27 @@ fn can_use_shares(user: &User) -> bool {
 }
 
 fn share_keys(store: &Store, is_affected: impl Fn(&Object) -> bool) -> Vec<Key> {
-    let shares = store.list(&Query::of("Share")).items;
+    let shares = store.list(&Query::of::<Share>()).items;
     shares.iter().filter(|share| is_affected(share)).map(|share| share.key()).collect()
 }
 
 #[async_trait]
 impl Controller for ShareController {
     type Kind = Share;
+    type Subject = Desired<Share>;
     type Observed = ShareObservation;
     type Step = ShareStep;
 
     const NAME: &'static str = "share";
 
     fn watches(&self) -> Watches {
-        let folders = Watch::new("Folder", |folder, store| {
+        let folders = Watch::of::<Folder>(|folder, store| {
             share_keys(store, |share| {
                 share.metadata.namespace == folder.metadata.namespace
                     && used_folders(share).any(|(name, _)| name == folder.name())
             })
         });
-        let users = Watch::new("User", |user, store| {
+        let users = Watch::of::<User>(|user, store| {
             share_keys(store, |share| {
                 let lists = ["read", "write"].into_iter().filter_map(|list| share.spec()[list].as_array());
                 lists.flatten().any(|name| name == user.name())
@@ -150,7 +151,7 @@ impl Controller for ShareController {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         // A server without Shares leaves Samba alone.
-        if self.store.list(&Query::of("Share")).items.is_empty() {
+        if self.store.list(&Query::of::<Share>()).items.is_empty() {
             return Ok(Vec::new());
         }
         let ObservedShares { samba, shares, has_time_machine, has_outdated_guest_rules, .. } =
@@ -161,12 +162,12 @@ impl Controller for ShareController {
             lineage: share.config.lineage,
             name,
             store_version: 0,
+            keep_until: None,
         });
         Ok(resources.collect())
     }
 
-    async fn observe(&self, desired: &[Desired<Share>]) -> Result<ShareObservation, Unavailable> {
-        let desired = desired.first().ok_or_else(|| Unavailable("no Share to observe".into()))?;
+    async fn observe(&self, desired: &Desired<Share>) -> Result<ShareObservation, Unavailable> {
         let machine = self.shares.read().await.map_err(unavailable)?;
         let (spec, people) = (&desired.object.spec, self.active_people()?);
         let [read, write] = [&spec.read, &spec.write].map(|names| &people & &names.iter().cloned().collect());
@@ -207,14 +208,14 @@ impl Controller for ShareController {
         diff::compare(desired, observed)
     }
 
-    fn plan(&self, desired: &[Desired<Share>], observed: &ShareObservation) -> Plan<ShareStep> {
-        desired.first().map_or_else(Plan::nothing, |desired| plan::plan(desired, observed))
+    fn plan(&self, desired: &Desired<Share>, observed: &ShareObservation) -> Plan<ShareStep> {
+        plan::plan(desired, observed)
     }
 
     async fn act(
         &self,
         step: &ShareStep,
-        _desired: &[Desired<Share>],
+        _desired: &Desired<Share>,
         _cx: &StepContext,
     ) -> Result<(), StepError> {
         match step {

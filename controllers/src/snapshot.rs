@@ -13,7 +13,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use hearth_backends::Snapshots;
 use hearth_backends::snapshots::{
-    CopyProgress, Creation, NewSnapshot, ObservedSnapshot, SnapshotId, SnapshotState,
+    CopyProgress, Creation, NewSnapshot, ObservedSnapshot, RestoreSource, SnapshotId, SnapshotState,
 };
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext, StepError,
@@ -43,7 +43,7 @@ pub struct SnapshotObservation {
     state: Option<SnapshotState>,
     /// Whether an update or rollback of the App is running, or a rollback is requested.
     is_app_updating: bool,
-    /// Whether it is for the data that this update or rollback began with.
+    /// Whether this Snapshot is to hold the data as it was when that update or rollback began.
     is_starting_point: bool,
     /// The App whose running update uses it, and the Snapshots that are about to restore it.
     needed_by: Vec<ObjectRef>,
@@ -56,15 +56,15 @@ impl SnapshotController {
 
     async fn take(&self, desired: &Desired<Snapshot>, cx: &StepContext) -> Result<(), StepError> {
         let spec = &desired.object.spec;
-        // Only the backend knows whether it still needs a source that was deleted.
-        let uid_of = |name: &String| {
-            let source = self.store.get(&Key::new("Snapshot", desired.namespace(), name));
-            source.as_ref().map_or("deleted", |source| source.uid()).to_owned()
+        let source_of = |name: &String| match self.store.get(&Key::of::<Snapshot>(desired.namespace(), name))
+        {
+            Some(source) => RestoreSource::Uid(source.uid().to_owned()),
+            None => RestoreSource::Deleted,
         };
         let new = NewSnapshot {
             id: id(desired),
             paths: spec.paths.clone(),
-            restore_from: spec.restore_from.as_ref().map(uid_of),
+            restore_from: spec.restore_from.as_ref().map(source_of),
             taken_at: Time(desired.now),
         };
         loop {
@@ -95,7 +95,7 @@ impl SnapshotController {
 
     async fn expire(&self, desired: &Desired<Snapshot>) -> Result<(), StepError> {
         let deletion = Deletion {
-            key: Key::new("Snapshot", desired.namespace(), desired.name()),
+            key: Key::of::<Snapshot>(desired.namespace(), desired.name()),
             preconditions: Preconditions { uid: Some(desired.uid().to_owned()), resource_version: None },
         };
         let deleted = self.store.delete(deletion, &WriteOptions::controller(Self::NAME)).await;
@@ -113,6 +113,7 @@ fn awaits_rollback(app: &App) -> bool {
 #[async_trait]
 impl Controller for SnapshotController {
     type Kind = Snapshot;
+    type Subject = Desired<Snapshot>;
     type Observed = SnapshotObservation;
     type Step = SnapshotStep;
 
@@ -121,7 +122,7 @@ impl Controller for SnapshotController {
     fn watches(&self) -> Watches {
         let of_app = |app: &Object, store: &Store| {
             let query =
-                Query::of("Snapshot").in_namespace(app.metadata.namespace.as_deref().unwrap_or_default());
+                Query::of::<Snapshot>().in_namespace(app.metadata.namespace.as_deref().unwrap_or_default());
             let snapshots = store.list(&query).items.into_iter();
             snapshots
                 .filter(|snapshot| snapshot.spec()["app"] == app.name())
@@ -131,42 +132,40 @@ impl Controller for SnapshotController {
         let source = |snapshot: &Object, _: &Store| {
             let namespace = snapshot.metadata.namespace.as_deref().unwrap_or_default();
             Vec::from_iter(
-                snapshot.spec()["restoreFrom"].as_str().map(|name| Key::new("Snapshot", namespace, name)),
+                snapshot.spec()["restoreFrom"].as_str().map(|name| Key::of::<Snapshot>(namespace, name)),
             )
         };
-        let apps = Watch::new("App", of_app).if_changed(|old, new| {
+        let apps = Watch::of::<App>(of_app).if_changed(|old, new| {
             ["update", "observedRequests"].iter().any(|field| old.status()[field] != new.status()[field])
         });
-        Watches { owned: Vec::new(), related: vec![apps, Watch::new("Snapshot", source)] }
+        Watches { owned: Vec::new(), related: vec![apps, Watch::of::<Snapshot>(source)] }
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let resource = |(SnapshotId { instance, uid }, state)| {
-            let is_kept = matches!(&state, SnapshotState::Complete(copy) if !self.has_expired(copy));
-            // Without a lineage it is not removed as an orphan.
-            let has_lineage = !is_kept || self.store.by_uid(&uid).is_some();
+            let copy = if let SnapshotState::Complete(copy) = &state { Some(copy) } else { None };
             ExternalResource {
                 name: format!("{instance}/snapshots/{uid}"),
                 uid,
-                lineage: if has_lineage { self.store.lineage().to_owned() } else { String::new() },
-                fingerprint: is_kept.to_string(),
+                lineage: self.store.lineage().to_owned(),
+                fingerprint: copy.is_some_and(|copy| !self.has_expired(copy)).to_string(),
                 store_version: 0,
+                keep_until: copy.map(|copy| plan::expiry(&copy.taken_at).0),
             }
         };
         Ok(self.snapshots.list().await.map_err(unavailable)?.into_iter().map(resource).collect())
     }
 
-    async fn observe(&self, desired: &[Desired<Snapshot>]) -> Result<SnapshotObservation, Unavailable> {
-        let Some(desired) = desired.first() else { return Ok(SnapshotObservation::default()) };
+    async fn observe(&self, desired: &Desired<Snapshot>) -> Result<SnapshotObservation, Unavailable> {
         let state = self.snapshots.inspect(&id(desired)).await.map_err(unavailable)?;
-        let app_key = Key::new("App", desired.namespace(), &desired.object.spec.app);
+        let app_key = Key::of::<App>(desired.namespace(), &desired.object.spec.app);
         let app = self.store.get(&app_key).map(|app| self.typed.read::<App>(&app)).transpose()?;
         let update = app.as_ref().and_then(|app| app.status.as_ref()?.update.as_ref());
         let update = update.filter(|update| !update.phase.is_finished());
         let is_this = |name: &Option<String>| name.as_deref() == Some(desired.name());
         let others = self
             .typed
-            .list::<Snapshot>(&self.store, &Query::of("Snapshot").in_namespace(desired.namespace()))?;
+            .list::<Snapshot>(&self.store, &Query::of::<Snapshot>().in_namespace(desired.namespace()))?;
         let restores =
             others.iter().filter(|other| is_this(&other.spec.restore_from) && plan::is_pending(other));
         let mut needed_by = Vec::from_iter(restores.map(|restore| restore.reference()));
@@ -186,17 +185,16 @@ impl Controller for SnapshotController {
         }
     }
 
-    fn plan(&self, desired: &[Desired<Snapshot>], observed: &SnapshotObservation) -> Plan<SnapshotStep> {
-        desired.first().map_or_else(Plan::nothing, |desired| plan::plan(desired, observed))
+    fn plan(&self, desired: &Desired<Snapshot>, observed: &SnapshotObservation) -> Plan<SnapshotStep> {
+        plan::plan(desired, observed)
     }
 
     async fn act(
         &self,
         step: &SnapshotStep,
-        desired: &[Desired<Snapshot>],
+        desired: &Desired<Snapshot>,
         cx: &StepContext,
     ) -> Result<(), StepError> {
-        let Some(desired) = desired.first() else { return Ok(()) };
         match step {
             SnapshotStep::Copy | SnapshotStep::Restore { .. } => self.take(desired, cx).await,
             SnapshotStep::Expire => self.expire(desired).await,

@@ -17,6 +17,7 @@ use hearth_engine::controller::{
     Unavailable, Watch, Watches,
 };
 use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::core::Namespace;
 use hearth_kinds::{User, UserStatus, share};
 use hearth_meta::{FieldDiff, Reason, Summary};
 use serde_json::Value;
@@ -56,7 +57,7 @@ fn related_users(object: &Object, store: &Store) -> Vec<Key> {
     let Key { namespace, name, .. } = object.key();
     [namespace, name]
         .into_iter()
-        .map(|name| Key::new("User", "", name))
+        .map(|name| Key::of::<User>("", name))
         .filter(|key| store.get(key).is_some())
         .collect()
 }
@@ -64,6 +65,7 @@ fn related_users(object: &Object, store: &Store) -> Vec<Key> {
 #[async_trait]
 impl Controller for UserController {
     type Kind = User;
+    type Subject = Desired<User>;
     type Observed = UserObservation;
     type Step = UserStep;
 
@@ -76,7 +78,7 @@ impl Controller for UserController {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let mut resources = Vec::new();
-        for user in self.store.list(&Query::of("User")).items {
+        for user in self.store.list(&Query::of::<User>()).items {
             let account = AccountRef { name: user.name().to_owned(), owner: user.uid().to_owned() };
             let fingerprint = format!("{:?}", self.accounts.inspect(&account).await.map_err(unavailable)?);
             // Without a lineage it is never an orphan.
@@ -86,13 +88,13 @@ impl Controller for UserController {
                 fingerprint,
                 lineage: String::new(),
                 store_version: 0,
+                keep_until: None,
             });
         }
         Ok(resources)
     }
 
-    async fn observe(&self, desired: &[Desired<User>]) -> Result<UserObservation, Unavailable> {
-        let desired = desired.first().ok_or_else(|| Unavailable("no User to observe".into()))?;
+    async fn observe(&self, desired: &Desired<User>) -> Result<UserObservation, Unavailable> {
         let account =
             self.accounts.inspect(&AccountRef::from(&*desired.object)).await.map_err(unavailable)?;
         let (name, mut objects) = (desired.name(), self.store.all());
@@ -102,7 +104,7 @@ impl Controller for UserController {
             .map(|object| object.key())
             .collect();
         objects.retain(|object| object.metadata.namespace.as_deref() == Some(name));
-        objects.extend(self.store.get(&Key::new("Namespace", "", name)));
+        objects.extend(self.store.get(&Key::of::<Namespace>("", name)));
         let share = self.store.holder(&share::name_claim(name)).map(|share| share.key());
         Ok(UserObservation { account, objects, listed_in, share })
     }
@@ -111,21 +113,19 @@ impl Controller for UserController {
         plan::diff(&desired.object, &observed.account)
     }
 
-    fn plan(&self, desired: &[Desired<User>], observed: &UserObservation) -> Plan<UserStep> {
-        match desired.first() {
-            Some(desired) if desired.deleting => teardown::plan(desired, observed),
-            Some(desired) => plan::plan(&desired.object, observed),
-            None => Plan::nothing(),
+    fn plan(&self, desired: &Desired<User>, observed: &UserObservation) -> Plan<UserStep> {
+        match desired.deleting {
+            true => teardown::plan(desired, observed),
+            false => plan::plan(&desired.object, observed),
         }
     }
 
     async fn act(
         &self,
         step: &UserStep,
-        desired: &[Desired<User>],
+        desired: &Desired<User>,
         _cx: &StepContext,
     ) -> Result<(), StepError> {
-        let Some(desired) = desired.first() else { return Ok(()) };
         self.execute(step, &desired.object).await
     }
 

@@ -24,7 +24,7 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::volume::Owner;
-use hearth_kinds::{DataPolicy, Volume, VolumeStatus};
+use hearth_kinds::{Container, DataPolicy, Volume, VolumeStatus};
 use hearth_meta::{FieldDiff, Reason, Time};
 use serde_json::Value;
 
@@ -78,6 +78,7 @@ impl VolumeController {
 #[async_trait]
 impl Controller for VolumeController {
     type Kind = Volume;
+    type Subject = Desired<Volume>;
     type Observed = VolumeObservation;
     type Step = VolumeStep;
 
@@ -89,10 +90,10 @@ impl Controller for VolumeController {
             let namespace = container.metadata.namespace.as_deref().unwrap_or_default();
             let mounts = container.spec()["mounts"].as_array().into_iter().flatten();
             let names = mounts.filter_map(|mount| mount["volume"].as_str());
-            names.map(|name| Key::new("Volume", namespace, name)).collect()
+            names.map(|name| Key::of::<Volume>(namespace, name)).collect()
         };
         let containers =
-            Watch::new("Container", mounted_volumes).if_changed(|old, new| old.spec() != new.spec());
+            Watch::of::<Container>(mounted_volumes).if_changed(|old, new| old.spec() != new.spec());
         Watches { owned: Vec::new(), related: vec![containers] }
     }
 
@@ -110,13 +111,13 @@ impl Controller for VolumeController {
                 name: format!("{}/{}", listed.data_dir.instance, listed.data_dir.path),
                 fingerprint: format!("{state:?} {has_low_space}"),
                 store_version: 0,
+                keep_until: None,
             });
         }
         Ok(resources)
     }
 
-    async fn observe(&self, desired: &[Desired<Volume>]) -> Result<VolumeObservation, Unavailable> {
-        let Some(desired) = desired.first() else { return Err(Unavailable("no Volume to observe".into())) };
+    async fn observe(&self, desired: &Desired<Volume>) -> Result<VolumeObservation, Unavailable> {
         let data_dir = self.volumes.inspect(&data_dir(&desired.object)).await.map_err(unavailable)?;
         let is_new = data_dir == DataDirState::Absent && !desired.deleting && !was_created(desired);
         let first_owner = if is_new { self.first_owner(desired).await? } else { FirstOwner::default() };
@@ -137,17 +138,16 @@ impl Controller for VolumeController {
         }
     }
 
-    fn plan(&self, desired: &[Desired<Volume>], observed: &VolumeObservation) -> Plan<VolumeStep> {
-        desired.first().map_or_else(Plan::nothing, |desired| plan(desired, observed))
+    fn plan(&self, desired: &Desired<Volume>, observed: &VolumeObservation) -> Plan<VolumeStep> {
+        plan(desired, observed)
     }
 
     async fn act(
         &self,
         step: &VolumeStep,
-        desired: &[Desired<Volume>],
+        desired: &Desired<Volume>,
         _cx: &StepContext,
     ) -> Result<(), StepError> {
-        let Some(desired) = desired.first() else { return Ok(()) };
         let (data_dir, marker, spec) = (data_dir(&desired.object), desired.uid(), &desired.object.spec);
         let ids = |Owner { uid, gid }: Owner| Some((u32::try_from(uid).ok()?, u32::try_from(gid).ok()?));
         match step {

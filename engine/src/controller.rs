@@ -35,11 +35,13 @@ use crate::accept_change::CANNOT_ACCEPT;
 mod outcome;
 mod plan;
 mod step;
+mod subject;
 mod watches;
 
 pub use outcome::{Outcome, StatusEvent, StatusReport};
 pub use plan::{Blocked, Plan, Wait};
 pub use step::{Guarantee, PreviewedStep, Step, StepContext, StepError};
+pub use subject::Subject;
 pub use watches::{KeyMapper, Trigger, Watch, Watches};
 
 /// Timeout of a step or an orphan removal that sets none of its own.
@@ -50,6 +52,8 @@ pub const DEFAULT_STEP_TIMEOUT: Duration = Duration::from_secs(180);
 pub trait Controller: Send + Sync + 'static {
     /// The kind of object it reconciles.
     type Kind: Resource<Spec: Sync, Status: Sync>;
+    /// What one reconcile is about: `Desired<Kind>`, or `[Desired<Kind>]` for all objects of the kind.
+    type Subject: Subject<Self::Kind> + ?Sized;
     /// The observed state, in the terms of the spec.
     type Observed: Send + Sync + 'static;
     /// One idempotent change to the machine.
@@ -57,12 +61,6 @@ pub trait Controller: Send + Sync + 'static {
 
     /// The name in finalizers, events and logs.
     const NAME: &'static str;
-
-    /// Whether the backend stores all objects of this kind as one document, such as a proxy configuration.
-    /// They are then reconciled together, under one key. Nothing is written while any of them cannot be read.
-    /// While a pause or a drift policy protects some of them, a change of another one must leave what exists
-    /// of those as it is, see [`Desired::is_held`].
-    const IS_SET: bool = false;
 
     /// How many slow steps and orphan removals may run at once. Namespaces and owners take turns.
     const MAX_SLOW_STEPS: usize = 16;
@@ -92,7 +90,7 @@ pub trait Controller: Send + Sync + 'static {
 
     /// Reads everything that `diff`, `plan` and `status` need. Times out after 30 seconds, which counts as
     /// unavailable.
-    async fn observe(&self, desired: &[Desired<Self::Kind>]) -> Result<Self::Observed, Unavailable>;
+    async fn observe(&self, desired: &Self::Subject) -> Result<Self::Observed, Unavailable>;
 
     /// A hash of the desired state ([`spec_hash`]) if it depends on more than the spec, such as the content
     /// of a Secret. It is compared with [`crate::store::Intent::last_applied`] to tell a new spec from drift.
@@ -112,19 +110,19 @@ pub trait Controller: Send + Sync + 'static {
     fn diff(&self, desired: &Desired<Self::Kind>, observed: &Self::Observed) -> Comparison;
 
     /// Decides what to do next. Only the first step is carried out; then the engine observes and plans again.
-    fn plan(&self, desired: &[Desired<Self::Kind>], observed: &Self::Observed) -> Plan<Self::Step>;
+    fn plan(&self, desired: &Self::Subject, observed: &Self::Observed) -> Plan<Self::Step>;
 
     /// Steps to show for a spec that is not saved yet. Override it if `plan` stops at a dependency that does
     /// not exist before the save.
     fn preview(&self, desired: &Desired<Self::Kind>, observed: &Self::Observed) -> Vec<Self::Step> {
-        self.plan(std::slice::from_ref(desired), observed).steps
+        self.plan(Subject::of(std::slice::from_ref(desired)), observed).steps
     }
 
     /// Carries out one step. It is cancelled and fails after [`Step::timeout`].
     async fn act(
         &self,
         step: &Self::Step,
-        desired: &[Desired<Self::Kind>],
+        desired: &Self::Subject,
         cx: &StepContext,
     ) -> Result<(), StepError>;
 
@@ -250,6 +248,8 @@ pub struct ExternalResource {
     pub fingerprint: String,
     /// The resourceVersion of the store when it was created; 0 if not recorded.
     pub store_version: u64,
+    /// Until then it is no orphan, although its object does not exist.
+    pub keep_until: Option<Timestamp>,
 }
 
 /// Joins problems into one sentence, for a [`Blocked`] or a [`StepError`].

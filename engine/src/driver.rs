@@ -28,7 +28,7 @@ use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 use crate::clock::Clock;
-use crate::controller::{Controller, Desired, PreviewedStep, Step, Unavailable};
+use crate::controller::{Controller, Desired, PreviewedStep, Step, Subject, Unavailable};
 use crate::diagnostics::{Counters, Diagnostics};
 use crate::object::{Key, Object};
 use crate::panics::catch_panic;
@@ -130,6 +130,8 @@ pub(crate) struct RunnerOptions {
 }
 
 impl<C: Controller> ControllerRunner<C> {
+    const IS_SET: bool = <C::Subject as Subject<C::Kind>>::IS_SET;
+
     pub(crate) fn new(controller: C, options: RunnerOptions) -> Self {
         let RunnerOptions { store, slots, seed, initial_list } = options;
         let kind = <C::Kind as kube::Resource>::kind(&()).into_owned();
@@ -166,7 +168,7 @@ impl<C: Controller> ControllerRunner<C> {
 
     /// The key under which an object is reconciled.
     fn reconcile_key(&self, object: &Object) -> Key {
-        if C::IS_SET { self.set_key() } else { object.key() }
+        if Self::IS_SET { self.set_key() } else { object.key() }
     }
 
     fn set_key(&self) -> Key {
@@ -174,10 +176,10 @@ impl<C: Controller> ControllerRunner<C> {
     }
 
     fn enqueue_all(&self) {
-        if C::IS_SET {
+        if Self::IS_SET {
             self.queue.add(self.set_key());
         }
-        for object in self.store.list(&Query::of(self.kind.kind)).items {
+        for object in self.store.list(&Query::of_kind(self.kind.kind)).items {
             self.queue.add(self.reconcile_key(&object));
         }
     }
@@ -216,7 +218,7 @@ impl<C: Controller> Runner for ControllerRunner<C> {
         tasks.spawn(self.clone().watch_backend(stop.clone()));
         tasks.spawn(self.clone().list_periodically(stop.clone()));
         tasks.spawn(self.clone().resume_after_initial_list(stop.clone()));
-        for _ in 0..if C::IS_SET { 1 } else { workers } {
+        for _ in 0..if Self::IS_SET { 1 } else { workers } {
             tasks.spawn(self.clone().run_worker(stop.clone()));
         }
         let overdue = async {
@@ -287,14 +289,14 @@ impl<C: Controller> Runner for ControllerRunner<C> {
     }
 
     async fn preview(&self, object: &Object) -> Option<Result<Vec<PreviewedStep>, Unavailable>> {
-        let typed = (!C::IS_SET).then(|| typed_cache::typed(object).ok()).flatten()?;
+        let typed = (!Self::IS_SET).then(|| typed_cache::typed(object).ok()).flatten()?;
         let desired = Desired {
             object: Arc::new(typed),
             deleting: object.is_terminating(),
             now: self.clock.now(),
             is_held: false,
         };
-        let observed = match self.controller.observe(std::slice::from_ref(&desired)).await {
+        let observed = match self.controller.observe(Subject::of(std::slice::from_ref(&desired))).await {
             Ok(observed) => observed,
             Err(unavailable) => return Some(Err(unavailable)),
         };

@@ -33,7 +33,7 @@ const MAX_ATTEMPTS: usize = 5;
 pub(crate) async fn run(store: Store, followed: ProcessedVersion, stop: CancellationToken) {
     let mut reported = BTreeSet::new();
     while !store.is_closed() {
-        let Ok(mut watch) = store.watch(Query::of(Query::EVERY_KIND), None) else { return };
+        let Ok(mut watch) = store.watch(Query::of_kind(Query::EVERY_KIND), None) else { return };
         let version = watch.resource_version();
         full_scan(&store, &mut reported).await;
         followed.set(version);

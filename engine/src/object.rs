@@ -1,5 +1,6 @@
 //! An object of any kind, with typed metadata and everything else as JSON.
 
+use hearth_meta::resource::kind_name;
 use hearth_meta::{ObjectMeta, ObjectRef, Resource};
 use serde::Serialize;
 use serde::de::value::MapDeserializer;
@@ -18,6 +19,14 @@ pub struct Key {
 
 impl Key {
     /// Use an empty namespace for cluster-scoped kinds.
+    pub fn of<K: kube::Resource<DynamicType = ()>>(
+        namespace: impl Into<String>,
+        name: impl Into<String>,
+    ) -> Self {
+        Self::new(kind_name::<K>(), namespace, name)
+    }
+
+    /// For a kind that is known only at run time.
     pub fn new(kind: impl Into<String>, namespace: impl Into<String>, name: impl Into<String>) -> Self {
         Self { kind: kind.into(), namespace: namespace.into(), name: name.into() }
     }
@@ -47,6 +56,10 @@ pub struct Object {
 }
 
 impl Object {
+    pub fn is<K: kube::Resource<DynamicType = ()>>(&self) -> bool {
+        self.kind == kind_name::<K>()
+    }
+
     /// # Errors
     /// One sentence about a missing or invalid field of the outer structure.
     pub fn from_value(value: Value) -> Result<Self, String> {

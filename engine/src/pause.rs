@@ -38,7 +38,7 @@ pub fn active_pauses(store: &Store) -> Vec<Pause> {
         let until = of_object(namespace, now)?;
         Some(Pause { namespace: namespace.name().to_owned(), is_global: namespace.name() == SYSTEM, until })
     };
-    store.list(&Query::of("Namespace")).items.iter().filter_map(paused).collect()
+    store.list(&Query::of_kind("Namespace")).items.iter().filter_map(paused).collect()
 }
 
 pub(crate) fn until(time: &str, now: Timestamp) -> Option<Timestamp> {

@@ -55,7 +55,12 @@ impl Client {
         tokio::time::timeout(PROBE_TIMEOUT, probe).await.map_err(|_| unavailable("timed out"))?.map(drop)
     }
 
-    pub(crate) async fn request(&self, method: Method, path: &str, body: Body) -> Result<Vec<u8>, BackendError> {
+    pub(crate) async fn request(
+        &self,
+        method: Method,
+        path: &str,
+        body: Body,
+    ) -> Result<Vec<u8>, BackendError> {
         tokio::select! {
             biased;
             result = Box::pin(self.exchange(method, path, body)) => result,
@@ -74,7 +79,12 @@ impl Client {
         }
     }
 
-    pub(crate) async fn exchange(&self, method: Method, path: &str, body: Body) -> Result<Vec<u8>, BackendError> {
+    pub(crate) async fn exchange(
+        &self,
+        method: Method,
+        path: &str,
+        body: Body,
+    ) -> Result<Vec<u8>, BackendError> {
         let request = Request::builder()
             .method(method)
             .uri(path)

@@ -51,7 +51,10 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
         shares: Arc::new(hearth_linux::Samba),
         accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir).without_ssh_passwords()),
         host: Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses }),
-        perimeter: Arc::new(hearth_linux::LinuxPerimeter::new(&config.name_prefix, hearth_avahi::interface_addresses)),
+        perimeter: Arc::new(hearth_linux::LinuxPerimeter::new(
+            &config.name_prefix,
+            hearth_avahi::interface_addresses,
+        )),
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
         host_config: Arc::new(hearth_linux::LinuxHostConfig),
         // Images, events and the proxy are the server's concern.

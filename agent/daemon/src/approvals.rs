@@ -102,7 +102,7 @@ impl Approvals {
     /// Whether the person is disabled or no admin. Root may also name an approver who is no User.
     fn is_suspended(&self, name: &str) -> bool {
         let is_admin = |user: User| user.is_active() && user.spec.role == UserRole::Admin;
-        self.store.get(&Key::new("User", "", name)).is_some_and(|user| !user.typed().is_ok_and(is_admin))
+        self.store.get(&Key::of::<User>("", name)).is_some_and(|user| !user.typed().is_ok_and(is_admin))
     }
 
     pub(crate) async fn approve(&self, grants: &[Grant], approver: &str) -> Result<(), BackendError> {

@@ -92,7 +92,7 @@ impl Declarations for StoredDeclarations {
 
     fn images(&self) -> Vec<String> {
         let values = |kind, field: &'static str| {
-            let objects = self.agent.store.list(&Query::of(kind)).items.into_iter();
+            let objects = self.agent.store.list(&Query::of_kind(kind)).items.into_iter();
             objects.filter_map(move |object| Some(object.spec().pointer(field)?.as_str()?.to_owned()))
         };
         values("Image", "/reference").chain(values("Container", "/image/digest")).collect()

@@ -54,7 +54,8 @@ struct State {
 impl Mirror {
     pub(crate) fn new(store: Store, backends: &Backends, config: &Config) -> Self {
         let published = [config.listen].into_iter().chain(config.lan_listen);
-        let server_ports = published.filter(|address| !address.ip().is_loopback()).map(|address| address.port());
+        let server_ports =
+            published.filter(|address| !address.ip().is_loopback()).map(|address| address.port());
         let mut engine = Engine::new(store.clone(), store.epoch().unsigned_abs());
         hearth_controllers::machine::add_controllers(&mut engine, &store, backends, server_ports.collect());
         Self {

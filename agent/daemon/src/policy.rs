@@ -5,8 +5,8 @@ use std::sync::Arc;
 
 use hearth_backends::Backends;
 
-use crate::approvals::Approvals;
 use crate::Config;
+use crate::approvals::Approvals;
 
 mod accounts;
 mod folders;

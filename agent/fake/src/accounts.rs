@@ -9,9 +9,9 @@ use hearth_backends::accounts::{
 use hearth_backends::{Accounts, BackendError};
 use serde::{Deserialize, Serialize};
 
-use hearth_backends::{Op};
 use crate::machine::Machine;
 use crate::state::fingerprint;
+use hearth_backends::Op;
 
 /// The accounts that the machine was installed with.
 const FOREIGN_ACCOUNTS: [&str; 2] = ["root", "debian"];

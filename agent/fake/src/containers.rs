@@ -15,9 +15,9 @@ use hearth_backends::containers::{
 };
 use hearth_meta::labels;
 
-use hearth_backends::{Op};
 use crate::machine::Machine;
 use crate::state::State;
+use hearth_backends::Op;
 use program::{Program, parse_program};
 use record::{Container, Line, Status};
 

@@ -8,8 +8,8 @@ use hearth_backends::events::{BackendEvent, Events};
 use hearth_kinds::container::ExitCause;
 use tokio::sync::mpsc::UnboundedReceiver;
 
-use hearth_backends::{Backend, Op};
 use crate::machine::Machine;
+use hearth_backends::{Backend, Op};
 
 type Item = Result<BackendEvent, BackendError>;
 

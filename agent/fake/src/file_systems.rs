@@ -5,8 +5,8 @@ use hearth_backends::containers::ObservedContainer;
 use hearth_backends::file_systems::Space;
 use hearth_backends::{BackendError, FileSystems};
 
-use hearth_backends::{Backend};
 use crate::machine::Machine;
+use hearth_backends::Backend;
 
 pub(crate) const DISK_BYTES: u64 = 1 << 40;
 

@@ -8,8 +8,8 @@ use hearth_backends::folders::{FileSystem, FolderRef, FolderState, ObservedFolde
 use hearth_backends::{BackendError, Folders};
 use serde::{Deserialize, Serialize};
 
-use hearth_backends::{Backend};
 use crate::machine::Machine;
+use hearth_backends::Backend;
 
 pub(crate) const MOUNT_DIR: &str = "/run/hearth-folders/";
 

@@ -14,9 +14,9 @@ use hearth_kinds::container::HealthCheck;
 use serde::{Deserialize, Serialize};
 
 use crate::families::{Family, find_account};
-use hearth_backends::{Backend, Op};
 use crate::machine::Machine;
 use crate::state::{State, fingerprint};
+use hearth_backends::{Backend, Op};
 
 mod registry;
 mod store;

@@ -12,9 +12,9 @@ use hearth_meta::Time;
 use tokio::sync::{Notify, mpsc, watch};
 
 use crate::containers::lifecycle;
-use hearth_backends::{Backend, Op};
 use crate::faults::{Delay, Delivery, Faults};
 use crate::state::{Moment, State};
+use hearth_backends::{Backend, Op};
 
 /// A fake machine. Clones share its state.
 #[derive(Clone)]

@@ -13,9 +13,9 @@ use serde::{Deserialize, Serialize};
 
 use crate::containers::record::{Endpoint, sorted};
 use crate::containers::{check_name, no_container};
-use hearth_backends::{Op};
 use crate::machine::Machine;
 use crate::state::State;
+use hearth_backends::Op;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Network {

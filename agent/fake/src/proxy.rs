@@ -11,9 +11,9 @@ use hearth_backends::proxy::{
 use hearth_kinds::permissions::Protocol;
 use serde::{Deserialize, Serialize};
 
-use hearth_backends::{Op};
 use crate::machine::Machine;
 use crate::state::State;
+use hearth_backends::Op;
 
 /// The id of the route for all hosts that have no route of their own.
 const CATCH_ALL: &str = "hearth-catchall";

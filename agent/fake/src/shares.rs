@@ -10,9 +10,9 @@ use hearth_backends::shares::{
 use hearth_backends::{BackendError, Shares};
 use serde::{Deserialize, Serialize};
 
-use hearth_backends::{Op};
 use crate::folders::MOUNT_DIR;
 use crate::machine::Machine;
+use hearth_backends::Op;
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]

@@ -6,18 +6,18 @@ use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 use hearth_backends::snapshots::{
-    CopyProgress, Creation, Estimate, NewSnapshot, ObservedSnapshot, SnapshotId, SnapshotState,
+    CopyProgress, Creation, Estimate, NewSnapshot, ObservedSnapshot, RestoreSource, SnapshotId, SnapshotState,
 };
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{BackendError, Snapshots};
 use hearth_kinds::snapshot::SnapshotMethod;
 use serde::{Deserialize, Serialize};
 
-use hearth_backends::{Op};
 use crate::file_systems::DISK_BYTES;
 use crate::machine::Machine;
 use crate::state::State;
 use crate::volumes::{Disk, Node, check_data_dir, check_instance, host_path, parse_host_path};
+use hearth_backends::Op;
 
 /// The size that every data directory appears to have.
 const DIRECTORY_BYTES: u64 = 48_000_000;
@@ -125,7 +125,10 @@ impl Disk {
             Some(SnapshotState::Incomplete) => {
                 self.snapshots.remove(uid);
                 let method = if let Some(source) = &new.restore_from {
-                    let source = self.find_snapshot(instance, source);
+                    let source = match source {
+                        RestoreSource::Uid(uid) => self.find_snapshot(instance, uid),
+                        RestoreSource::Deleted => None,
+                    };
                     let Some(source) =
                         source.filter(|source| source.observed.is_some() && !source.is_damaged)
                     else {

@@ -10,7 +10,6 @@ use serde::{Deserialize, Serialize};
 
 use crate::accounts::AccountTable;
 use crate::containers::record::Container;
-use hearth_backends::{Op};
 use crate::host::HostState;
 use crate::host_config::System;
 use crate::images::{Image, ImageStore, Registry};
@@ -20,6 +19,7 @@ use crate::networks::Network;
 use crate::proxy::ProxyState;
 use crate::shares::Samba;
 use crate::volumes::Disk;
+use hearth_backends::Op;
 
 /// Everything on the machine. All maps are ordered, so that each run is the same.
 #[derive(Clone, Default, Serialize, Deserialize)]

@@ -10,12 +10,12 @@ use hearth_backends::instance_files::{InstanceFiles, MountedFiles};
 use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, ObservedDataDir, Volumes};
 use serde::{Deserialize, Serialize};
 
-use hearth_backends::{Op};
 use crate::folders::{MOUNT_DIR, SharedFolders};
 use crate::machine::Machine;
 use crate::mounted_files;
 use crate::snapshots::StoredSnapshot;
 use crate::state::fingerprint;
+use hearth_backends::Op;
 
 /// Where the instances appear to be.
 pub(crate) const ROOT: &str = "/srv/fake/instances";

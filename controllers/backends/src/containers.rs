@@ -5,8 +5,8 @@ use std::fmt;
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
-use hearth_backend_macros::backend;
 use futures::stream::BoxStream;
+use hearth_backend_macros::backend;
 use hearth_kinds::container::{HealthCheck, PublishedPort, Restart, RuntimeOptions};
 use hearth_meta::Timestamp;
 

@@ -1,13 +1,13 @@
 //! Events of the container engine. They only trigger reconciles: events may be lost, duplicated, late or out of
 //! order, and that may cost time but never correctness.
 
-use hearth_backend_macros::backend;
 use futures::stream::BoxStream;
+use hearth_backend_macros::backend;
 use hearth_kinds::container::ExitCause;
 
 use crate::BackendError;
-use crate::layer::Observation;
 use crate::containers::ObservedContainer;
+use crate::layer::Observation;
 
 /// Events of the container engine, as they happen and as far as the engine remembers them.
 #[backend(Engine)]

@@ -4,8 +4,8 @@ use hearth_backend_macros::backend;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
-use crate::layer::Observation;
 use crate::containers::ObservedContainer;
+use crate::layer::Observation;
 
 #[backend(Disk)]
 pub trait FileSystems: Send + Sync {

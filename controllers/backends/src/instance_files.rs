@@ -85,4 +85,3 @@ impl fmt::Debug for MountedFiles {
             .finish()
     }
 }
-

@@ -28,7 +28,11 @@ pub trait Layer: Send + Sync + 'static {
     async fn call<'a, T: Send + 'a>(&self, call: Call, pending: Pending<'a, T>) -> Result<T, BackendError>;
 
     /// Like [`Layer::call`], for a read whose result can be kept and replaced.
-    async fn observe<'a, T: Observation>(&self, call: Call, pending: Pending<'a, T>) -> Result<T, BackendError> {
+    async fn observe<'a, T: Observation>(
+        &self,
+        call: Call,
+        pending: Pending<'a, T>,
+    ) -> Result<T, BackendError> {
         self.call(call, pending).await
     }
 }

@@ -3,8 +3,8 @@
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 
-use hearth_backend_macros::backend;
 use futures::stream::BoxStream;
+use hearth_backend_macros::backend;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;

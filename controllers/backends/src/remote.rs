@@ -2,6 +2,7 @@
 //!
 //! Only methods that are marked `remote` or `by_hand` reach the agent. Its own policy decides about their arguments.
 
+use std::fmt::Debug;
 use std::path::PathBuf;
 use std::sync::Arc;
 
@@ -20,7 +21,7 @@ pub use encoding::Base64;
 
 /// The connection to the agent.
 #[async_trait]
-pub trait Transport: Send + Sync {
+pub trait Transport: Debug + Send + Sync {
     /// Returns the result of the call as JSON.
     async fn send(&self, message: &Message) -> Result<Vec<u8>, BackendError>;
 
@@ -80,7 +81,7 @@ impl Message {
 }
 
 /// It implements every backend trait. The default has no agent, and refuses every call.
-#[derive(Clone, Default)]
+#[derive(Clone, Debug, Default)]
 pub struct Remote {
     transport: Option<Arc<dyn Transport>>,
     /// The directory in which the agent mounts folders.
@@ -92,7 +93,10 @@ impl Remote {
         Self { transport: Some(Arc::new(transport)), folder_mounts }
     }
 
-    pub(crate) async fn send<R: DeserializeOwned>(&self, request: impl Into<Request>) -> Result<R, BackendError> {
+    pub(crate) async fn send<R: DeserializeOwned>(
+        &self,
+        request: impl Into<Request>,
+    ) -> Result<R, BackendError> {
         decode(&self.transport()?.send(&Message::Derived(request.into())).await?)
     }
 
@@ -101,7 +105,9 @@ impl Remote {
     }
 
     fn transport(&self) -> Result<&dyn Transport, BackendError> {
-        self.transport.as_deref().ok_or_else(|| BackendError::Rejected("this process has no such backend".into()))
+        self.transport
+            .as_deref()
+            .ok_or_else(|| BackendError::Rejected("this process has no such backend".into()))
     }
 }
 
@@ -111,10 +117,12 @@ pub(crate) fn not_offered(op: Op) -> BackendError {
 
 /// Encodes the result of a call.
 pub fn encode(result: &impl Serialize) -> Result<Vec<u8>, BackendError> {
-    serde_json::to_vec(result).map_err(|error| BackendError::Failed(format!("cannot encode the result: {error}")))
+    serde_json::to_vec(result)
+        .map_err(|error| BackendError::Failed(format!("cannot encode the result: {error}")))
 }
 
 /// Decodes the result of a call. The error leaves the response out, since it may hold secrets.
 pub fn decode<R: DeserializeOwned>(json: &[u8]) -> Result<R, BackendError> {
-    serde_json::from_slice(json).map_err(|_| BackendError::Unavailable("the agent's response is invalid".into()))
+    serde_json::from_slice(json)
+        .map_err(|_| BackendError::Unavailable("the agent's response is invalid".into()))
 }

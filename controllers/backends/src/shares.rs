@@ -6,8 +6,8 @@ use hearth_backend_macros::backend;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
-use crate::layer::Observation;
 use crate::folders::FileSystem;
+use crate::layer::Observation;
 
 #[backend(Disk)]
 pub trait Shares: Send + Sync {

@@ -52,10 +52,19 @@ pub struct NewSnapshot {
     pub id: SnapshotId,
     /// Data directories, relative to the instance's `data/`.
     pub paths: Vec<String>,
-    /// The UID of a snapshot of the same instance, whose data replaces that of `paths`. Directories keep their markers.
+    /// A snapshot of the same instance, whose data replaces that of `paths`. Directories keep their markers.
     /// One that this snapshot lacks becomes empty; one that was lost is created again.
-    pub restore_from: Option<String>,
+    pub restore_from: Option<RestoreSource>,
     pub taken_at: Time,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub enum RestoreSource {
+    /// Its object was deleted. Only the backend knows whether the restore had got far enough to complete without it.
+    Deleted,
+    #[serde(untagged)]
+    Uid(String),
 }
 
 /// How far the creation of a snapshot is.

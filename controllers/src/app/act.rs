@@ -77,7 +77,7 @@ impl AppController {
             }
             Ok(app)
         };
-        let key = Key::new("App", desired.namespace(), desired.name());
+        let key = Key::of::<App>(desired.namespace(), desired.name());
         self.store
             .update(&key, &WriteOptions::controller("app"), change)
             .await

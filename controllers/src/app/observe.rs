@@ -11,6 +11,7 @@ use hearth_charts::admit::AdmittedApp;
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_engine::garbage_collector::ORPHAN_FINALIZER;
 use hearth_engine::{Object, Query, Store};
+use hearth_kinds::registry::{Entry, app_parts};
 use hearth_kinds::{App, AppSpec, Container};
 use hearth_meta::{Problem, labels};
 
@@ -304,18 +305,17 @@ pub(super) fn last_admitted(desired: &Desired<App>, saved: &Files, settings: &Ap
     Some(Source::new(desired, admitted, settings))
 }
 
-/// Kinds of children in the namespace of the app.
-const NAMESPACED_KINDS: [&str; 7] =
-    ["Container", "Network", "Volume", "Route", "MdnsName", "Revision", "Snapshot"];
-
 /// The objects that name the app as their owner or carry its uid as a label. Images are cluster-scoped and
 /// have only the label; other children may have lost one of the two when a person replaced them.
 pub(super) fn list_children(store: &Store, desired: &Desired<App>) -> Vec<Arc<Object>> {
     let uid = desired.uid();
     let mut children = store.dependents(uid);
     let labelled = |query: Query| store.list(&query.with_label(labels::OWNER_UID, uid)).items;
-    let in_namespace = |kind: &&str| labelled(Query::of(kind).in_namespace(desired.namespace()));
-    for child in NAMESPACED_KINDS.iter().flat_map(in_namespace).chain(labelled(Query::of("Image"))) {
+    let of_kind = |(kind, _): (&Entry, _)| match kind.is_namespaced() {
+        true => labelled(Query::of_kind(kind.name()).in_namespace(desired.namespace())),
+        false => labelled(Query::of_kind(kind.name())),
+    };
+    for child in app_parts().flat_map(of_kind) {
         if !children.iter().any(|known| known.uid() == child.uid()) {
             children.push(child);
         }

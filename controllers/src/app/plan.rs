@@ -8,7 +8,7 @@
 use hearth_engine::Object;
 use hearth_engine::controller::{Comparison, Desired, Plan, Step, Wait, join_problems, spec_hash};
 use hearth_kinds::route::{RouteMode, Splash};
-use hearth_kinds::{App, DataPolicy, Power};
+use hearth_kinds::{App, DataPolicy, Image, Power};
 use hearth_meta::{FieldDiff, Reason};
 
 use super::address::{declared_route, route_without_images, routes_with_new_access};
@@ -33,7 +33,7 @@ const MAX_REVISIONS: usize = 10;
 pub(super) fn compare(desired: &Desired<App>, observed: &AppObservation) -> Comparison {
     if desired.deleting {
         let files_stay = desired.object.spec.data_policy == DataPolicy::Retain || !observed.has_files;
-        let has_children = observed.children.all.iter().any(|child| child.object.kind != "Image");
+        let has_children = observed.children.all.iter().any(|child| !child.object.is::<Image>());
         let is_deleted = !has_children && files_stay && !observed.is_recorded;
         return if is_deleted { Comparison::Absent } else { Comparison::Owned(Vec::new()) };
     }

@@ -10,6 +10,8 @@ use std::sync::Arc;
 
 use hearth_engine::Object;
 use hearth_kinds::container::{EnvVar, MountedFile};
+use hearth_kinds::kind::AppPart;
+use hearth_kinds::registry::Entry;
 use hearth_kinds::{App, Container, ContainerSpec};
 use hearth_meta::{OwnerReference, labels};
 use serde_json::{Map, Value, json};
@@ -19,17 +21,6 @@ use super::update::journal::is_journal_file;
 
 /// Path of the record in the instance folder.
 pub const RECORD: &str = ".hearth/app.json";
-
-/// The kinds of children in the record, in the order in which they are restored. Revisions and MdnsNames are
-/// rendered again.
-const RECORDED_KINDS: [&str; 6] = ["Image", "Network", "Volume", "Snapshot", "Container", "Route"];
-
-/// Status fields that cannot be observed again, by kind.
-const RECORDED_STATUS: [(&str, &[&str]); 3] = [
-    ("Volume", &["madeAt"]),
-    ("Snapshot", &["takenAt", "failure"]),
-    ("Container", &["completedAt", "completedFor"]),
-];
 
 const CHILDREN_FIELD: &str = "parts";
 const LINEAGE_FIELD: &str = "lineage";
@@ -67,7 +58,7 @@ impl Record {
         }
         let parts = parts.as_ref().and_then(Value::as_array).into_iter().flatten();
         let mut children = parts.map(|child| parse_child(child, &app)).collect::<Result<Vec<_>, _>>()?;
-        children.sort_by_key(|child| RECORDED_KINDS.iter().position(|kind| *kind == child.kind));
+        children.sort_by_key(|child| recorded_part(child).map(|part| part.restore_order));
         Ok(Self { app, lineage, is_deleted, children })
     }
 
@@ -160,11 +151,15 @@ pub(super) fn deletion_record(app: &App, lineage: &str, children: &[Arc<Object>]
 }
 
 fn render_children(children: &[Arc<Object>]) -> Vec<Value> {
-    let is_recorded =
-        |child: &&Arc<Object>| RECORDED_KINDS.contains(&child.kind.as_str()) && !child.is_terminating();
+    let is_recorded = |child: &&Arc<Object>| recorded_part(child).is_some() && !child.is_terminating();
     let mut recorded: Vec<&Arc<Object>> = children.iter().filter(is_recorded).collect();
     recorded.sort_by_key(|child| child.key());
     recorded.into_iter().map(|child| render_child(child)).collect()
+}
+
+/// The role of a child that belongs in the record.
+fn recorded_part(child: &Object) -> Option<AppPart> {
+    Entry::find(&child.kind)?.app_part.filter(|part| part.recorded_status.is_some())
 }
 
 fn render_child(child: &Object) -> Value {
@@ -174,9 +169,9 @@ fn render_child(child: &Object) -> Value {
         "metadata": { "name": metadata.name, "uid": metadata.uid, "labels": metadata.labels },
         "spec": child.spec(),
     });
-    let fields = RECORDED_STATUS.iter().find(|(kind, _)| *kind == child.kind);
+    let fields = recorded_part(child).and_then(|part| part.recorded_status);
     let status: Map<String, Value> = fields
-        .map_or(&[][..], |(_, fields)| *fields)
+        .unwrap_or_default()
         .iter()
         .filter_map(|field| Some(((*field).to_owned(), child.status().get(field)?.clone())))
         .collect();

@@ -1,10 +1,12 @@
 //! Deletes the children of a deleted app: first its address and its containers, then everything the
 //! containers used, and its files last.
 
+use std::cmp::Reverse;
 use std::sync::Arc;
 
 use hearth_engine::controller::{Desired, Plan, Wait};
-use hearth_kinds::{App, Container, DataPolicy, Volume, VolumeSpec};
+use hearth_kinds::registry::app_parts;
+use hearth_kinds::{App, Container, DataPolicy, Image, Volume, VolumeSpec};
 use hearth_meta::Reason;
 
 use super::children::{Child, Children};
@@ -25,12 +27,12 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Plan<Ap
         return Plan::steps(vec![AppStep::RecordDeletion]);
     }
     let children = &observed.children;
-    for stage in
-        [&["Route", "MdnsName", "Container"][..], &["Network", "Volume", "Snapshot", "Revision", "Image"]]
-    {
-        let stage: Vec<&Child> = stage.iter().flat_map(|kind| children.of_kind(kind)).collect();
+    for is_running in [true, false] {
+        let mut kinds = Vec::from_iter(app_parts().filter(|(_, part)| part.is_running == is_running));
+        kinds.sort_by_key(|(_, part)| Reverse(part.restore_order));
+        let stage: Vec<&Child> = kinds.iter().flat_map(|(kind, _)| children.of_kind(kind.name())).collect();
         let is_needed = |child: &Child| {
-            child.object.kind == "Container" && has_dependents(child.object.name(), &children.containers)
+            child.object.is::<Container>() && has_dependents(child.object.name(), &children.containers)
         };
         let steps: Vec<AppStep> = stage
             .iter()
@@ -41,7 +43,7 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Plan<Ap
             return Plan::steps(steps);
         }
         // An image that is used elsewhere may take long to delete, and nothing of the app depends on it.
-        let terminating = stage.iter().filter(|child| child.object.kind != "Image");
+        let terminating = stage.iter().filter(|child| !child.object.is::<Image>());
         let terminating: Vec<_> = terminating.map(|child| child.object.key().reference()).collect();
         if !terminating.is_empty() {
             // The next stage is still in use until these are deleted.
@@ -68,7 +70,7 @@ pub(super) fn has_dependents(name: &str, containers: &[Arc<Container>]) -> bool 
 }
 
 fn delete_child(child: &Child, children: &Children, deletes_data: bool) -> AppStep {
-    let volume = children.volume(child.object.name()).filter(|_| child.object.kind == "Volume");
+    let volume = children.volume(child.object.name()).filter(|_| child.object.is::<Volume>());
     match volume {
         // A Volume keeps its data unless its own policy is `Delete`, so the policy is changed first.
         Some(volume) if deletes_data && volume.spec.data_policy == DataPolicy::Retain => {

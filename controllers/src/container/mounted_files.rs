@@ -58,7 +58,9 @@ impl ContainerController {
     ) -> Result<Result<MountedFiles, Blocker>, Unavailable> {
         let declared = &desired.object.spec.files;
         let app_files = match declared.iter().any(|file| file.of_app.is_some()) {
-            true => self.backends.instance_files.load_files(desired.owner_uid()).await.map_err(unavailable)?,
+            true => {
+                self.backends.instance_files.load_files(desired.owner_uid()).await.map_err(unavailable)?
+            }
             false => None,
         };
         let app_files = app_files.unwrap_or_default();

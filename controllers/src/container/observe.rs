@@ -175,7 +175,8 @@ impl ContainerController {
         else {
             return Ok(false);
         };
-        let files = self.backends.instance_files.load_files(desired.owner_uid()).await.map_err(unavailable)?;
+        let files =
+            self.backends.instance_files.load_files(desired.owner_uid()).await.map_err(unavailable)?;
         let journal = Journal::parse(&files.unwrap_or_default()).map_err(Unavailable)?;
         Ok(journal.required_digest(service).is_some_and(|digest| *digest != spec.image.digest))
     }
@@ -194,7 +195,8 @@ impl ContainerController {
         if desired.deleting || !may_complete(&desired.object.spec) || is_completed || is_running_service {
             return Ok(None);
         }
-        let files = self.backends.instance_files.load_files(desired.owner_uid()).await.map_err(unavailable)?;
+        let files =
+            self.backends.instance_files.load_files(desired.owner_uid()).await.map_err(unavailable)?;
         let mut jobs = completed_jobs::parse(&files.unwrap_or_default()).map_err(Unavailable)?;
         Ok(jobs.remove(desired.name()))
     }
@@ -337,7 +339,7 @@ pub(super) fn resolve_env(store: &Store, namespace: &str, env: &EnvVar) -> Resul
 pub(super) fn secret_value(store: &Store, namespace: &str, secret: &SecretKeyRef) -> Result<String, String> {
     let SecretKeyRef { name, key } = secret;
     let object = store
-        .get(&Key::new("Secret", namespace, name))
+        .get(&Key::of::<hearth_kinds::core::Secret>(namespace, name))
         .ok_or_else(|| format!("Secret {name} does not exist"))?;
     let data = object.body.get("data").and_then(|data| data.get(key));
     let data = data.ok_or_else(|| format!("Secret {name} has no key {key}"))?;

@@ -5,12 +5,14 @@
 
 use hearth_engine::controller::{Watch, Watches};
 use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::core::Secret;
 use hearth_kinds::folder::split_reference;
+use hearth_kinds::{Container, Folder, Image, Network, Volume};
 use serde_json::Value;
 
 pub(super) fn watches() -> Watches {
     let related = vec![
-        Watch::new("Image", |image, store| {
+        Watch::of::<Image>(|image, store| {
             // A pinned image that was lost is pulled by its digest, through an Image of its own.
             let digest =
                 image.spec()["reference"].as_str().and_then(|reference| reference.rsplit('@').next());
@@ -18,28 +20,28 @@ pub(super) fn watches() -> Watches {
                 spec["image"]["ref"] == image.name() || spec["image"]["digest"].as_str() == digest
             })
         }),
-        Watch::new("Secret", |secret, store| {
+        Watch::of::<Secret>(|secret, store| {
             containers_where(store, namespace(secret), |spec| uses_secret(spec, secret.name()))
         }),
-        Watch::new("Volume", |volume, store| {
+        Watch::of::<Volume>(|volume, store| {
             containers_where(store, namespace(volume), |spec| {
                 has_item(spec, "mounts", "volume", volume.name())
             })
         }),
-        Watch::new("Folder", |folder, store| {
+        Watch::of::<Folder>(|folder, store| {
             containers_where(store, None, |spec| {
                 let mut references = items(&spec["folders"]).filter_map(|mount| mount["folder"].as_str());
                 references.any(|reference| split_reference(reference).0 == folder.name())
             })
         }),
-        Watch::new("Network", |network, store| {
+        Watch::of::<Network>(|network, store| {
             let mut keys = containers_where(store, namespace(network), |spec| {
                 has_item(spec, "networks", "name", network.name())
             });
             keys.extend(connected_containers(network));
             keys
         }),
-        Watch::new("Container", |dependency, store| {
+        Watch::of::<Container>(|dependency, store| {
             containers_where(store, namespace(dependency), |spec| {
                 has_item(spec, "dependsOn", "container", dependency.name())
             })
@@ -53,7 +55,7 @@ fn namespace(object: &Object) -> Option<&str> {
 }
 
 fn containers_where(store: &Store, namespace: Option<&str>, matches: impl Fn(&Value) -> bool) -> Vec<Key> {
-    let query = Query { namespace: namespace.map(str::to_owned), ..Query::of("Container") };
+    let query = Query { namespace: namespace.map(str::to_owned), ..Query::of::<Container>() };
     let containers = store.list(&query).items;
     containers.iter().filter(|container| matches(container.spec())).map(|container| container.key()).collect()
 }
@@ -81,14 +83,14 @@ fn connected_containers(network: &Object) -> Vec<Key> {
     let key = |backend_name: &str| {
         let (rest, name) = backend_name.rsplit_once('_')?;
         let (_, namespace) = rest.rsplit_once('_')?;
-        Some(Key::new("Container", namespace, name))
+        Some(Key::of::<Container>(namespace, name))
     };
     items(&network.status()["attached"]).filter_map(|name| key(name.as_str()?)).collect()
 }
 
 /// The Container whose last observed container has this id in Docker.
 pub(super) fn container_with_id(store: &Store, id: &str) -> Option<Key> {
-    let containers = store.list(&Query::of("Container")).items;
+    let containers = store.list(&Query::of::<Container>()).items;
     let found = containers.iter().find(|container| container.status()["containerId"] == id);
     found.map(|container| container.key())
 }

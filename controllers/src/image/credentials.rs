@@ -5,6 +5,7 @@ use hearth_backends::BackendError;
 use hearth_backends::images::{DOCKER_HUB, RegistryCredentials, split_registry};
 use hearth_engine::{Key, Store};
 use hearth_kinds::App;
+use hearth_kinds::core::Secret;
 use hearth_kinds::image::PullSecretRef;
 use serde_json::Value;
 
@@ -29,7 +30,7 @@ pub fn find_credentials(
     let read = |PullSecretRef { namespace, name }: &PullSecretRef| {
         let invalid =
             |problem| BackendError::Rejected(format!("the Secret {name} in spec.imagePullSecrets {problem}"));
-        let secret = store.get(&Key::new("Secret", namespace, name));
+        let secret = store.get(&Key::of::<Secret>(namespace, name));
         let secret = secret.ok_or_else(|| invalid("does not exist; create it or remove the entry"))?;
         let text = secret.body.get("data").and_then(|data| decode(&data[CONFIG_KEY])).unwrap_or_default();
         parse(&serde_json::from_str(&text).unwrap_or_default(), reference).map_err(invalid)

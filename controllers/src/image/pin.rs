@@ -15,7 +15,7 @@ pub(crate) async fn find_image(
     images: &dyn Images,
     pin: &ImagePin,
 ) -> Result<(Option<ObservedImage>, String), Unavailable> {
-    let object = store.get(&Key::new("Image", "", &pin.image));
+    let object = store.get(&Key::of::<Image>("", &pin.image));
     let image = object.map(|object| object.typed::<Image>()).transpose().map_err(Unavailable)?;
     let reference = image.map(|image| image.spec.reference).unwrap_or_default();
     let image = match images.inspect(&pinned(&reference, &pin.digest)).await.map_err(unavailable)? {

@@ -75,7 +75,7 @@ pub(super) async fn record_result(
         annotations.extend(error.clone().map(|error| (PULL_ERROR.to_owned(), error)));
         Ok(new)
     };
-    let key = Key::new("Image", "", desired.name());
+    let key = Key::of::<Image>("", desired.name());
     match cx.store.update(&key, &WriteOptions::controller("image"), record).await {
         Ok(_) | Err(WriteError::NotFound(_)) => Ok(()),
         Err(error) => Err(StepError::new(Reason::StepFailed, error.to_string())),

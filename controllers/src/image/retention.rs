@@ -67,8 +67,8 @@ impl<'a> History<'a> {
 /// The digests that any app keeps, since several may use the same tag.
 pub(super) fn kept_digests(store: &Store, typed: &TypedObjects) -> Result<BTreeSet<String>, Unavailable> {
     let mut digests = BTreeSet::new();
-    for app in typed.list::<App>(store, &Query::of("App"))?.iter().filter(|app| !app.is_terminating()) {
-        let owned = |kind: &str| Query::of(kind).with_label(OWNER_UID, app.uid());
+    for app in typed.list::<App>(store, &Query::of::<App>())?.iter().filter(|app| !app.is_terminating()) {
+        let owned = |kind: &str| Query::of_kind(kind).with_label(OWNER_UID, app.uid());
         let history = History {
             app,
             revisions: &typed.list(store, &owned("Revision"))?,
@@ -90,7 +90,7 @@ pub(super) fn watches() -> [Watch; 3] {
 }
 
 fn images_with_earlier_versions(_changed: &Object, store: &Store) -> Vec<Key> {
-    let images = store.list(&Query::of("Image")).items;
+    let images = store.list(&Query::of::<Image>()).items;
     images.iter().filter(|image| image.status()["superseded"].is_array()).map(|image| image.key()).collect()
 }
 

@@ -67,7 +67,7 @@ fn host(app: &Object) -> Option<String> {
 /// `household`.
 pub(crate) fn granted_hosts(store: &Store, namespace: &str, app: &App) -> Vec<String> {
     let find = |name: &String| -> Option<Arc<Object>> {
-        [namespace, HOUSEHOLD].iter().find_map(|namespace| store.get(&Key::new("App", *namespace, name)))
+        [namespace, HOUSEHOLD].iter().find_map(|namespace| store.get(&Key::of::<App>(*namespace, name)))
     };
     let granted = app.spec.permissions.apps.iter().filter_map(find);
     granted.filter_map(|app| host(&app)).collect()
@@ -80,11 +80,11 @@ pub(super) fn refusing_route(
     pool: Pool,
 ) -> Result<ProxyRoute, Unavailable> {
     let mut networks = Vec::new();
-    for network in typed.list::<Network>(store, &Query::of("Network"))? {
+    for network in typed.list::<Network>(store, &Query::of::<Network>())? {
         let Some(subnet) = network.spec.subnet.clone() else { continue };
         let namespace = network.metadata.namespace.as_deref().unwrap_or_default();
         let app = network.metadata.labels.as_ref().and_then(|labels| labels.get(labels::APP));
-        let app = app.and_then(|app| store.get(&Key::new("App", namespace, app)));
+        let app = app.and_then(|app| store.get(&Key::of::<App>(namespace, app)));
         let hosts = match app {
             Some(app) => {
                 let app = typed.read::<App>(&app)?;

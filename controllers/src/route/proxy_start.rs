@@ -2,7 +2,7 @@
 
 use hearth_engine::controller::{Desired, StatusReport};
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::{Container, Route, SYSTEM};
+use hearth_kinds::{Container, Image, Route, SYSTEM};
 use hearth_meta::{Reason, SignedDuration, Summary};
 
 use super::PROXY;
@@ -24,7 +24,7 @@ pub(super) fn excuse(report: &mut StatusReport<Route>, desired: &Desired<Route>,
 }
 
 fn is_starting(desired: &Desired<Route>, store: &Store) -> bool {
-    let images = store.list(&Query::of("Image")).items;
+    let images = store.list(&Query::of::<Image>()).items;
     let image = images.iter().find(|image| {
         let reference = image.spec()["reference"].as_str().unwrap_or_default();
         image.name() == image_name(SYSTEM, PROXY, PROXY, reference)
@@ -33,7 +33,7 @@ fn is_starting(desired: &Desired<Route>, store: &Store) -> bool {
         return false;
     }
     // The Container is created when its image is present.
-    let Some(container) = store.get(&Key::new("Container", SYSTEM, PROXY)) else { return true };
+    let Some(container) = store.get(&Key::of::<Container>(SYSTEM, PROXY)) else { return true };
     let started_at = container.typed::<Container>().ok().and_then(|container| container.status?.started_at);
     !has_problem(&container) && started_at.is_none_or(|at| desired.now.duration_since(at.0) < SOCKET_DELAY)
 }

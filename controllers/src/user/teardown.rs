@@ -7,7 +7,7 @@ use std::sync::Arc;
 use hearth_backends::accounts::Reservation;
 use hearth_engine::Object;
 use hearth_engine::controller::{Desired, Plan};
-use hearth_kinds::User;
+use hearth_kinds::{Route, User};
 use hearth_meta::Reason;
 use hearth_meta::labels::{PAUSED_UNTIL, finalizer};
 use serde_json::Value;
@@ -90,7 +90,7 @@ fn delete(object: &Object, reservation: &Reservation) -> UserStep {
 /// The Route of an App follows the App.
 pub(super) fn lists_person(object: &Object, name: &str) -> bool {
     let lists = PEOPLE_LISTS.iter().filter_map(|list| object.spec().pointer(list)?.as_array());
-    (object.kind != "Route" || object.owners().next().is_none())
+    (!object.is::<Route>() || object.owners().next().is_none())
         && lists.flatten().any(|person| person == name)
 }
 

@@ -59,7 +59,7 @@ impl VolumeController {
     }
 
     pub(super) async fn first_owner(&self, volume: &Desired<Volume>) -> Result<FirstOwner, Unavailable> {
-        let objects = self.store.list(&Query::of("Container").in_namespace(volume.namespace())).items;
+        let objects = self.store.list(&Query::of::<Container>().in_namespace(volume.namespace())).items;
         let containers: Result<Vec<Container>, String> =
             objects.iter().map(|object| object.typed()).collect();
         let mut containers = containers.map_err(Unavailable)?;

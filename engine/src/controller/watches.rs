@@ -1,5 +1,7 @@
 //! What triggers a reconcile: changes of other objects, and events of the backend.
 
+use hearth_meta::resource::kind_name;
+
 use crate::object::{Key, Object};
 use crate::store::Store;
 
@@ -27,6 +29,11 @@ pub struct Watch {
 
 impl Watch {
     /// Every change triggers a reconcile.
+    pub fn of<K: kube::Resource<DynamicType = ()>>(keys: KeyMapper) -> Self {
+        Self::new(kind_name::<K>(), keys)
+    }
+
+    /// For a kind that is known only at run time.
     pub fn new(kind: &'static str, keys: KeyMapper) -> Self {
         Self { kind, keys, is_relevant: |_, _| true }
     }

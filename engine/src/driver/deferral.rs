@@ -32,7 +32,7 @@ impl<C: Controller> ControllerRunner<C> {
         }
         let mut deferral = None;
         for (desired, assessment) in desired.iter().zip(assessments) {
-            if C::IS_SET && assessment.sync_state == SyncState::InSync {
+            if Self::IS_SET && assessment.sync_state == SyncState::InSync {
                 continue;
             }
             let outcome = self.deferral_of(desired, assessment);
@@ -51,7 +51,7 @@ impl<C: Controller> ControllerRunner<C> {
     /// Marks the objects of a set whose changes are deferred, so that a step on the others leaves them as they
     /// are.
     pub(super) fn hold_deferred(&self, desired: &mut [Desired<C::Kind>], assessments: &[Assessment]) {
-        for (desired, assessment) in desired.iter_mut().zip(assessments).filter(|_| C::IS_SET) {
+        for (desired, assessment) in desired.iter_mut().zip(assessments).filter(|_| Self::IS_SET) {
             desired.is_held =
                 assessment.sync_state != SyncState::InSync && self.deferral_of(desired, assessment).is_some();
         }

@@ -226,8 +226,14 @@ impl<C: Controller> ControllerRunner<C> {
         {
             self.queue.add(self.reconcile_key(&object));
         }
-        let own: Vec<&ExternalResource> =
-            resources.iter().filter(|resource| resource.lineage == self.store.lineage()).collect();
+        let now = self.clock.now();
+        let is_kept = |resource: &ExternalResource| {
+            resource.keep_until.is_some_and(|until| now < until) && self.has_no_object(&resource.uid)
+        };
+        let own: Vec<&ExternalResource> = resources
+            .iter()
+            .filter(|resource| resource.lineage == self.store.lineage() && !is_kept(resource))
+            .collect();
         let candidates: Vec<&ExternalResource> =
             own.iter().copied().filter(|resource| self.has_no_object(&resource.uid)).collect();
         let orphans: Vec<ExternalResource> = candidates

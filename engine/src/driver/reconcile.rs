@@ -13,7 +13,7 @@ use hearth_meta::labels::finalizer;
 use super::classify::{SyncState, classify};
 use super::execute::{NextAction, StepHistory};
 use super::{ControllerRunner, deferral, lock};
-use crate::controller::{Comparison, Controller, Desired, Outcome, Unavailable, Wait};
+use crate::controller::{Comparison, Controller, Desired, Outcome, Subject, Unavailable, Wait};
 use crate::object::Key;
 use crate::panics::catch_panic;
 
@@ -70,7 +70,7 @@ enum SlotUse {
 impl<C: Controller> ControllerRunner<C> {
     pub(super) async fn reconcile(&self, key: &Key) {
         self.counters.reconcile();
-        if C::IS_SET {
+        if Self::IS_SET {
             lock(&self.debounce).record_reconcile(self.clock.elapsed());
         }
         let result = match catch_panic(self.converge(key)).await {
@@ -118,7 +118,7 @@ impl<C: Controller> ControllerRunner<C> {
         let mut history = StepHistory { succeeded: Vec::new(), failed: None };
         loop {
             let mut desired = match self.desired(key) {
-                Ok(desired) if desired.is_empty() && !C::IS_SET => return None,
+                Ok(desired) if desired.is_empty() && !Self::IS_SET => return None,
                 Ok(desired) => desired,
                 Err(unavailable) => return Some(self.unavailable(key, Vec::new(), unavailable)),
             };
@@ -137,7 +137,7 @@ impl<C: Controller> ControllerRunner<C> {
                 Err(unavailable) => return Some(self.unavailable(key, desired, unavailable)),
             };
             self.hold_deferred(&mut desired, &assessments);
-            let plan = self.controller.plan(&desired, &observed);
+            let plan = self.controller.plan(Subject::of(&desired), &observed);
             let holds_slot = plan.holds_slot;
             let mut starts_slow_step = false;
             let (outcome, is_queued) =
@@ -188,7 +188,8 @@ impl<C: Controller> ControllerRunner<C> {
         &self,
         desired: &[Desired<C::Kind>],
     ) -> Result<(C::Observed, Vec<Assessment>), Unavailable> {
-        let observed = self.with_timeout(OBSERVE_TIMEOUT, self.controller.observe(desired)).await;
+        let observed =
+            self.with_timeout(OBSERVE_TIMEOUT, self.controller.observe(Subject::of(desired))).await;
         let observed = observed.unwrap_or_else(|| Err(no_answer()))?;
         let assessments = desired.iter().map(|desired| self.assess(desired, &observed)).collect();
         Ok((observed, assessments))
@@ -214,7 +215,7 @@ impl<C: Controller> ControllerRunner<C> {
     async fn drop_finalizers(&self, result: &ReconcileResult<C>) -> bool {
         let Ok((_, assessments)) = &result.observed else { return true };
         // Objects of a set are independent here: one that fails must not keep another from being deleted.
-        if !C::IS_SET && !matches!(result.outcome, Outcome::InSync) {
+        if !Self::IS_SET && !matches!(result.outcome, Outcome::InSync) {
             return true;
         }
         let removed =

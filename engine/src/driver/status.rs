@@ -95,7 +95,7 @@ impl<C: Controller> ControllerRunner<C> {
         assessment: Result<&Assessment, &Unavailable>,
         outcome: &Outcome<C::Step>,
     ) -> Outcome<C::Step> {
-        let (true, Ok(assessment)) = (C::IS_SET, assessment) else { return outcome.clone() };
+        let (true, Ok(assessment)) = (Self::IS_SET, assessment) else { return outcome.clone() };
         let is_deferral = match outcome {
             Outcome::DriftReported | Outcome::Paused { .. } => true,
             Outcome::Waiting(wait) => wait.reason == Reason::ConflictingWriters,

@@ -10,7 +10,7 @@ use super::reconcile::Assessment;
 use super::slow_steps::StepMonitor;
 use super::step_pool::Beneficiary;
 use super::{ControllerRunner, deferral, drift, lock};
-use crate::controller::{Controller, Desired, Step, StepContext, StepError};
+use crate::controller::{Controller, Desired, Step, StepContext, StepError, Subject};
 use crate::object::Key;
 use crate::store::{EventKind, Intent, NewEvent, WriteError};
 
@@ -22,20 +22,20 @@ impl<C: Controller> ControllerRunner<C> {
         assessments: &[Assessment],
         step: &C::Step,
     ) -> Result<(), StepError> {
-        if C::IS_SET {
+        if Self::IS_SET {
             lock(&self.debounce).record_write(self.clock.elapsed());
         }
         self.begin_step(desired, assessments, step).await?;
         let context =
             StepContext { store: self.store.clone(), cancel: Default::default(), progress: Arc::new(|_| {}) };
         let timeout = step.timeout();
-        self.with_timeout(timeout, self.controller.act(step, desired, &context)).await.unwrap_or_else(
-            || {
+        self.with_timeout(timeout, self.controller.act(step, Subject::of(desired), &context))
+            .await
+            .unwrap_or_else(|| {
                 context.cancel.cancel();
                 let message = format!("the step did not end within {} s", timeout.as_secs());
                 Err(StepError::new(Reason::Stalled, message))
-            },
-        )?;
+            })?;
         self.emit_step_event(desired, Some(assessments), step).await;
         Ok(())
     }
@@ -54,7 +54,9 @@ impl<C: Controller> ControllerRunner<C> {
                     queue.add(key.clone());
                 }
             });
-            async move { controller.act(&step, &desired, &StepContext { store, cancel, progress }).await }
+            async move {
+                controller.act(&step, Subject::of(&desired), &StepContext { store, cancel, progress }).await
+            }
         };
         self.slow_steps.start(key.clone(), beneficiary, step.clone(), work);
     }
@@ -182,7 +184,7 @@ impl<C: Controller> ControllerRunner<C> {
                 let affected = objects.filter(|(desired, assessment)| is_affected(desired, assessment));
                 affected.map(|(desired, _)| desired).collect()
             }
-            None if C::IS_SET => Vec::new(),
+            None if Self::IS_SET => Vec::new(),
             None => desired.iter().collect(),
         };
         for desired in &affected {

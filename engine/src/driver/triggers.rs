@@ -26,7 +26,7 @@ impl<C: Controller> ControllerRunner<C> {
         let watches = self.controller.watches();
         while !self.store.is_closed() {
             // Subscribe before listing, so that no change in between is missed.
-            if let Ok(mut watch) = self.store.watch(Query::of(Query::EVERY_KIND), None) {
+            if let Ok(mut watch) = self.store.watch(Query::of_kind(Query::EVERY_KIND), None) {
                 self.enqueue_all();
                 self.processed_version.set(watch.resource_version());
                 loop {
@@ -92,7 +92,7 @@ impl<C: Controller> ControllerRunner<C> {
     /// Reconciles everything in a namespace, or everything if it is the one with the global settings.
     fn enqueue_namespace(&self, name: &str) {
         let is_global = name == SYSTEM;
-        for object in self.store.list(&Query::of(self.kind.kind)).items {
+        for object in self.store.list(&Query::of_kind(self.kind.kind)).items {
             if is_global || object.metadata.namespace.as_deref() == Some(name) {
                 self.enqueue(object.key(), true);
             }
@@ -106,7 +106,7 @@ impl<C: Controller> ControllerRunner<C> {
     /// An object whose desired state changed has priority. If the kind is reconciled as a set, changes are collected
     /// first.
     fn enqueue_object(&self, object: &Object) {
-        if C::IS_SET {
+        if Self::IS_SET {
             self.enqueue_set();
         } else {
             self.queue.add_urgent(object.key());
@@ -119,11 +119,11 @@ impl<C: Controller> ControllerRunner<C> {
         if key.kind != self.kind.kind {
             return;
         }
-        let key = if C::IS_SET { self.set_key() } else { key };
+        let key = if Self::IS_SET { self.set_key() } else { key };
         if retry_now {
             lock(&self.retries).observation_succeeded(&key);
         }
-        if C::IS_SET {
+        if Self::IS_SET {
             self.enqueue_set();
         } else {
             self.queue.add(key);

@@ -65,12 +65,12 @@ impl<C: Controller> ControllerRunner<C> {
     /// The desired state of a key. If an object does not match its type, its desired state is unknown, and
     /// nothing may be changed on behalf of it.
     pub(super) fn desired(&self, key: &Key) -> Result<Vec<Desired<C::Kind>>, Unavailable> {
-        let objects = if C::IS_SET {
-            self.store.list(&Query::of(self.kind.kind)).items
+        let objects = if Self::IS_SET {
+            self.store.list(&Query::of_kind(self.kind.kind)).items
         } else {
             self.store.get(key).into_iter().collect()
         };
-        if C::IS_SET {
+        if Self::IS_SET {
             lock(&self.typed_cache).retain(&objects);
         }
         let now = self.clock.now();

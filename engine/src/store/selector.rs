@@ -1,5 +1,7 @@
 //! Queries by kind, namespace, labels and fields, with selectors as in the Kubernetes API.
 
+use hearth_meta::resource::kind_name;
+
 use crate::object::Object;
 
 /// Selects objects of one kind.
@@ -29,7 +31,12 @@ impl Query {
     /// Matches every kind, in a watch.
     pub const EVERY_KIND: &'static str = "*";
 
-    pub fn of(kind: &str) -> Self {
+    pub fn of<K: kube::Resource<DynamicType = ()>>() -> Self {
+        Self::of_kind(kind_name::<K>())
+    }
+
+    /// For a kind that is known only at run time.
+    pub fn of_kind(kind: &str) -> Self {
         Self { kind: kind.to_owned(), ..Self::default() }
     }
 

@@ -171,6 +171,7 @@ impl Step for LampStep {
 #[async_trait]
 impl Controller for Lamps {
     type Kind = Lamp;
+    type Subject = Desired<Lamp>;
     type Observed = BTreeMap<String, Bulb>;
     type Step = LampStep;
     const NAME: &'static str = "lamp";
@@ -199,16 +200,17 @@ impl Controller for Lamps {
             name: name.clone(),
             fingerprint: format!("{} {}", bulb.color, bulb.is_off),
             store_version: bulb.store_version,
+            keep_until: None,
         };
         Ok(state.bulbs.iter().map(differences).collect())
     }
 
-    async fn observe(&self, desired: &[Desired<Lamp>]) -> Result<Self::Observed, Unavailable> {
+    async fn observe(&self, desired: &Desired<Lamp>) -> Result<Self::Observed, Unavailable> {
         self.0.panic_if("observe");
         let is_hanging = {
             let mut state = self.0.lock();
             state.observations += 1;
-            desired.iter().any(|w| state.hanging.iter().any(|name| name == w.name()))
+            state.hanging.iter().any(|name| name == desired.name())
         };
         hang_if(is_hanging).await;
         let state = self.0.lock();
@@ -238,9 +240,8 @@ impl Controller for Lamps {
         accept_change::accept_field(spec, difference)
     }
 
-    fn plan(&self, desired: &[Desired<Lamp>], observed: &Self::Observed) -> Plan<LampStep> {
+    fn plan(&self, desired: &Desired<Lamp>, observed: &Self::Observed) -> Plan<LampStep> {
         self.0.panic_if("plan");
-        let [desired] = desired else { return Plan::nothing() };
         let spec = &desired.object.spec;
         let is = |option: &str| spec.steps.iter().any(|other| other == option);
         let step = |verb, color: &str| LampStep {
@@ -279,7 +280,7 @@ impl Controller for Lamps {
     async fn act(
         &self,
         step: &LampStep,
-        desired: &[Desired<Lamp>],
+        desired: &Desired<Lamp>,
         context: &StepContext,
     ) -> Result<(), StepError> {
         self.0.panic_if("act");
@@ -300,7 +301,7 @@ impl Controller for Lamps {
         match step.verb {
             "Remove" => drop(state.bulbs.remove(&step.name)),
             "Install" => {
-                let uid = desired[0].uid().to_owned();
+                let uid = desired.uid().to_owned();
                 let (lineage, store_version) = (self.0.lineage.clone(), context.store.resource_version());
                 let bulb = Bulb { uid, lineage, color: "grey".into(), is_off: false, store_version };
                 state.bulbs.insert(step.name.clone(), bulb);
@@ -358,7 +359,7 @@ fn progress(done: usize) -> Progress {
 /// The lamps with the name of the secret or of its label. Panics for a secret called `broken`.
 fn lamps_of_secret(secret: &Object, store: &Store) -> Vec<Key> {
     assert_ne!(secret.name(), "broken", "a bug in watch");
-    let lamps = store.list(&Query::of("Lamp")).items;
+    let lamps = store.list(&Query::of_kind("Lamp")).items;
     let label = lamp(secret);
     let is_for = |lamp: &str| lamp == secret.name() || label.is_some_and(|label| label == lamp);
     lamps.iter().filter(|lamp| is_for(lamp.name())).map(|lamp| lamp.key()).collect()
@@ -389,10 +390,10 @@ impl Step for WriteSigns {
 #[async_trait]
 impl Controller for Signs {
     type Kind = Sign;
+    type Subject = [Desired<Sign>];
     type Observed = BTreeMap<String, String>;
     type Step = WriteSigns;
     const NAME: &'static str = "sign";
-    const IS_SET: bool = true;
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         Ok(Vec::new())

@@ -193,7 +193,7 @@ fn subscribe(
             denials.push(error.clone());
         }
         let labels = parse_selector(&selector.labels).unwrap_or_default();
-        let query = Query { namespace: selector.namespace.clone(), labels, ..Query::of(kind.kind) };
+        let query = Query { namespace: selector.namespace.clone(), labels, ..Query::of_kind(kind.kind) };
         subscriptions.push(Subscription::new(selector.name(), kind, query, access, server));
     }
     if !problems.is_empty() {

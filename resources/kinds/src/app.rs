@@ -1,16 +1,19 @@
 //! `App`: an application from a compose file or a package, with everything it needs.
 
 use std::collections::BTreeMap;
+use std::sync::Arc;
 
 use hearth_meta::name::{check_dns_label, check_slug};
-use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, Problem, Summary};
+use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem, Summary};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::Settings;
 use crate::access::{Access, keep_access};
 use crate::fields::{Limits, SecretKeyRef, check_unique};
+use crate::kind::{Kind, Placement, Rights};
 pub use crate::permissions::Permissions;
 use crate::permissions::{earlier_format, rules as grants};
 use crate::policy::{DataPolicy, DriftPolicy, Power};
@@ -280,6 +283,30 @@ pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
         }
     } else if new["spec"]["preferredSlugs"].as_array().is_none_or(Vec::is_empty) {
         new["spec"]["preferredSlugs"] = Value::from(vec![new["metadata"]["name"].clone()]);
+    }
+}
+
+impl Kind for App {
+    const RIGHTS: Rights = Rights::Write;
+    const PLACEMENT: Placement = Placement::Server;
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        validate(new, old)
+    }
+
+    fn extend(info: KindInfo, settings: &Settings) -> KindInfo {
+        let host_name = settings.host_name.clone();
+        KindInfo {
+            default,
+            claims: Some(claims),
+            privileged_fields: &PRIVILEGED_FIELDS,
+            protected_fields: grants::protected_fields,
+            allocate: Arc::new(move |object, holder| {
+                [allocate(object, host_name.as_deref(), holder), grants::propose_ports(object, holder)]
+                    .concat()
+            }),
+            ..info
+        }
     }
 }
 

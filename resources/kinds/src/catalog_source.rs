@@ -6,6 +6,8 @@ use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::kind::{Kind, Placement, Rights};
+
 /// Desired state of a CatalogSource.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[kube(
@@ -78,19 +80,26 @@ impl HasCommonStatus for CatalogSourceStatus {
     }
 }
 
-pub(crate) fn validate(new: &CatalogSource, _old: Option<&CatalogSource>) -> Vec<Problem> {
-    let location = match (&new.spec.folder, &new.spec.url) {
-        (None, None) => Some(("spec", "needs a location: set spec.folder or spec.url")),
-        (Some(_), Some(_)) => Some(("spec.url", "cannot be combined with spec.folder; remove one of them")),
-        (Some(folder), None) if !folder.starts_with('/') => {
-            Some(("spec.folder", "must be an absolute path on the server"))
-        }
-        (None, Some(url)) if !url.starts_with("https://") && !url.starts_with("http://") => {
-            Some(("spec.url", "must begin with https:// or http://"))
-        }
-        _ => None,
-    };
-    let name = new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err());
-    let name = name.map(|message| Problem::new("metadata.name", message));
-    name.into_iter().chain(location.map(|(field, message)| Problem::new(field, message))).collect()
+impl Kind for CatalogSource {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Server;
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        let location = match (&new.spec.folder, &new.spec.url) {
+            (None, None) => Some(("spec", "needs a location: set spec.folder or spec.url")),
+            (Some(_), Some(_)) => {
+                Some(("spec.url", "cannot be combined with spec.folder; remove one of them"))
+            }
+            (Some(folder), None) if !folder.starts_with('/') => {
+                Some(("spec.folder", "must be an absolute path on the server"))
+            }
+            (None, Some(url)) if !url.starts_with("https://") && !url.starts_with("http://") => {
+                Some(("spec.url", "must begin with https:// or http://"))
+            }
+            _ => None,
+        };
+        let name = new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err());
+        let name = name.map(|message| Problem::new("metadata.name", message));
+        name.into_iter().chain(location.map(|(field, message)| Problem::new(field, message))).collect()
+    }
 }

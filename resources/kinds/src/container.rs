@@ -2,6 +2,7 @@
 
 use std::net::Ipv4Addr;
 
+use hearth_meta::{KindInfo, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -15,12 +16,12 @@ mod status;
 pub use mounted_file::{AppFile, MountedFile};
 pub use readiness::{EarlyCheck, PortState, PortStatus};
 pub use rules::is_reserved;
-pub(crate) use rules::validate;
-pub(crate) use runtime_options::default;
 pub use runtime_options::{ExtraHost, RuntimeOptions, Ulimit};
 pub use status::{Address, ContainerStatus, CrashLoop, ExitCause, LastRun};
 
+use crate::Settings;
 use crate::fields::{Label, Limits, SecretKeyRef};
+use crate::kind::{AppPart, Kind, Placement, Rights};
 use crate::permissions::Protocol;
 use crate::policy::{DriftPolicy, Power};
 
@@ -423,4 +424,24 @@ pub struct PublishedPort {
 impl PublishedPort {
     /// The `host_ip` that stands for the addresses on local networks.
     pub const LAN: &str = "Lan";
+}
+
+impl Kind for Container {
+    /// With a Container of their own, members could mount the data of others.
+    const RIGHTS: Rights = Rights::DecideDrift;
+    /// A container may notice first that a folder is missing or back.
+    const PLACEMENT: Placement = Placement::Declared { status_fields: &["reason"] };
+    const APP_PART: Option<AppPart> = Some(AppPart {
+        restore_order: 6,
+        is_running: true,
+        recorded_status: Some(&["completedAt", "completedFor"]),
+    });
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        rules::validate(new, old)
+    }
+
+    fn extend(info: KindInfo, _: &Settings) -> KindInfo {
+        KindInfo { default: runtime_options::default, ..info }
+    }
 }

@@ -6,6 +6,8 @@ use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::kind::{Kind, Placement, Rights};
+
 /// A Folder that every household has.
 pub struct StandardFolder {
     pub name: &'static str,
@@ -91,12 +93,18 @@ pub fn split_reference(reference: &str) -> (&str, &str) {
     reference.split_once('/').unwrap_or((reference, ""))
 }
 
-pub(crate) fn validate(new: &Folder, _old: Option<&Folder>) -> Vec<Problem> {
-    let name = new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err());
-    let path =
-        new.spec.path.as_deref().and_then(|path| check_path(path, SYSTEM_DIRECTORIES, "/mnt/disk/media"));
-    let name = name.map(|message| Problem::new("metadata.name", message));
-    name.into_iter().chain(path.map(|message| Problem::new("spec.path", message))).collect()
+impl Kind for Folder {
+    const RIGHTS: Rights = Rights::Read;
+    /// An agent that lost its store must not replace a missing directory by an empty one.
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &["path", "disk"] };
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        let name = new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err());
+        let path =
+            new.spec.path.as_deref().and_then(|path| check_path(path, SYSTEM_DIRECTORIES, "/mnt/disk/media"));
+        let name = name.map(|message| Problem::new("metadata.name", message));
+        name.into_iter().chain(path.map(|message| Problem::new("spec.path", message))).collect()
+    }
 }
 
 /// Checks the reference to a Folder and its path in a container.

@@ -9,6 +9,8 @@ use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::kind::{Kind, Placement, Rights};
+
 /// The name of the only HomeNetwork.
 pub const NAME: &str = "home";
 /// The reason of the event about a visitor who is not at home.
@@ -156,6 +158,16 @@ pub fn parse_network(text: &str) -> Option<IpNet> {
 
 pub fn is_private(address: IpAddr) -> bool {
     PRIVATE.into_iter().filter_map(parse_network).any(|network| network.contains(&address))
+}
+
+impl Kind for HomeNetwork {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement =
+        Placement::Agent { status_fields: &["machineNetworks", "machineNames", "refusedAt"] };
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        validate(new, old)
+    }
 }
 
 pub(crate) fn validate(new: &HomeNetwork, _old: Option<&HomeNetwork>) -> Vec<Problem> {

@@ -9,6 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::DriftPolicy;
 use crate::host_unit::{find_listed, refuse_own_unit};
+use crate::kind::{Kind, Placement, Rights};
 
 const HEADER: &str = "# Written by Hearth. Change it in the dashboard, or see `hearth get hostfiles`.\n";
 const PLACEHOLDER: &str = "{}";
@@ -179,6 +180,11 @@ impl HostFile {
     }
 }
 
-pub(crate) fn validate(new: &HostFile, _old: Option<&HostFile>) -> Vec<Problem> {
-    new.file().err().into_iter().collect()
+impl Kind for HostFile {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        new.file().err().into_iter().collect()
+    }
 }

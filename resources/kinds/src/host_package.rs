@@ -7,6 +7,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::DriftPolicy;
 use crate::host_unit::find_listed;
+use crate::kind::{Kind, Placement, Rights};
 
 /// No package here may offer a shell, add a setuid program for mounting (as ntfs-3g does), or restart Docker.
 const PACKAGES: [&str; 7] = [
@@ -121,6 +122,11 @@ impl HostPackage {
     }
 }
 
-pub(crate) fn validate(new: &HostPackage, _old: Option<&HostPackage>) -> Vec<Problem> {
-    new.package().err().into_iter().collect()
+impl Kind for HostPackage {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &["lastHandledReconcileAt"] };
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        new.package().err().into_iter().collect()
+    }
 }

@@ -6,6 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::DriftPolicy;
+use crate::kind::{Kind, Placement, Rights};
 
 /// No unit here may offer a login or a shell, or be needed by Docker.
 const UNITS: [AllowedUnit; 7] = [
@@ -121,6 +122,11 @@ impl HostUnit {
     }
 }
 
-pub(crate) fn validate(new: &HostUnit, _old: Option<&HostUnit>) -> Vec<Problem> {
-    new.unit().err().into_iter().collect()
+impl Kind for HostUnit {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        new.unit().err().into_iter().collect()
+    }
 }

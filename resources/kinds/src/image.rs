@@ -5,6 +5,8 @@ use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::kind::{AppPart, Kind, Placement, Rights};
+
 /// Desired state of an Image.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[kube(
@@ -152,14 +154,21 @@ impl ImageStatus {
     }
 }
 
-pub(crate) fn validate(new: &Image, old: Option<&Image>) -> Vec<Problem> {
-    let mut problems = Vec::new();
-    let reference = &new.spec.reference;
-    if reference.chars().any(|c| c.is_whitespace() || c.is_control()) {
-        problems.push(Problem::new("spec.reference", format!("{reference:?} must not contain spaces")));
+impl Kind for Image {
+    const RIGHTS: Rights = Rights::Read;
+    const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+    const APP_PART: Option<AppPart> =
+        Some(AppPart { restore_order: 1, is_running: false, recorded_status: Some(&[]) });
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        let mut problems = Vec::new();
+        let reference = &new.spec.reference;
+        if reference.chars().any(|c| c.is_whitespace() || c.is_control()) {
+            problems.push(Problem::new("spec.reference", format!("{reference:?} must not contain spaces")));
+        }
+        if old.is_some_and(|old| old.spec.reference != *reference) {
+            problems.push(Problem::new("spec.reference", "is immutable; create another Image"));
+        }
+        problems
     }
-    if old.is_some_and(|old| old.spec.reference != *reference) {
-        problems.push(Problem::new("spec.reference", "is immutable; create another Image"));
-    }
-    problems
 }

@@ -1,6 +1,7 @@
 //! The kinds of Hearth: one file per kind with its spec, status and validation.
 //!
-//! [`all`] lists them for the store and the API. Rules that a schema cannot express are pure functions over the
+//! Each declares in its file what others need to know of it ([`kind`]), and has one line in the [`registry`].
+//! Rules that a schema cannot express are pure functions over the
 //! typed object. No I/O, no async.
 #![forbid(unsafe_code)]
 
@@ -28,7 +29,8 @@ pub mod catalog_source;
 pub mod core;
 pub mod policy;
 pub mod fields;
-mod registry;
+pub mod kind;
+pub mod registry;
 
 pub use access::{Access, Audience};
 pub use app::{App, AppSpec, AppStatus};

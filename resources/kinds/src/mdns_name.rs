@@ -1,10 +1,13 @@
 //! `MdnsName`: a host name under which other devices on the local network find this machine.
 
 use hearth_meta::name::check_host_name;
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+use crate::Settings;
+use crate::kind::{AppPart, Kind, Placement, Rights};
 
 /// Desired state of an MdnsName.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -60,14 +63,25 @@ impl HasCommonStatus for MdnsNameStatus {
     }
 }
 
-pub(crate) fn validate(new: &MdnsName, _old: Option<&MdnsName>) -> Vec<Problem> {
-    let host = &new.spec.host;
-    let message = match check_host_name(host) {
-        Err(message) => message,
-        Ok(()) if host.strip_suffix(".local").is_some_and(|name| !name.is_empty()) => return Vec::new(),
-        Ok(()) => format!("{host:?} must end in .local, such as photos.local"),
-    };
-    vec![Problem::new("spec.host", message)]
+impl Kind for MdnsName {
+    const RIGHTS: Rights = Rights::DecideDrift;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &["published"] };
+    const APP_PART: Option<AppPart> =
+        Some(AppPart { restore_order: 7, is_running: true, recorded_status: None });
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        let host = &new.spec.host;
+        let message = match check_host_name(host) {
+            Err(message) => message,
+            Ok(()) if host.strip_suffix(".local").is_some_and(|name| !name.is_empty()) => return Vec::new(),
+            Ok(()) => format!("{host:?} must end in .local, such as photos.local"),
+        };
+        vec![Problem::new("spec.host", message)]
+    }
+
+    fn extend(info: KindInfo, _: &Settings) -> KindInfo {
+        KindInfo { claims: Some(claims), ..info }
+    }
 }
 
 /// Claims the host name: the service that publishes names accepts the same name twice.

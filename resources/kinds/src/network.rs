@@ -2,14 +2,17 @@
 
 use std::fmt;
 use std::net::Ipv4Addr;
+use std::sync::Arc;
 
-use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, Problem};
+use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::Settings;
 use crate::baseline::Baseline;
+use crate::kind::{AppPart, Kind, Placement, Rights};
 use crate::policy::DriftPolicy;
 use crate::{HOUSEHOLD, SYSTEM};
 
@@ -125,18 +128,37 @@ pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
     }
 }
 
-pub(crate) fn validate(new: &Network, _old: Option<&Network>) -> Vec<Problem> {
-    let mut problems = Vec::new();
-    if let Some(subnet) = &new.spec.subnet {
-        let is_slash_24 = subnet
-            .strip_suffix(".0/24")
-            .is_some_and(|start| format!("{start}.0").parse::<Ipv4Addr>().is_ok());
-        if !is_slash_24 {
-            problems
-                .push(Problem::new("spec.subnet", format!("{subnet:?} is not a /24 such as 10.89.4.0/24")));
+impl Kind for Network {
+    const RIGHTS: Rights = Rights::DecideDrift;
+    const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+    const APP_PART: Option<AppPart> =
+        Some(AppPart { restore_order: 2, is_running: false, recorded_status: Some(&[]) });
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        let mut problems = Vec::new();
+        if let Some(subnet) = &new.spec.subnet {
+            let is_slash_24 = subnet
+                .strip_suffix(".0/24")
+                .is_some_and(|start| format!("{start}.0").parse::<Ipv4Addr>().is_ok());
+            if !is_slash_24 {
+                problems.push(Problem::new(
+                    "spec.subnet",
+                    format!("{subnet:?} is not a /24 such as 10.89.4.0/24"),
+                ));
+            }
+        }
+        problems
+    }
+
+    fn extend(info: KindInfo, settings: &Settings) -> KindInfo {
+        let pool = settings.network_pool;
+        KindInfo {
+            default,
+            claims: Some(claims),
+            allocate: Arc::new(move |object, holder| allocate(object, pool, holder)),
+            ..info
         }
     }
-    problems
 }
 
 fn subnet_claim(subnet: &str) -> Claim {

@@ -1,27 +1,19 @@
-//! The list of all kinds, as the store and the API need it.
+//! The one list of all kinds, and their descriptions for the store and the API.
 
+use std::any::TypeId;
 use std::ops::RangeInclusive;
-use std::sync::Arc;
 
 use hearth_meta::labels::finalizer;
 use hearth_meta::resource::Column;
-use hearth_meta::{KindInfo, Problem, Resource, Scope};
+use hearth_meta::{KindInfo, Problem, Scope};
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
 use kube::CustomResourceExt;
+use kube::core::NamespaceResourceScope;
 use serde_json::Value;
 
-use crate::catalog_source::{self, CatalogSource};
-use crate::home_network::{self, HomeNetwork};
-use crate::host_file::{self, HostFile};
-use crate::host_package::{self, HostPackage};
-use crate::host_unit::{self, HostUnit};
+use crate::kind::{AppPart, Kind, Placement, Rights};
 use crate::network::Pool;
-use crate::permissions::rules as grants;
-use crate::share::{self, Share};
-use crate::snapshot::{self, Snapshot};
-use crate::user::{self, User};
-use crate::{App, Container, Folder, Image, MdnsName, Network, Revision, Route, Token, Volume};
-use crate::{app, container, core, folder, image, mdns_name, network, revision, route, token, volume};
+use crate::{core, route};
 
 /// Settings of this server that the kinds depend on.
 #[derive(Clone, Debug)]
@@ -40,136 +32,83 @@ impl Default for Settings {
     }
 }
 
-pub fn all(settings: &Settings) -> Vec<KindInfo> {
-    let kinds = own_kinds(settings).into_iter().chain([snapshot_kind()]);
-    kinds.chain(people_kinds()).chain(host_kinds()).chain(core_kinds()).collect()
+/// Hearth's own kinds, in the order in which clients list them.
+pub static KINDS: &[Entry] = &[
+    Entry::of::<crate::app::App>(),
+    Entry::of::<crate::revision::Revision>(),
+    Entry::of::<crate::container::Container>(),
+    Entry::of::<crate::network::Network>(),
+    Entry::of::<crate::volume::Volume>(),
+    Entry::of::<crate::folder::Folder>(),
+    Entry::of::<crate::image::Image>(),
+    Entry::of::<crate::route::Route>(),
+    Entry::of::<crate::mdns_name::MdnsName>(),
+    Entry::of::<crate::token::Token>(),
+    Entry::of::<crate::catalog_source::CatalogSource>(),
+    Entry::of::<crate::snapshot::Snapshot>(),
+    Entry::of::<crate::user::User>(),
+    Entry::of::<crate::share::Share>(),
+    Entry::of::<crate::home_network::HomeNetwork>(),
+    Entry::of::<crate::host_file::HostFile>(),
+    Entry::of::<crate::host_package::HostPackage>(),
+    Entry::of::<crate::host_unit::HostUnit>(),
+];
+
+/// What a kind declares about itself.
+pub struct Entry {
+    pub rights: Rights,
+    pub placement: Placement,
+    pub app_part: Option<AppPart>,
+    /// Why `hearth export` leaves the kind out, and what to do instead.
+    pub not_exported: Option<&'static str>,
+    name: fn() -> &'static str,
+    plural: fn() -> &'static str,
+    is_namespaced: fn() -> bool,
+    info: fn(&Settings) -> KindInfo,
+    crd: fn() -> CustomResourceDefinition,
 }
 
-fn own_kinds(settings: &Settings) -> Vec<KindInfo> {
-    let (pool, host_name) = (settings.network_pool, settings.host_name.clone());
-    let route_ports = settings.route_ports.clone();
-    vec![
-        KindInfo {
-            default: app::default,
-            validate: |new, old| validate_typed(new, old, app::validate),
-            claims: Some(app::claims),
-            privileged_fields: &app::PRIVILEGED_FIELDS,
-            protected_fields: grants::protected_fields,
-            allocate: Arc::new(move |object, holder| {
-                [app::allocate(object, host_name.as_deref(), holder), grants::propose_ports(object, holder)]
-                    .concat()
-            }),
-            finalizers: vec![finalizer("app")],
-            ..info::<App>(&["ap"])
-        },
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, revision::validate),
-            ..info::<Revision>(&["rev"])
-        },
-        KindInfo {
-            default: container::default,
-            validate: |new, old| validate_typed(new, old, container::validate),
-            finalizers: vec![finalizer("container")],
-            ..info::<Container>(&["ct"])
-        },
-        KindInfo {
-            default: network::default,
-            validate: |new, old| validate_typed(new, old, network::validate),
-            claims: Some(network::claims),
-            allocate: Arc::new(move |object, holder| network::allocate(object, pool, holder)),
-            finalizers: vec![finalizer("network")],
-            ..info::<Network>(&["net"])
-        },
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, volume::validate),
-            finalizers: vec![finalizer("volume")],
-            ..info::<Volume>(&["vol"])
-        },
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, folder::validate),
-            finalizers: vec![finalizer("folder")],
-            ..info::<Folder>(&[])
-        },
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, image::validate),
-            finalizers: vec![finalizer("image")],
-            ..info::<Image>(&["img"])
-        },
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, route::validate),
-            default: route::default,
-            claims: Some(route::claims),
-            allocate: Arc::new(move |object, holder| route::allocate(object, &route_ports, holder)),
-            finalizers: vec![finalizer("route")],
-            ..info::<Route>(&["rt"])
-        },
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, mdns_name::validate),
-            claims: Some(mdns_name::claims),
-            finalizers: vec![finalizer("mdnsname")],
-            ..info::<MdnsName>(&["mdns"])
-        },
-        KindInfo {
-            default: token::default,
-            validate: |new, old| validate_typed(new, old, token::validate),
-            write_only_fields: &token::WRITE_ONLY_FIELDS,
-            ..info::<Token>(&[])
-        },
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, catalog_source::validate),
-            finalizers: vec![finalizer("catalogsource")],
-            ..info::<CatalogSource>(&["catalog"])
-        },
-    ]
-}
+impl Entry {
+    const fn of<K: Kind<Scope: 'static>>() -> Self {
+        Self {
+            rights: K::RIGHTS,
+            placement: K::PLACEMENT,
+            app_part: K::APP_PART,
+            not_exported: K::NOT_EXPORTED,
+            name: hearth_meta::resource::kind_name::<K>,
+            plural: || K::crd_name().split('.').next().unwrap_or_default(),
+            is_namespaced: || TypeId::of::<K::Scope>() == TypeId::of::<NamespaceResourceScope>(),
+            info: info::<K>,
+            crd: crd::<K>,
+        }
+    }
 
-fn snapshot_kind() -> KindInfo {
-    KindInfo {
-        validate: |new, old| validate_typed(new, old, snapshot::validate),
-        finalizers: vec![finalizer("snapshot")],
-        ..info::<Snapshot>(&["snap"])
+    /// The entry of a kind, such as `App`; `None` for the kinds of Kubernetes.
+    pub fn find(name: &str) -> Option<&'static Self> {
+        KINDS.iter().find(|kind| kind.name() == name)
+    }
+
+    pub fn name(&self) -> &'static str {
+        (self.name)()
+    }
+
+    pub fn plural(&self) -> &'static str {
+        (self.plural)()
+    }
+
+    pub fn is_namespaced(&self) -> bool {
+        (self.is_namespaced)()
     }
 }
 
-fn people_kinds() -> [KindInfo; 2] {
-    [
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, user::validate),
-            finalizers: vec![finalizer("user")],
-            ..info::<User>(&[])
-        },
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, share::validate),
-            claims: Some(share::claims),
-            finalizers: vec![finalizer("share")],
-            ..info::<Share>(&[])
-        },
-    ]
+/// The kinds whose objects Apps own.
+pub fn app_parts() -> impl DoubleEndedIterator<Item = (&'static Entry, AppPart)> {
+    KINDS.iter().filter_map(|kind| Some((kind, kind.app_part?)))
 }
 
-fn host_kinds() -> [KindInfo; 4] {
-    [
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, home_network::validate),
-            finalizers: vec![finalizer("homenetwork")],
-            ..info::<HomeNetwork>(&[])
-        },
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, host_file::validate),
-            finalizers: vec![finalizer("hostfile")],
-            ..info::<HostFile>(&[])
-        },
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, host_package::validate),
-            finalizers: vec![finalizer("hostpackage")],
-            ..info::<HostPackage>(&[])
-        },
-        KindInfo {
-            validate: |new, old| validate_typed(new, old, host_unit::validate),
-            finalizers: vec![finalizer("hostunit")],
-            ..info::<HostUnit>(&[])
-        },
-    ]
+/// Every kind that the store has.
+pub fn all(settings: &Settings) -> Vec<KindInfo> {
+    KINDS.iter().map(|kind| (kind.info)(settings)).chain(core_kinds()).collect()
 }
 
 fn core_kinds() -> [KindInfo; 2] {
@@ -189,26 +128,7 @@ fn core_kinds() -> [KindInfo; 2] {
 
 /// The CRDs of Hearth's own kinds.
 pub fn crds() -> Vec<CustomResourceDefinition> {
-    vec![
-        crd::<App>(),
-        crd::<Revision>(),
-        crd::<Container>(),
-        crd::<Network>(),
-        crd::<Volume>(),
-        crd::<Snapshot>(),
-        crd::<Folder>(),
-        crd::<Image>(),
-        crd::<Route>(),
-        crd::<MdnsName>(),
-        crd::<Token>(),
-        crd::<CatalogSource>(),
-        crd::<User>(),
-        crd::<Share>(),
-        crd::<HomeNetwork>(),
-        crd::<HostFile>(),
-        crd::<HostPackage>(),
-        crd::<HostUnit>(),
-    ]
+    KINDS.iter().map(|kind| (kind.crd)()).collect()
 }
 
 /// The CRD of a kind, with the description of its spec as the description of the whole object.
@@ -225,21 +145,17 @@ fn crd<K: CustomResourceExt>() -> CustomResourceDefinition {
     crd
 }
 
-fn validate_typed<K: Resource>(
-    new: &Value,
-    old: Option<&Value>,
-    rules: fn(&K, Option<&K>) -> Vec<Problem>,
-) -> Vec<Problem> {
+fn validate<K: Kind>(new: &Value, old: Option<&Value>) -> Vec<Problem> {
     let parsed: Result<K, _> = serde_json::from_value(new.clone());
     // An old object that no longer parses must still accept a valid update.
     let old = old.and_then(|old| serde_json::from_value(old.clone()).ok());
     match parsed {
-        Ok(new) => rules(&new, old.as_ref()),
+        Ok(new) => K::validate(&new, old.as_ref()),
         Err(error) => vec![Problem::new("", error.to_string())],
     }
 }
 
-fn info<K: CustomResourceExt>(short_names: &'static [&'static str]) -> KindInfo {
+fn info<K: Kind>(settings: &Settings) -> KindInfo {
     let crd = crd::<K>();
     let version = &crd.spec.versions[0];
     let columns = version.additional_printer_columns.iter().flatten().map(|column| Column {
@@ -252,14 +168,17 @@ fn info<K: CustomResourceExt>(short_names: &'static [&'static str]) -> KindInfo 
     let schema = version.schema.as_ref().and_then(|s| s.open_api_v3_schema.as_ref());
     let names = (leak(&crd.spec.names.plural), leak(crd.spec.names.singular.as_deref().unwrap_or_default()));
     let scope = if crd.spec.scope == "Namespaced" { Scope::Namespaced } else { Scope::Cluster };
-    KindInfo {
+    let info = KindInfo {
         version: hearth_meta::labels::VERSION,
-        short_names,
+        short_names: K::shortnames(),
+        finalizers: Vec::from_iter(K::HAS_FINALIZER.then(|| finalizer(names.1))),
+        validate: validate::<K>,
         has_status: true,
         columns: columns.collect(),
         schema: schema.and_then(|schema| serde_json::to_value(schema).ok()),
         ..KindInfo::new(hearth_meta::labels::GROUP, leak(&crd.spec.names.kind), names, scope)
-    }
+    };
+    K::extend(info, settings)
 }
 
 /// The JSON Schema of each kind for editors, by the singular name of the kind.

@@ -5,6 +5,8 @@ use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::kind::{AppPart, Kind, Placement, Rights};
+
 /// Desired state of an App at one point in time.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[kube(
@@ -80,11 +82,21 @@ impl HasCommonStatus for RevisionStatus {
     }
 }
 
-pub(crate) fn validate(new: &Revision, old: Option<&Revision>) -> Vec<Problem> {
-    match old {
-        Some(old) if old.spec != new.spec => {
-            vec![Problem::new("spec", "is immutable; change the App to create a new Revision")]
+impl Kind for Revision {
+    const RIGHTS: Rights = Rights::Read;
+    const PLACEMENT: Placement = Placement::Server;
+    const APP_PART: Option<AppPart> =
+        Some(AppPart { restore_order: 5, is_running: false, recorded_status: None });
+    const NOT_EXPORTED: Option<&'static str> =
+        Some("they are created by their apps; export the apps instead");
+    const HAS_FINALIZER: bool = false;
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        match old {
+            Some(old) if old.spec != new.spec => {
+                vec![Problem::new("spec", "is immutable; change the App to create a new Revision")]
+            }
+            _ => Vec::new(),
         }
-        _ => Vec::new(),
     }
 }

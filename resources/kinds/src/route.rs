@@ -1,15 +1,18 @@
 //! `Route`: host names and the container or page that answers them.
 
 use std::ops::RangeInclusive;
+use std::sync::Arc;
 
 use hearth_meta::name::check_host_name;
-use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, Problem, Time};
+use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::Settings;
 use crate::access::Access;
+use crate::kind::{AppPart, Kind, Placement, Rights};
 use crate::permissions::{self, Protocol};
 
 /// The ports that Routes get by default. Popular apps use none of them.
@@ -136,31 +139,53 @@ impl HasCommonStatus for RouteStatus {
     }
 }
 
-pub(crate) fn validate(new: &Route, _old: Option<&Route>) -> Vec<Problem> {
-    let spec = &new.spec;
-    let mut problems = Vec::new();
-    if spec.hosts.is_empty() {
-        problems.push(Problem::new("spec.hosts", "needs at least one host name"));
-    }
-    for (index, host) in spec.hosts.iter().enumerate() {
-        if spec.hosts[..index].contains(host) {
+impl Kind for Route {
+    const RIGHTS: Rights = Rights::DecideDrift;
+    const PLACEMENT: Placement = Placement::Server;
+    const APP_PART: Option<AppPart> =
+        Some(AppPart { restore_order: 8, is_running: true, recorded_status: Some(&[]) });
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        let spec = &new.spec;
+        let mut problems = Vec::new();
+        if spec.hosts.is_empty() {
+            problems.push(Problem::new("spec.hosts", "needs at least one host name"));
+        }
+        for (index, host) in spec.hosts.iter().enumerate() {
+            if spec.hosts[..index].contains(host) {
+                problems.push(Problem::new(
+                    format!("spec.hosts[{index}]"),
+                    format!("{host:?} is already listed"),
+                ));
+            }
             problems
-                .push(Problem::new(format!("spec.hosts[{index}]"), format!("{host:?} is already listed")));
+                .extend(check_host_name(host).err().map(|m| Problem::new(format!("spec.hosts[{index}]"), m)));
         }
-        problems.extend(check_host_name(host).err().map(|m| Problem::new(format!("spec.hosts[{index}]"), m)));
+        problems.extend(spec.access.iter().flat_map(Access::check));
+        match spec.mode {
+            RouteMode::Splash if spec.splash.is_none() => {
+                problems.push(Problem::new(
+                    "spec.splash",
+                    "is required in mode Splash: Starting, Stopped or Failed",
+                ));
+            }
+            RouteMode::Upstream if spec.upstream.is_none() => {
+                problems.push(Problem::new("spec.upstream", "is required in mode Upstream"));
+            }
+            _ => {}
+        }
+        problems
     }
-    problems.extend(spec.access.iter().flat_map(Access::check));
-    match spec.mode {
-        RouteMode::Splash if spec.splash.is_none() => {
-            problems
-                .push(Problem::new("spec.splash", "is required in mode Splash: Starting, Stopped or Failed"));
+
+    fn extend(info: KindInfo, settings: &Settings) -> KindInfo {
+        let ports = settings.route_ports.clone();
+        KindInfo {
+            default,
+            claims: Some(claims),
+            allocate: Arc::new(move |object, holder| allocate(object, &ports, holder)),
+            ..info
         }
-        RouteMode::Upstream if spec.upstream.is_none() => {
-            problems.push(Problem::new("spec.upstream", "is required in mode Upstream"));
-        }
-        _ => {}
     }
-    problems
 }
 
 /// Claims the host names and the port.

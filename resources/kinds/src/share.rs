@@ -1,13 +1,15 @@
 //! `Share`: a Folder that people open over the network, and who may read and change it.
 
 use hearth_meta::name::check_dns_label;
-use hearth_meta::{Claim, CommonStatus, HasCommonStatus, Problem};
+use hearth_meta::{Claim, CommonStatus, HasCommonStatus, KindInfo, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
+use crate::Settings;
 use crate::folder::check_reference;
+use crate::kind::{Kind, Placement, Rights};
 use crate::user::check_people;
 use crate::{DriftPolicy, HOUSEHOLD};
 
@@ -94,29 +96,39 @@ impl HasCommonStatus for ShareStatus {
     }
 }
 
-pub(crate) fn validate(new: &Share, _old: Option<&Share>) -> Vec<Problem> {
-    let name = new.metadata.name.as_deref().unwrap_or_default();
-    let reserved =
-        RESERVED_NAMES.contains(&name).then(|| format!("{name:?} is reserved by Samba; choose another"));
-    let name = check_dns_label(name)
-        .err()
-        .or(reserved)
-        .or_else(|| check_prefix(name, new.metadata.namespace.as_deref()?));
-    let name = name.map(|message| Problem::new("metadata.name", message));
-    let mut problems: Vec<_> = name.into_iter().chain(check_reference("spec", &new.spec.folder)).collect();
-    // Samba would substitute or drop these characters in the path.
-    if new.spec.folder.contains(['%', '"', '\\', ';'])
-        || new.spec.folder.contains("  ")
-        || new.spec.folder.ends_with(' ')
-    {
-        problems.push(Problem::new(
-            "spec.folder",
-            "must not contain %, \", \\, ; or two spaces, or end with a space; rename the directory",
-        ));
+impl Kind for Share {
+    const RIGHTS: Rights = Rights::Write;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        let name = new.metadata.name.as_deref().unwrap_or_default();
+        let reserved =
+            RESERVED_NAMES.contains(&name).then(|| format!("{name:?} is reserved by Samba; choose another"));
+        let name = check_dns_label(name)
+            .err()
+            .or(reserved)
+            .or_else(|| check_prefix(name, new.metadata.namespace.as_deref()?));
+        let name = name.map(|message| Problem::new("metadata.name", message));
+        let mut problems: Vec<_> =
+            name.into_iter().chain(check_reference("spec", &new.spec.folder)).collect();
+        // Samba would substitute or drop these characters in the path.
+        if new.spec.folder.contains(['%', '"', '\\', ';'])
+            || new.spec.folder.contains("  ")
+            || new.spec.folder.ends_with(' ')
+        {
+            problems.push(Problem::new(
+                "spec.folder",
+                "must not contain %, \", \\, ; or two spaces, or end with a space; rename the directory",
+            ));
+        }
+        problems.extend(check_people("spec.read", &new.spec.read));
+        problems.extend(check_people("spec.write", &new.spec.write));
+        problems
     }
-    problems.extend(check_people("spec.read", &new.spec.read));
-    problems.extend(check_people("spec.write", &new.spec.write));
-    problems
+
+    fn extend(info: KindInfo, _: &Settings) -> KindInfo {
+        KindInfo { claims: Some(claims), ..info }
+    }
 }
 
 /// Otherwise a member could probe for the shares of others, or pass a folder off as one of the household.

@@ -7,6 +7,7 @@ use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::kind::{AppPart, Kind, Placement, Rights};
 use crate::volume::{instance_problem, path_problems};
 
 /// How long a Snapshot is kept: long enough for an app that people use once a week.
@@ -125,21 +126,30 @@ impl Snapshot {
     }
 }
 
-pub(crate) fn validate(new: &Snapshot, old: Option<&Snapshot>) -> Vec<Problem> {
-    let spec = &new.spec;
-    let mut problems = Vec::from_iter(instance_problem(&spec.instance));
-    for (index, path) in spec.paths.iter().enumerate() {
-        let field = format!("spec.paths[{index}]");
-        problems.extend(path_problems(&field, path));
-        if spec.paths[..index].contains(path) {
-            problems.push(Problem::new(field, format!("{path:?} is listed twice; remove one")));
+impl Kind for Snapshot {
+    const RIGHTS: Rights = Rights::Read;
+    const PLACEMENT: Placement = Placement::Server;
+    const APP_PART: Option<AppPart> =
+        Some(AppPart { restore_order: 4, is_running: false, recorded_status: Some(&["takenAt", "failure"]) });
+    const NOT_EXPORTED: Option<&'static str> =
+        Some("they are created by their apps; export the apps instead");
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        let spec = &new.spec;
+        let mut problems = Vec::from_iter(instance_problem(&spec.instance));
+        for (index, path) in spec.paths.iter().enumerate() {
+            let field = format!("spec.paths[{index}]");
+            problems.extend(path_problems(&field, path));
+            if spec.paths[..index].contains(path) {
+                problems.push(Problem::new(field, format!("{path:?} is listed twice; remove one")));
+            }
         }
+        if spec.restore_from.is_some() && spec.restore_from == new.metadata.name {
+            problems.push(Problem::new("spec.restoreFrom", "must name another Snapshot"));
+        }
+        if old.is_some_and(|old| old.spec != *spec) {
+            problems.push(Problem::new("spec", "is immutable; create another Snapshot"));
+        }
+        problems
     }
-    if spec.restore_from.is_some() && spec.restore_from == new.metadata.name {
-        problems.push(Problem::new("spec.restoreFrom", "must name another Snapshot"));
-    }
-    if old.is_some_and(|old| old.spec != *spec) {
-        problems.push(Problem::new("spec", "is immutable; create another Snapshot"));
-    }
-    problems
 }

@@ -6,11 +6,14 @@
 use std::collections::BTreeSet;
 
 use hearth_meta::name::check_dns_label;
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
+
+use crate::Settings;
+use crate::kind::{Kind, Placement, Rights};
 
 /// Matches all namespaces in `spec.namespaces`.
 pub const ALL_NAMESPACES: &str = "*";
@@ -106,6 +109,23 @@ pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
     }
     if let Some(kept) = old.map(|old| &old["spec"]["sha256"]).filter(|_| new["spec"]["sha256"].is_null()) {
         new["spec"]["sha256"] = kept.clone();
+    }
+}
+
+impl Kind for Token {
+    /// Tokens would reveal the names of others.
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Server;
+    const NOT_EXPORTED: Option<&'static str> =
+        Some("the server does not return their credentials; create new ones with `hearth token create`");
+    const HAS_FINALIZER: bool = false;
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        validate(new, old)
+    }
+
+    fn extend(info: KindInfo, _: &Settings) -> KindInfo {
+        KindInfo { default, write_only_fields: &WRITE_ONLY_FIELDS, ..info }
     }
 }
 

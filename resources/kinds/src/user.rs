@@ -9,6 +9,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::folder::STANDARD_FOLDERS;
+use crate::kind::{Kind, Placement, Rights};
 use crate::{DriftPolicy, Role, share};
 
 pub mod ssh_key;
@@ -192,22 +193,27 @@ fn check_each(field: &str, items: &[String], check: fn(&str) -> Result<(), Strin
     problems.collect()
 }
 
-pub(crate) fn validate(new: &User, _old: Option<&User>) -> Vec<Problem> {
-    let name = check_name(new.metadata.name.as_deref().unwrap_or_default()).err();
-    let mut problems = Vec::from_iter(name.map(|message| Problem::new("metadata.name", message)));
-    let display_name = &new.spec.display_name;
-    if display_name.chars().count() > MAX_DISPLAY_NAME_LENGTH
-        || display_name.contains(|c: char| c == ':' || c.is_control())
-    {
-        let message =
-            format!("must be one line of at most {MAX_DISPLAY_NAME_LENGTH} characters, without a colon");
-        problems.push(Problem::new("spec.displayName", message));
-    }
-    if new.spec.role != UserRole::Admin && new.spec.allow.contains(&Allow::Ssh) {
-        let message = "SSH is only for admins, because a shell reaches everybody's apps and can take over the machine; \
+impl Kind for User {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Declared { status_fields: &["uid"] };
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        let name = check_name(new.metadata.name.as_deref().unwrap_or_default()).err();
+        let mut problems = Vec::from_iter(name.map(|message| Problem::new("metadata.name", message)));
+        let display_name = &new.spec.display_name;
+        if display_name.chars().count() > MAX_DISPLAY_NAME_LENGTH
+            || display_name.contains(|c: char| c == ':' || c.is_control())
+        {
+            let message =
+                format!("must be one line of at most {MAX_DISPLAY_NAME_LENGTH} characters, without a colon");
+            problems.push(Problem::new("spec.displayName", message));
+        }
+        if new.spec.role != UserRole::Admin && new.spec.allow.contains(&Allow::Ssh) {
+            let message = "SSH is only for admins, because a shell reaches everybody's apps and can take over the machine; \
                        remove it, or set the role to Admin";
-        problems.push(Problem::new("spec.allow", message));
+            problems.push(Problem::new("spec.allow", message));
+        }
+        problems.extend(check_each("spec.sshKeys", &new.spec.ssh_keys, ssh_key::check));
+        problems
     }
-    problems.extend(check_each("spec.sshKeys", &new.spec.ssh_keys, ssh_key::check));
-    problems
 }

@@ -5,6 +5,7 @@ use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::kind::{AppPart, Kind, Placement, Rights};
 use crate::policy::{DataPolicy, DriftPolicy};
 
 /// Desired state of a Volume.
@@ -123,24 +124,33 @@ impl VolumeSpec {
 const MAX_PATH_PARTS: usize = 8;
 const MAX_PART_LENGTH: usize = 220;
 
-pub(crate) fn validate(new: &Volume, old: Option<&Volume>) -> Vec<Problem> {
-    let spec = &new.spec;
-    let mut problems = path_problems("spec.path", &spec.path);
-    problems.extend(instance_problem(&spec.instance));
-    if let Some(mode) = &spec.mode
-        && spec.mode_bits().is_none_or(|bits| bits > 0o7777)
-    {
-        problems.push(Problem::new("spec.mode", format!("{mode:?} is not an octal mode such as \"0700\"")));
+impl Kind for Volume {
+    /// With a Volume of their own, members could mount the data of others.
+    const RIGHTS: Rights = Rights::DecideDrift;
+    const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+    const APP_PART: Option<AppPart> =
+        Some(AppPart { restore_order: 3, is_running: false, recorded_status: Some(&["madeAt"]) });
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        let spec = &new.spec;
+        let mut problems = path_problems("spec.path", &spec.path);
+        problems.extend(instance_problem(&spec.instance));
+        if let Some(mode) = &spec.mode
+            && spec.mode_bits().is_none_or(|bits| bits > 0o7777)
+        {
+            problems
+                .push(Problem::new("spec.mode", format!("{mode:?} is not an octal mode such as \"0700\"")));
+        }
+        if let Some(old) = old
+            && (old.spec.path != spec.path || old.spec.instance != spec.instance)
+        {
+            problems.push(Problem::new(
+                "spec.path",
+                "is immutable, because the data would stay at the old path; create another Volume",
+            ));
+        }
+        problems
     }
-    if let Some(old) = old
-        && (old.spec.path != spec.path || old.spec.instance != spec.instance)
-    {
-        problems.push(Problem::new(
-            "spec.path",
-            "is immutable, because the data would stay at the old path; create another Volume",
-        ));
-    }
-    problems
 }
 
 pub(crate) fn path_problems(field: &str, path: &str) -> Vec<Problem> {

@@ -1,5 +1,6 @@
 //! The trait that all object types implement, and the description of a kind for code that works with every kind.
 
+use std::borrow::Cow;
 use std::sync::Arc;
 
 use kube::core::object::{HasSpec, HasStatus};
@@ -36,6 +37,14 @@ impl<T> Resource for T where
         + Sync
         + 'static
 {
+}
+
+/// The name of a kind, such as `App`.
+pub fn kind_name<K: kube::Resource<DynamicType = ()>>() -> &'static str {
+    match K::kind(&()) {
+        Cow::Borrowed(name) => name,
+        Cow::Owned(name) => unreachable!("the type of {name} names its kind with a literal"),
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq)]

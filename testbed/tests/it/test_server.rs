@@ -15,11 +15,11 @@ use std::sync::{Arc, Mutex};
 use std::time::{Duration, Instant};
 
 use futures::FutureExt;
+use hearth_backends::Backends;
 use hearth_engine::{Clock, Engine, Store};
 use hearth_server::config::Config;
 use hearth_server::recover::rebuild::{RebuildReport, rebuild};
 use hearth_server::serve::RunningServer;
-use hearth_backends::Backends;
 use hearth_server::serve::wiring;
 use tempfile::TempDir;
 use tokio::runtime::Runtime;

@@ -14,6 +14,7 @@ use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir};
 use hearth_backends::{Containers, Networks, Volumes};
 use hearth_engine::Query;
 use hearth_fake::Machine;
+use hearth_kinds::Volume;
 use hearth_meta::labels;
 use hearth_simulation::random::Random;
 use hearth_simulation::snapshot::{Snapshot, differences};
@@ -232,7 +233,7 @@ impl Obstacles {
     /// Containers start only once the store has recorded that their data directory was created. A directory that was
     /// lost before that is empty, and creating it again is right.
     fn ignore_unused_data(&mut self, simulation: &Simulation) {
-        let volumes = simulation.store().list(&Query::of("Volume")).items;
+        let volumes = simulation.store().list(&Query::of::<Volume>()).items;
         let is_unused = |data_dir: &DataDir| {
             let is_absent = now(Volumes::inspect(&simulation.machine, data_dir)) == DataDirState::Absent;
             let volume = volumes.iter().find(|volume| {

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hearth_backends::Volumes;
+use hearth_backends::InstanceFiles;
 use hearth_simulation::settle::key;
 
 use crate::foreign::now;

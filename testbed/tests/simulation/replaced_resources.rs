@@ -3,9 +3,9 @@
 use std::sync::Arc;
 
 use futures::FutureExt;
+use hearth_backends::Backends;
 use hearth_backends::Networks;
 use hearth_controllers::app::AppStep;
-use hearth_backends::Backends;
 use hearth_controllers::{AppController, ContainerController, Naming, NetworkController};
 use hearth_engine::Clock;
 use hearth_engine::controller::{Controller, Desired, ExternalResource, StepContext};
@@ -32,6 +32,7 @@ fn orphan(simulation: &Simulation, name: &str) -> ExternalResource {
         name: name.into(),
         fingerprint: String::new(),
         store_version: 0,
+        keep_until: None,
     }
 }
 
@@ -89,7 +90,7 @@ fn delete_step_with_old_uid_keeps_recreated_child() {
         let controller =
             AppController::new(store.clone(), Arc::new(machine.clone()), Arc::new(machine.clone()));
         let cx = StepContext { store, cancel: Default::default(), progress: Arc::new(|_| {}) };
-        simulation.run_task(async move { controller.act(&step, &[desired], &cx).await }).unwrap().unwrap();
+        simulation.run_task(async move { controller.act(&step, &desired, &cx).await }).unwrap().unwrap();
         simulation.settle();
         uid_of(&simulation)
     };

@@ -67,23 +67,22 @@ pub(crate) enum ManualChange {
 
 /// Calls that never fail in these tests, and why.
 const EXCLUDED: &[(Op, &str)] = &[
-    (Op::ReadLogs, "only users read logs, so the scheduler does not hold it back"),
-    (Op::ReadUsage, "only users read resource usage, so the scheduler does not hold it back"),
-    (Op::ReadEngineInfo, "only users read it, so the scheduler does not hold it back"),
-    (Op::ReadShares, "the random households have no Shares"),
-    (Op::WriteShare, "the random households have no Shares"),
-    (Op::RemoveShare, "the random households have no Shares"),
+    (Op::ReadLogs, "only users read logs"),
+    (Op::ReadUsage, "only users read resource usage"),
     (Op::Subscribe, "instead, streams are disconnected and events are lost or delayed"),
     (Op::RestoreSnapshot, "called only when an update fails or is undone; `updates` tests that"),
     (Op::AdoptDataDir, "called only when a user decides whose data it is"),
     (Op::ListInstances, "called only when the server starts, and for users"),
-    (Op::InspectAccount, "apps need no accounts; `people` tests these faults"),
-    (Op::WriteAccount, "apps need no accounts; `people` tests these faults"),
 ];
+
+/// Backends that the random households do not use. `host_calls` and `people` make their calls fail.
+const UNUSED_BACKENDS: [&str; 5] = ["Accounts", "Folders", "HostConfig", "Perimeter", "Shares"];
 
 /// Calls that may fail.
 pub(crate) fn calls() -> Vec<Op> {
-    let is_excluded = |op: &Op| EXCLUDED.iter().any(|(excluded, _)| excluded == op);
+    let is_excluded = |op: &Op| {
+        UNUSED_BACKENDS.contains(&op.trait_name()) || EXCLUDED.iter().any(|(excluded, _)| excluded == op)
+    };
     Op::all().filter(|op| !is_excluded(op)).collect()
 }
 

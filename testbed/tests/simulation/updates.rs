@@ -3,7 +3,7 @@
 
 use std::time::Duration;
 
-use hearth_fake::{Backend};
+use hearth_fake::Backend;
 use hearth_simulation::crash::{self, Change, CrashPoint};
 use hearth_simulation::{ErrorKind, SimulationError};
 

@@ -97,9 +97,7 @@ pub(super) async fn run(args: Export, client: &Client, out: &Output) -> Outcome 
 
 /// The kinds that users declare, in the order in which they have to be applied.
 fn exportable_kinds(args: &Export) -> Vec<&'static KindInfo> {
-    let is_exportable = |kind: &&KindInfo| {
-        !["Event", "Revision", "Snapshot"].contains(&kind.kind) && kind.write_only_fields.is_empty()
-    };
+    let is_exportable = |kind: &&KindInfo| why_not_exported(kind).is_none();
     let all = kinds().iter().map(AsRef::as_ref).filter(is_exportable);
     let mut all: Vec<&KindInfo> = all.filter(|kind| args.with_secrets || !kind.is_secret).collect();
     all.sort_by_key(|kind| match kind.kind {
@@ -116,16 +114,16 @@ fn export_error(kind: &KindInfo, with_secrets: bool) -> Option<Failure> {
         let failure = Failure::usage("exported secrets contain their values in readable form");
         return Some(failure.hint("add --with-secrets to export them"));
     }
-    let why = match kind.kind {
-        "Package" => "packages are read from their sources; export the catalogsources instead",
-        "Event" => "events are recorded by the server",
-        "Revision" | "Snapshot" => "they are created by their apps; export the apps instead",
-        _ if !kind.write_only_fields.is_empty() => {
-            "the server does not return their credentials; create new ones with `hearth token create`"
-        }
-        _ => return None,
-    };
+    let why = why_not_exported(kind)?;
     Some(Failure::new(Exit::Rejected, format!("cannot export {}: {why}", kind.plural)))
+}
+
+fn why_not_exported(kind: &KindInfo) -> Option<&'static str> {
+    match kind.kind {
+        "Package" => Some("packages are read from their sources; export the catalogsources instead"),
+        "Event" => Some("events are recorded by the server"),
+        own => hearth_kinds::registry::Entry::find(own)?.not_exported,
+    }
 }
 
 async fn export_objects(

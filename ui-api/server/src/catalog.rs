@@ -8,13 +8,13 @@ use std::io::ErrorKind;
 use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
-use hearth_agent_client::Client;
 use hearth_backends::BackendError;
+use hearth_backends::remote::Remote;
 use hearth_charts::package::{PackageFile, embedded_packages};
 use hearth_controllers::catalog_source::{CatalogCopies, CopyStamp, CopySummary};
 use hearth_engine::{Query, Store};
-use hearth_kinds::CatalogSourceSpec;
 use hearth_kinds::catalog_source::RejectedPackage;
+use hearth_kinds::{CatalogSource, CatalogSourceSpec};
 use serde::{Deserialize, Serialize};
 
 use crate::install::Package;
@@ -25,7 +25,7 @@ pub mod source;
 #[derive(Clone, Debug)]
 pub struct Catalog {
     folder: PathBuf,
-    agent: Option<Client>,
+    agent: Option<Remote>,
 }
 
 pub(crate) struct CatalogEntry {
@@ -48,7 +48,7 @@ impl Catalog {
     }
 
     /// With an agent, it reads the folders of sources.
-    pub fn with_agent(self, agent: Option<Client>) -> Self {
+    pub fn with_agent(self, agent: Option<Remote>) -> Self {
         Self { agent, ..self }
     }
 
@@ -61,7 +61,7 @@ impl Catalog {
             let package = Package { file, compose: embedded.compose.to_owned() };
             entries.insert(embedded.name.to_owned(), CatalogEntry { source: None, package });
         }
-        let mut sources = store.list(&Query::of("CatalogSource")).items;
+        let mut sources = store.list(&Query::of::<CatalogSource>()).items;
         sources.sort_by_key(|source| source.metadata.creation_timestamp.clone());
         for source in sources {
             // The status of the source reports a copy that cannot be read.

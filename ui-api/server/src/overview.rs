@@ -9,7 +9,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
-use hearth_kinds::SYSTEM;
+use hearth_kinds::{App, HomeNetwork, Image, SYSTEM};
 use hearth_meta::{ObjectRef, Reason, Summary};
 use hearth_wire::Caller;
 use serde::{Deserialize, Serialize};
@@ -144,7 +144,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     let mut explained = BTreeSet::new();
     let mut unready: Vec<&Object> = objects.iter().filter(|object| is_unready(object)).collect();
     // Apps and other owners explain their dependents. The proxy explains Routes better than they do.
-    unready.sort_by_key(|object| (!is_system(object), object.kind != "App", object.owners().count()));
+    unready.sort_by_key(|object| (!is_system(object), !object.is::<App>(), object.owners().count()));
     for object in unready {
         if explained.contains(&object.key().reference()) {
             continue;
@@ -190,7 +190,7 @@ fn is_system(object: &Object) -> bool {
 
 /// Whether its name would tell people nothing.
 fn is_internal(object: &Object) -> bool {
-    is_system(object) || object.kind == "Image" || object.kind == "HomeNetwork"
+    is_system(object) || object.is::<Image>() || object.is::<HomeNetwork>()
 }
 
 /// The pause of a namespace or of the server that the cause waits for.
@@ -267,7 +267,7 @@ fn merge_into_agent(issues: &mut Vec<Issue>) {
 }
 
 fn sentence(objects: &Objects, issues: &[Issue], work: &[Subject]) -> Sentence {
-    let apps = || objects.iter().filter(|object| object.kind == "App");
+    let apps = || objects.iter().filter(|object| object.is::<App>());
     let affected: BTreeSet<_> =
         issues.iter().flat_map(|issue| &issue.affected).map(|subject| &subject.object).collect();
     let is_rest_fine = apps().any(|app| !affected.contains(&app.key().reference()))

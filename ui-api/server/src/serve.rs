@@ -217,8 +217,7 @@ impl RunningServer {
         if let Err(error) = WebAuthority::new(&config.data_dir).ensure_root() {
             tracing::warn!(error = format!("{error:#}"), "apps are served without HTTPS");
         }
-        let catalog =
-            Arc::new(Catalog::new(&config.data_dir).with_agent(config.agent.as_ref().map(Client::new)));
+        let catalog = Arc::new(Catalog::new(&config.data_dir).with_agent(wiring::remote_backends(config)));
         let controllers = wiring::start_controllers(&store, backends, catalog, config).await?;
         let options = ServerOptions {
             listen: config.listen,

@@ -3,8 +3,8 @@
 //! An App, its Containers and its events may contain passwords, so members get only a [`SharedApp`] of them.
 
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::HOUSEHOLD;
 use hearth_kinds::access::{Access, Audience};
+use hearth_kinds::{App, HOUSEHOLD, Route, User};
 use hearth_meta::labels;
 use hearth_wire::{AccessRequest, Caller};
 use serde::{Deserialize, Serialize};
@@ -47,7 +47,7 @@ pub(crate) fn can_open(store: &Store, caller: &Caller, object: &Object, access: 
 }
 
 fn can_sign_in(store: &Store, name: &str) -> bool {
-    let user = store.get(&Key::new("User", "", name));
+    let user = store.get(&Key::of::<User>("", name));
     user.is_some_and(|user| !user.is_terminating() && user.spec()["enabled"] != false)
 }
 
@@ -57,7 +57,7 @@ pub(crate) fn list(store: &Store, caller: &Caller) -> Vec<SharedApp> {
     if !namespaces.any(|namespace| has_right(caller, "update", namespace)) {
         return Vec::new();
     }
-    store.list(&Query::of("App")).items.iter().filter_map(|app| shared_app(store, caller, app)).collect()
+    store.list(&Query::of::<App>()).items.iter().filter_map(|app| shared_app(store, caller, app)).collect()
 }
 
 fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp> {
@@ -67,7 +67,7 @@ fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp>
     if !is_shared || !can_open(store, caller, app, &access) || has_right(caller, "get", &key.namespace) {
         return None;
     }
-    let route = store.get(&Key::new("Route", &key.namespace, &key.name));
+    let route = store.get(&Key::of::<Route>(&key.namespace, &key.name));
     Some(SharedApp {
         namespace: key.namespace,
         name: key.name,

@@ -55,7 +55,7 @@ impl Updater {
         let mut searches = BTreeMap::new();
         stop.run_until_cancelled(Box::pin(async {
             loop {
-                let watch = self.store.watch(Query::of("App"), None).ok();
+                let watch = self.store.watch(Query::of::<App>(), None).ok();
                 self.search_all(&mut searches).await;
                 self.start_next_update(&searches).await;
                 tokio::select! { biased;
@@ -68,7 +68,7 @@ impl Updater {
     }
 
     fn list_apps(&self) -> Vec<App> {
-        let stored = self.store.list(&Query::of("App")).items;
+        let stored = self.store.list(&Query::of::<App>()).items;
         stored.iter().filter(|app| !app.is_terminating()).filter_map(|app| app.typed().ok()).collect()
     }
 

@@ -29,7 +29,12 @@ pub fn scheduled(machine: &Machine, scheduler: &Scheduler, clock: &ManualClock) 
     let (machine, scheduler) = (machine.clone(), scheduler.clone());
     let events = Arc::new(ScheduledEvents { machine: machine.clone(), scheduler: scheduler.clone() });
     let backends = Backends { events, ..Backends::of(machine.clone()) };
-    backends.with_layer(ScheduledCalls { machine, scheduler, clock: clock.clone(), replies: Mutex::default() })
+    backends.with_layer(ScheduledCalls {
+        machine,
+        scheduler,
+        clock: clock.clone(),
+        replies: Mutex::default(),
+    })
 }
 
 struct ScheduledCalls {
@@ -48,7 +53,11 @@ impl Layer for ScheduledCalls {
         self.after(call.op, target, &fault).await.and(reply)
     }
 
-    async fn observe<'a, T: Observation>(&self, call: Call, pending: Pending<'a, T>) -> Result<T, BackendError> {
+    async fn observe<'a, T: Observation>(
+        &self,
+        call: Call,
+        pending: Pending<'a, T>,
+    ) -> Result<T, BackendError> {
         let target = self.target_of(&call);
         let fault = self.before(call.op, &target).await?;
         let reply = pending.await.map(|observed| self.falsified(call.op, &target, observed, &fault));

@@ -105,7 +105,8 @@ impl InvariantChecker {
     }
 
     fn check_outdated_statuses(&mut self, observation: &Observation<'_>) -> Result<(), String> {
-        let objects = CHECKED_KINDS.iter().flat_map(|kind| observation.store.list(&Query::of(kind)).items);
+        let objects =
+            CHECKED_KINDS.iter().flat_map(|kind| observation.store.list(&Query::of_kind(kind)).items);
         for object in objects {
             let is_correct = is_ready(&object) && matches_machine(observation, &object);
             let history = self.history(observation, &object);
@@ -213,7 +214,7 @@ impl InvariantChecker {
 /// The objects whose status depends on this read.
 fn objects_read(store: &Store, op: Op, target: &str) -> Vec<Arc<Object>> {
     let filtered = |kind: &str, is_read: &dyn Fn(&Object) -> bool| {
-        store.list(&Query::of(kind)).items.into_iter().filter(|object| is_read(object)).collect()
+        store.list(&Query::of_kind(kind)).items.into_iter().filter(|object| is_read(object)).collect()
     };
     let by_name =
         |kind: &str| naming().key(kind, target).and_then(|key| store.get(&key)).into_iter().collect();

@@ -1,52 +1,30 @@
 //! Which kinds the agent gets, and which parts of their objects.
 
 use hearth_engine::Object;
+use hearth_kinds::core::Namespace;
+use hearth_kinds::kind::Placement;
+use hearth_kinds::registry::{Entry, KINDS};
 use hearth_meta::ObjectMeta;
 use hearth_meta::labels::{GROUP, LINEAGE, OWNER_UID};
+use hearth_meta::resource::kind_name;
 use serde_json::{Map, Value};
 
-/// A kind whose objects are copied to the agent.
-pub struct MirroredKind {
-    pub name: &'static str,
-    /// Whether the agent runs its controller. Otherwise the copy only declares what the server may request.
-    pub is_run_by_agent: bool,
-    /// The fields of the status that are copied. If the agent runs the controller, they only start a new copy.
-    status_fields: &'static [&'static str],
+/// The kinds whose objects are copied to the agent, in the order of delivery. Secrets never leave the server.
+pub fn mirrored_kinds() -> impl Iterator<Item = &'static str> {
+    let own = KINDS.iter().filter(|kind| kind.placement != Placement::Server).map(Entry::name);
+    [kind_name::<Namespace>()].into_iter().chain(own)
 }
 
-/// Objects are delivered in this order. Secrets never leave the server.
-pub const KINDS: [MirroredKind; 13] = [
-    declared("Namespace", &[]),
-    declared("User", &["uid"]),
-    declared("Image", &[]),
-    declared("Network", &[]),
-    declared("Volume", &[]),
-    // A container may notice first that a folder is missing or back.
-    declared("Container", &["reason"]),
-    // An agent that lost its store must not replace a missing directory by an empty one.
-    run_by_agent("Folder", &["path", "disk"]),
-    run_by_agent("HomeNetwork", &["machineNetworks", "machineNames", "refusedAt"]),
-    run_by_agent("Share", &[]),
-    run_by_agent("MdnsName", &["published"]),
-    run_by_agent("HostPackage", &["lastHandledReconcileAt"]),
-    run_by_agent("HostFile", &[]),
-    run_by_agent("HostUnit", &[]),
-];
-
-const fn declared(name: &'static str, status_fields: &'static [&'static str]) -> MirroredKind {
-    MirroredKind { name, is_run_by_agent: false, status_fields }
-}
-
-const fn run_by_agent(name: &'static str, status_fields: &'static [&'static str]) -> MirroredKind {
-    MirroredKind { name, is_run_by_agent: true, status_fields }
-}
-
-pub fn find_kind(name: &str) -> Option<&'static MirroredKind> {
-    KINDS.iter().find(|kind| kind.name == name)
-}
-
+/// Whether the agent runs the kind's controller. Otherwise a copy only declares what the server may request.
 pub fn is_run_by_agent(kind: &str) -> bool {
-    find_kind(kind).is_some_and(|kind| kind.is_run_by_agent)
+    Entry::find(kind).is_some_and(|kind| matches!(kind.placement, Placement::Agent { .. }))
+}
+
+fn copied_status_fields(kind: &str) -> &'static [&'static str] {
+    match Entry::find(kind).map(|kind| kind.placement) {
+        Some(Placement::Declared { status_fields } | Placement::Agent { status_fields }) => status_fields,
+        Some(Placement::Server) | None => &[],
+    }
 }
 
 /// What the agent keeps of an object. It has no Apps, so the owner becomes a label.
@@ -68,7 +46,7 @@ pub fn copy_of(object: &Object, lineage: &str) -> Object {
         annotations: Some(annotations),
         ..ObjectMeta::default()
     };
-    let fields = find_kind(&object.kind).map(|kind| kind.status_fields).unwrap_or_default();
+    let fields = copied_status_fields(&object.kind);
     let status = fields.iter().filter_map(|field| Some((*field, object.status().get(field)?.clone())));
     let mut body = Map::new();
     body.extend(object.body.get("spec").map(|spec| ("spec".to_owned(), spec.clone())));

@@ -13,7 +13,7 @@ use hearth_engine::{Object, Query, Store, pause};
 use hearth_meta::Timestamp;
 use hearth_meta::labels::PAUSED_UNTIL;
 
-use super::copy::{KINDS, copy_of, is_run_by_agent};
+use super::copy::{copy_of, is_run_by_agent, mirrored_kinds};
 use super::messages::{APPLY, Applied, Changes, Copies};
 use super::{Mirror, store_error};
 
@@ -52,7 +52,8 @@ impl<'a> Delivery<'a> {
     pub(super) async fn send_changes(&mut self) -> Result<(), BackendError> {
         let store = &self.mirror.store;
         let version = store.resource_version();
-        let objects: Vec<_> = KINDS.iter().flat_map(|kind| store.list(&Query::of(kind.name)).items).collect();
+        let objects: Vec<_> =
+            mirrored_kinds().flat_map(|kind| store.list(&Query::of_kind(kind)).items).collect();
         let changes = Changes {
             lineage: store.lineage().to_owned(),
             deletions: self.find_deletions(&objects).await?,

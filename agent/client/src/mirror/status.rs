@@ -12,7 +12,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::Mirror;
-use super::copy::KINDS;
+use super::copy::{is_run_by_agent, mirrored_kinds};
 
 /// Both maps have UIDs as keys.
 pub(super) async fn write_statuses(
@@ -60,8 +60,8 @@ pub(super) async fn set_problem(mirror: &Mirror, problem: Option<Blocked>) {
 /// A write that fails is repeated with the next heartbeat.
 async fn write_each(store: &Store, status_of: impl Fn(&Object) -> Option<Value>) {
     let mut writes = Vec::new();
-    for kind in KINDS.iter().filter(|kind| kind.is_run_by_agent) {
-        for object in store.list(&Query::of(kind.name)).items {
+    for kind in mirrored_kinds().filter(|kind| is_run_by_agent(kind)) {
+        for object in store.list(&Query::of_kind(kind)).items {
             if let Some(status) = status_of(&object).filter(|status| status != object.status()) {
                 writes.push(async move { store.update_status(&object.key(), object.uid(), status).await });
             }

@@ -26,7 +26,10 @@ pub(super) fn routes() -> Router<Arc<Agent>> {
         .route(&format!("{UNPACK_PATH}/{{data_dir}}"), post(unpack))
 }
 
-async fn execute(State(agent): State<Arc<Agent>>, Json(message): Json<Message>) -> Result<impl IntoResponse, ApiError> {
+async fn execute(
+    State(agent): State<Arc<Agent>>,
+    Json(message): Json<Message>,
+) -> Result<impl IntoResponse, ApiError> {
     let backends = if message.is_write() { backends_for_change(&agent)? } else { &agent.backends };
     let json = match message {
         // Approvals are the agent's own, so no backend knows them.
@@ -45,9 +48,10 @@ async fn execute(State(agent): State<Arc<Agent>>, Json(message): Json<Message>) 
 async fn execute_by_hand(agent: &Agent, request: AgentRequest) -> Result<Vec<u8>, BackendError> {
     let Backends { containers, file_systems, volumes, .. } = &agent.backends;
     match request {
-        AgentRequest::CreateDataDir(new) => {
-            volumes.create(&new.data_dir, &new.marker, new.owner, new.mode, None).await.and_then(|()| encode(&()))
-        }
+        AgentRequest::CreateDataDir(new) => volumes
+            .create(&new.data_dir, &new.marker, new.owner, new.mode, None)
+            .await
+            .and_then(|()| encode(&())),
         AgentRequest::ReplacedMounts { name, id } => match containers.inspect(&name).await? {
             Some(container) if container.id == id => encode(&file_systems.replaced_mounts(&container).await?),
             _ => Err(BackendError::Unavailable(format!("container {name} was removed meanwhile"))),

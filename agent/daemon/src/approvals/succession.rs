@@ -8,6 +8,7 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_agent_client::approvals::Grant;
 use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::{Container, Network};
 use hearth_meta::labels::OWNER_UID;
 
 use super::record::Record;
@@ -26,12 +27,12 @@ impl Record {
     /// Returns the grant that the approval covers now, with the UID of its app if it belongs to a Container.
     fn find_holder(&self, grant: &Grant, store: &Store) -> Option<(Grant, Option<String>)> {
         if let Some(object) = store.by_uid(&grant.uid) {
-            let app = app_of(&object).filter(|_| object.kind == "Container").cloned();
+            let app = app_of(&object).filter(|_| object.is::<Container>()).cloned();
             return Grant::list(&object).contains(grant).then(|| (grant.clone(), app));
         }
         let app = self.apps.get(&grant.uid)?;
         let namespace = grant.object.namespace.as_deref().unwrap_or_default();
-        let holder = match store.get(&Key::new("Container", namespace, grant.object.name.as_str())) {
+        let holder = match store.get(&Key::of::<Container>(namespace, grant.object.name.as_str())) {
             Some(successor) if app_of(&successor) == Some(app) => {
                 Grant::list(&successor).into_iter().find(|new| new.privilege == grant.privilege)
             }
@@ -48,6 +49,6 @@ fn app_of(object: &Object) -> Option<&String> {
 
 /// The agent has no copies of Apps, but every app has a Network until it is uninstalled.
 fn is_installed(app: &str, store: &Store) -> bool {
-    let networks = store.list(&Query::of("Network")).items;
+    let networks = store.list(&Query::of::<Network>()).items;
     networks.iter().any(|network| app_of(network).is_some_and(|owner| owner == app))
 }

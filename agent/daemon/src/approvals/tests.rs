@@ -30,7 +30,11 @@ impl Fixture {
         let namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": "anna" } });
         store.create(Object::from_typed(&namespace), &WriteOptions::controller("test")).await.unwrap();
         let approvals = Approvals::open(directory.path(), store, is_new_machine).unwrap();
-        Self { backends: policy::guard(Backends::of(machine), &approvals, &Config::in_folder(directory.path())), approvals, directory }
+        Self {
+            backends: policy::guard(Backends::of(machine), &approvals, &Config::in_folder(directory.path())),
+            approvals,
+            directory,
+        }
     }
 
     /// Creates or changes the object `anna` of this kind.

@@ -35,7 +35,7 @@ pub(super) async fn resolve(
 
 /// The backend follows no link, and reports a directory inside another data directory as unsafe.
 async fn data_directory(agent: &Agent, container: &Object, name: &str) -> Result<Source, GateError> {
-    let object = agent.store.get(&Key::new("Volume", container.key().namespace, name));
+    let object = agent.store.get(&Key::of::<Volume>(container.key().namespace, name));
     let object = object.ok_or_else(|| Rule::Undeclared.refuse(format!("Volume {name} is not declared")))?;
     let spec = object.typed::<Volume>().map_err(GateError::Unavailable)?.spec;
     Rule::Forbidden.require((spec.instance == proxy::INSTANCE) == proxy::is_proxy(container), || {

@@ -4,7 +4,7 @@
 use hearth_engine::{Key, Object};
 use hearth_gate::{GateError, Rule};
 use hearth_kinds::container::EnvVar;
-use hearth_kinds::{ContainerSpec, SYSTEM};
+use hearth_kinds::{Container, ContainerSpec, SYSTEM};
 
 use crate::Agent;
 
@@ -18,7 +18,7 @@ pub(super) const ENV: &[(&str, &str)] = &[
 ];
 
 pub(super) fn is_proxy(container: &Object) -> bool {
-    container.key() == Key::new("Container", SYSTEM, "caddy")
+    container.key() == Key::of::<Container>(SYSTEM, "caddy")
 }
 
 pub(super) fn check(agent: &Agent, spec: &ContainerSpec) -> Result<(), GateError> {

@@ -1,9 +1,9 @@
 use std::path::Path;
 use std::sync::Arc;
 
-use hearth_backends::networks::NewNetwork;
 use hearth_backends::instance_files::{MountedFile, MountedFiles};
-use hearth_backends::volumes::{DataDir};
+use hearth_backends::networks::NewNetwork;
+use hearth_backends::volumes::DataDir;
 use hearth_engine::{SystemClock, WriteOptions};
 use hearth_fake::Machine;
 use hearth_gate::{Declarations, DeclaredContainer, GateError, Rule, Source};

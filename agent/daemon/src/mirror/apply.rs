@@ -6,13 +6,14 @@
 use std::sync::Arc;
 
 use futures::future::join_all;
-use hearth_agent_client::mirror::copy::{KINDS, copy_of, is_run_by_agent};
+use hearth_agent_client::mirror::copy::{copy_of, is_run_by_agent, mirrored_kinds};
 use hearth_agent_client::mirror::messages::{Applied, Changes, Copies};
 use hearth_agent_client::mirror::store_error;
 use hearth_backends::BackendError;
 use hearth_engine::controller::PreviewedStep;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Object, Query, WriteError, WriteOptions};
+use hearth_kinds::core::Namespace;
 use hearth_meta::Problem;
 use hearth_meta::labels::{LINEAGE, OWNER_UID};
 
@@ -25,7 +26,7 @@ const MAX_ID_LENGTH: usize = 64;
 impl Mirror {
     /// The lineage of the store that the agent follows.
     pub fn lineage(&self) -> Option<String> {
-        let mut copies = KINDS.iter().flat_map(|kind| self.store.list(&Query::of(kind.name)).items);
+        let mut copies = mirrored_kinds().flat_map(|kind| self.store.list(&Query::of_kind(kind)).items);
         copies.find_map(|copy| copy.annotation(LINEAGE).map(str::to_owned))
     }
 
@@ -228,7 +229,7 @@ fn is_bound(copy: &Object) -> bool {
 }
 
 fn is_namespace(copy: &Object) -> bool {
-    copy.kind == "Namespace"
+    copy.is::<Namespace>()
 }
 
 /// IDs end up in paths and in configuration files.

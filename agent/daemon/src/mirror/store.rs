@@ -4,7 +4,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use anyhow::Context;
-use hearth_agent_client::mirror::copy::find_kind;
+use hearth_agent_client::mirror::copy::mirrored_kinds;
 use hearth_engine::store::OpenError;
 use hearth_engine::{OpenOptions, Store, SystemClock};
 use hearth_kinds::Settings;
@@ -31,7 +31,7 @@ fn explain(error: OpenError, directory: &Path) -> anyhow::Error {
 }
 
 fn for_copies(mut kind: KindInfo) -> Option<KindInfo> {
-    find_kind(kind.kind)?;
+    mirrored_kinds().find(|name| *name == kind.kind)?;
     // Copies skip intermediate states, so two that swapped a subnet or a host name would block each other forever.
     // A Share claims its own name, which cannot change.
     kind.claims = kind.claims.filter(|_| kind.kind == "Share");

@@ -5,8 +5,8 @@ use std::fs;
 
 use hearth_agent::disk::DataDisks;
 use hearth_agent::{Agent, Config, socket};
-use hearth_backends::{Backends, InstanceFiles, Volumes};
 use hearth_backends::volumes::{DataDir, DataDirState};
+use hearth_backends::{Backends, InstanceFiles, Volumes};
 use hearth_engine::reserve::{FOLDER, MAX_FILES, Reserve};
 use hearth_engine::{SystemClock, private_file};
 use hearth_linux::LinuxVolumes;

@@ -20,7 +20,9 @@ use hearth_backends::host::Listener;
 use hearth_backends::probes::CheckResult;
 use hearth_backends::remote::{AgentRequest, NewDataDir, Remote};
 use hearth_backends::volumes::{DataDir, DataDirState};
-use hearth_backends::{BackendError, Backends, Containers, FileSystems, Host, Images, InstanceFiles, Probes, Volumes, contract};
+use hearth_backends::{
+    BackendError, Backends, Containers, FileSystems, Host, Images, InstanceFiles, Probes, Volumes, contract,
+};
 use hearth_controllers::Naming;
 use hearth_engine::SystemClock;
 use hearth_fake::{Latency, Machine, Op};
@@ -135,7 +137,9 @@ async fn executes_only_the_calls_that_it_offers() {
     let Served { client, remote, machine } = serve(folder.path(), None).await;
     let refused = Containers::remove(&remote, "web").await.unwrap_err();
     assert_eq!(refused, BackendError::Rejected("the agent does not offer the call RemoveContainer".into()));
-    for forged in [json!({ "RemoveContainer": { "id": "web" } }), json!({ "RemoveShare": { "name": "a", "uid": "b" } })] {
+    for forged in
+        [json!({ "RemoveContainer": { "id": "web" } }), json!({ "RemoveShare": { "name": "a", "uid": "b" } })]
+    {
         assert!(client.post::<_, ()>(CHANGE_PATH, &forged).await.is_err(), "{forged}");
     }
     assert_eq!(machine.write_count(), 0);
@@ -197,8 +201,9 @@ fn padded_archive(mebibytes: usize) -> Archive {
 #[tokio::test]
 async fn archive_of_any_size_counts_only_if_complete() {
     let Some(fixture) = serve_disk().await else { return };
-    let create =
-        async |marker, content| fixture.volumes.create(&data_dir(), marker, None, None, Some(content)).await;
+    let create = async |marker, content| {
+        Volumes::create(&fixture.volumes, &data_dir(), marker, None, None, Some(content)).await
+    };
     let failure = BackendError::Failed("the image is damaged".into());
     let cut_off = padded_archive(4).chain(stream::iter([Err(failure.clone())])).boxed();
     assert_eq!(create(OTHER_MARKER, cut_off).await, Err(failure));
@@ -222,11 +227,13 @@ async fn completes_change_after_caller_disconnects() {
     machine.hang(Op::CreateDataDir);
     let new = NewDataDir { data_dir: data_dir(), marker: MARKER.into(), owner: None, mode: None };
     let mut stream =
-        send_change(folder.path(), "", &serde_json::to_string(&AgentRequest::CreateDataDir(new)).unwrap()).await;
+        send_change(folder.path(), "", &serde_json::to_string(&AgentRequest::CreateDataDir(new)).unwrap())
+            .await;
     stream.shutdown().await.unwrap();
     assert_eq!(stream.read(&mut [0]).await.unwrap(), 0, "the agent closes the connection");
     machine.release(Op::CreateDataDir);
-    wait_until(async || matches!(Volumes::inspect(&client, &data_dir()).await, Ok(DataDirState::Present(_)))).await;
+    wait_until(async || matches!(Volumes::inspect(&client, &data_dir()).await, Ok(DataDirState::Present(_))))
+        .await;
 }
 
 #[tokio::test]
@@ -262,7 +269,8 @@ async fn reports_frozen_or_dead_agent_and_reaches_the_next() {
     let folder = TempDir::new().unwrap();
     let config = Config::in_folder(folder.path());
     let (path, group) = (config.agent_socket(), config.account.gid);
-    let (client, frozen) = (Remote::new(Client::new(&path), config.folder_mounts()), socket::bind(&path, group).unwrap());
+    let (client, frozen) =
+        (Remote::new(Client::new(&path), config.folder_mounts()), socket::bind(&path, group).unwrap());
     assert!(socket::bind(&path, group).is_err(), "a socket in use is not replaced");
     tokio::time::pause();
     assert!(is_agent_away(&Volumes::list(&client).await.unwrap_err()));

@@ -14,10 +14,10 @@ use hearth_backends::contract::fixture::{ContainerFixture, TestCommand, TestHeal
 use hearth_backends::contract::proxy::{ProxyFixture, UPSTREAM_BODY};
 use hearth_backends::contract::volumes::VolumeFixture;
 use hearth_backends::host::Listener;
+use hearth_backends::instance_files::MountedFile;
 use hearth_backends::proxy::ObservedRoute;
 use hearth_backends::snapshots::{SnapshotId, Snapshots};
-use hearth_backends::instance_files::{MountedFile};
-use hearth_backends::volumes::{DataDir};
+use hearth_backends::volumes::DataDir;
 use hearth_backends::{Containers, Events, Images, InstanceFiles, Networks, Proxy, Volumes};
 use hearth_engine::{Clock, ManualClock};
 use hearth_fake::{Backend, ImageStore, Latency, Machine};

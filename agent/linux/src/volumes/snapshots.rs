@@ -23,7 +23,7 @@ use std::io;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use hearth_backends::snapshots::{Creation, Estimate, NewSnapshot, SnapshotId, SnapshotState};
+use hearth_backends::snapshots::{Creation, Estimate, NewSnapshot, RestoreSource, SnapshotId, SnapshotState};
 use hearth_backends::{BackendError, Snapshots};
 
 use super::data_dir::subdirectories;
@@ -82,7 +82,10 @@ impl Disk {
         if !self.discard_incomplete(&new.id)? {
             let directory = self.create_snapshot_dir(&new.id)?;
             let prepared = match &new.restore_from {
-                Some(source) => self.prepare_restore(new, source, &directory, job),
+                Some(RestoreSource::Uid(source)) => self.prepare_restore(new, source, &directory, job),
+                Some(RestoreSource::Deleted) => {
+                    Ok(Creation::SourceUnusable("the snapshot no longer exists".into()))
+                }
                 None => self.take(new, &directory, job),
             };
             // A partial copy would keep a full disk full.

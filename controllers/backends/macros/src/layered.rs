@@ -24,7 +24,8 @@ fn forward(method: &Method) -> TokenStream {
         Some((other, condition)) => quote!(if #condition { crate::Op::#other } else { crate::Op::#op }),
         None => quote!(crate::Op::#op),
     };
-    let target = options.target.as_ref().map_or(quote!(String::new()), |it| quote!(ToString::to_string(&#it)));
+    let target =
+        options.target.as_ref().map_or(quote!(String::new()), |it| quote!(ToString::to_string(&#it)));
     let needs_declaration = options.is_write || options.needs_declaration;
     // With this span, a result that is no `Observation` is reported at its method.
     let pass = match options.is_write || options.is_stream {

@@ -31,9 +31,10 @@ impl Method {
         let marker = function.attrs.extract_if(.., is_marker).last();
         let mut signature = function.sig.clone();
         let options = match marker {
-            Some(marker) => {
-                Options { is_write: marker.path().is_ident("write"), ..marker.parse_args_with(parse_options)? }
-            }
+            Some(marker) => Options {
+                is_write: marker.path().is_ident("write"),
+                ..marker.parse_args_with(parse_options)?
+            },
             None if signature.asyncness.is_none() => Options::default(),
             None => {
                 let message = "mark this method with `#[read(NameOfOp)]` or `#[write(NameOfOp)]`";
@@ -46,7 +47,8 @@ impl Method {
             let Pat::Ident(pattern) = &mut *input.pat else {
                 return Err(Error::new_spanned(&input.pat, "give this argument a name"));
             };
-            pattern.ident = Ident::new(pattern.ident.to_string().trim_start_matches('_'), pattern.ident.span());
+            pattern.ident =
+                Ident::new(pattern.ident.to_string().trim_start_matches('_'), pattern.ident.span());
             arguments.push((pattern.ident.clone(), (*input.ty).clone()));
         }
         Ok(Self { signature, arguments, options })
@@ -67,7 +69,9 @@ fn parse_options(input: ParseStream<'_>) -> Result<Options> {
     while input.parse::<Option<Token![,]>>()?.is_some() && !input.is_empty() {
         let name: Ident = input.parse()?;
         match name.to_string().as_str() {
-            _ if input.parse::<Option<Token![if]>>()?.is_some() => options.other_op = Some((name, input.parse()?)),
+            _ if input.parse::<Option<Token![if]>>()?.is_some() => {
+                options.other_op = Some((name, input.parse()?))
+            }
             "target" => options.target = Some(input.parse::<Token![=]>().and_then(|_| input.parse())?),
             "remote" => options.remote = Some(input.parse::<Token![=]>().and_then(|_| input.parse())?),
             "base64" => {
@@ -79,7 +83,8 @@ fn parse_options(input: ParseStream<'_>) -> Result<Options> {
             "stream" => options.is_stream = true,
             "by_hand" => options.is_by_hand = true,
             _ => {
-                let message = "unknown option; use target, needs_declaration, stream, remote, base64 or by_hand";
+                let message =
+                    "unknown option; use target, needs_declaration, stream, remote, base64 or by_hand";
                 return Err(Error::new_spanned(name, message));
             }
         }

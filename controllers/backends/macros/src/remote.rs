@@ -85,7 +85,11 @@ fn field(name: &Ident, declared: &Type, is_encoded: bool) -> Field {
     let (owned_type, to_owned, to_argument) = match (declared, optional_reference(declared)) {
         (Type::Reference(reference), _) if is_encoded => {
             let owned = owned(&reference.elem);
-            (quote!(crate::remote::Base64<#owned>), quote!(crate::remote::Base64(#name.to_owned())), quote!(&#name.0))
+            (
+                quote!(crate::remote::Base64<#owned>),
+                quote!(crate::remote::Base64(#name.to_owned())),
+                quote!(&#name.0),
+            )
         }
         (Type::Reference(reference), _) => (owned(&reference.elem), quote!(#name.to_owned()), quote!(&#name)),
         (_, Some(borrowed)) => {

@@ -3,7 +3,7 @@
 use hearth_meta::{Time, Timestamp};
 
 use super::volumes::{MARKER, VolumeFixture, create_data_dir, data_dir, observed};
-use crate::snapshots::{Creation, NewSnapshot, SnapshotId, SnapshotState};
+use crate::snapshots::{Creation, NewSnapshot, RestoreSource, SnapshotId, SnapshotState};
 use crate::{BackendError, Snapshots};
 
 pub const PATHS: [&str; 2] = ["config", "db/rows"];
@@ -13,7 +13,7 @@ pub fn request(uid: &str, restore_from: Option<&str>) -> NewSnapshot {
     NewSnapshot {
         id: SnapshotId { instance: "i".into(), uid: uid.into() },
         paths: PATHS.map(str::to_owned).into(),
-        restore_from: restore_from.map(str::to_owned),
+        restore_from: restore_from.map(|uid| RestoreSource::Uid(uid.to_owned())),
         taken_at: Time(Timestamp::UNIX_EPOCH),
     }
 }

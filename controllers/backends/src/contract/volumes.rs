@@ -28,8 +28,8 @@ use super::snapshots::{
     restore_keeps_markers_and_recreates_lost_data, restore_of_unusable_snapshot_changes_nothing,
     snapshot_is_listed_until_it_is_removed, snapshot_refuses_link_and_absent_directory,
 };
+use crate::instance_files::MountedFile;
 use crate::snapshots::SnapshotId;
-use crate::instance_files::{MountedFile};
 use crate::volumes::{DataDir, DataDirState, ListedDataDir, ObservedDataDir};
 use crate::{BackendError, InstanceFiles, Snapshots, Volumes};
 

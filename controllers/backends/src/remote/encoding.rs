@@ -60,7 +60,8 @@ impl Serialize for MountedFiles {
 impl<'de> Deserialize<'de> for MountedFiles {
     fn deserialize<D: Deserializer<'de>>(deserializer: D) -> Result<Self, D::Error> {
         let (instance, container, files): (_, _, Vec<_>) = Deserialize::deserialize(deserializer)?;
-        let files = files.into_iter().map(|(Base64(bytes), mode, uid, gid)| MountedFile { bytes, mode, uid, gid });
+        let files =
+            files.into_iter().map(|(Base64(bytes), mode, uid, gid)| MountedFile { bytes, mode, uid, gid });
         Ok(Self { instance, container, files: files.collect() })
     }
 }

@@ -34,7 +34,7 @@ async fn release(test: &TestStore, name: &str) {
 }
 
 fn remaining(test: &TestStore) -> String {
-    let listing = test.store.list(&Query::of("Card"));
+    let listing = test.store.list(&Query::of_kind("Card"));
     let shown = |card: &Object| {
         format!("{}{}", card.name(), if card.is_terminating() { " (terminating)" } else { "" })
     };
@@ -71,7 +71,7 @@ async fn foreground_deletion_waits_only_for_blocking_dependents() {
 #[tokio::test]
 async fn foreground_deletion_is_innermost_first_after_crash() {
     let engine = TestEngine::new().await;
-    let watch = engine.test.store.watch(Query::of("Card"), None).unwrap();
+    let watch = engine.test.store.watch(Query::of_kind("Card"), None).unwrap();
     let album = card(&engine.test, "album", &[], &[]).await;
     let page = card(&engine.test, "page", &[(&album, true)], &[]).await;
     card(&engine.test, "photo", &[(&page, true)], &["test.dev/glue"]).await;
@@ -83,7 +83,7 @@ async fn foreground_deletion_is_innermost_first_after_crash() {
     assert!(deleted(watch).is_empty());
     let (test, backend) = engine.end(true).await;
     release(&test, "photo").await;
-    let watch = test.store.watch(Query::of("Card"), None).unwrap();
+    let watch = test.store.watch(Query::of_kind("Card"), None).unwrap();
     let engine = TestEngine::start(test, backend, None);
     engine.settle().await;
     assert_eq!(deleted(watch), ["page", "album"]);

@@ -147,7 +147,7 @@ async fn deletes_objects_whose_owners_are_all_deleted() {
     engine.settle().await;
     let remaining: Vec<_> = test
         .store
-        .list(&hearth_engine::Query::of("Card"))
+        .list(&hearth_engine::Query::of_kind("Card"))
         .items
         .iter()
         .map(|o| o.name().to_owned())

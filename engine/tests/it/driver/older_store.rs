@@ -47,7 +47,7 @@ async fn older_copy_changes_nothing_until_accepted() {
     assert!(engine.backend.take_steps().is_empty(), "changed resources that are newer than the copy");
     assert_eq!(engine.summary("old"), "NeedsYou ObserveOnly");
     assert!(engine.test.store.observe_only().unwrap().contains("older copy"));
-    let watch = engine.test.store.watch(Query::of("Lamp"), Some(version));
+    let watch = engine.test.store.watch(Query::of_kind("Lamp"), Some(version));
     assert_eq!(
         watch.err(),
         Some(Expired { requested: version }),
@@ -103,7 +103,7 @@ async fn detects_older_data_directory_by_newer_resources() {
     assert!(reason.contains(&format!("lamp new was created at version {store_version}")), "{reason}");
     assert_eq!(engine.summary("old"), "NeedsYou ObserveOnly");
     assert!(engine.test.store.resource_version() > store_version, "reused a resourceVersion");
-    let watch = engine.test.store.watch(Query::of("Lamp"), Some(store_version));
+    let watch = engine.test.store.watch(Query::of_kind("Lamp"), Some(store_version));
     assert_eq!(
         watch.err(),
         Some(Expired { requested: store_version }),

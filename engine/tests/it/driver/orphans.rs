@@ -130,7 +130,7 @@ async fn keeps_objects_if_many_owners_are_missing() {
         let backend = FakeBackend::new(&test.store);
         let engine = TestEngine::start(test, backend, None);
         engine.advance_seconds(200).await;
-        let remaining = engine.test.store.list(&hearth_engine::Query::of("Lamp")).items.len();
+        let remaining = engine.test.store.list(&hearth_engine::Query::of_kind("Lamp")).items.len();
         assert_eq!(remaining, if lost == 2 { 17 } else { 19 }, "{lost} lost");
         if lost == 12 {
             assert!(engine.events("l0").await.contains(&("OwnerLost".to_owned(), 1)), "expected one event");

@@ -101,7 +101,7 @@ async fn run_scenario(seed: u64) {
 }
 
 fn check(engine: &TestEngine, seed: u64) {
-    let lamps = engine.test.store.list(&Query::of("Lamp")).items;
+    let lamps = engine.test.store.list(&Query::of_kind("Lamp")).items;
     let desired: Vec<_> = lamps
         .iter()
         .map(|lamp| {
@@ -116,7 +116,7 @@ fn check(engine: &TestEngine, seed: u64) {
         .map(|(name, b)| (name.clone(), b.uid.clone(), b.color.clone()))
         .collect();
     assert_eq!(observed, desired, "seed {seed}");
-    let signs = engine.test.store.list(&Query::of("Sign")).items;
+    let signs = engine.test.store.list(&Query::of_kind("Sign")).items;
     let desired: Vec<_> = signs
         .iter()
         .map(|sign| (sign.name().to_owned(), sign.spec()["text"].as_str().unwrap().to_owned()))

@@ -154,7 +154,7 @@ async fn kill_and_restore(seeds: &[(u64, usize, bool)]) {
             let store = open(&data).await;
             assert!(store.observe_only().unwrap().starts_with("Restored"));
             assert!(store.resource_version() > highest.min(info.resource_version));
-            let all = store.list(&Query::of("Card")).items;
+            let all = store.list(&Query::of_kind("Card")).items;
             assert!(
                 all.iter().all(|card| card.resource_version() <= info.resource_version),
                 "only objects of the copy"
@@ -233,7 +233,7 @@ async fn killed_restore_leaves_old_or_new_store() {
         child.wait().unwrap();
         let store = open(&data).await;
         let names: Vec<String> =
-            store.list(&Query::of("Card")).items.iter().map(|c| c.name().to_owned()).collect();
+            store.list(&Query::of_kind("Card")).items.iter().map(|c| c.name().to_owned()).collect();
         let expected: &[&str] = match store.observe_only().as_deref() {
             Some("a.db") => &["a"],
             Some("b.db") | None => &["a", "b"],

@@ -49,7 +49,7 @@ async fn open(folder: &Path) -> Result<Store, OpenError> {
 
 /// The number that each card holds.
 fn cards(store: &Store) -> BTreeMap<String, i64> {
-    let all = store.list(&Query::of("Card")).items;
+    let all = store.list(&Query::of_kind("Card")).items;
     all.iter().map(|card| (card.name().to_owned(), card.body["spec"]["n"].as_i64().unwrap_or(0))).collect()
 }
 

@@ -195,7 +195,7 @@ async fn keeps_acknowledged_writes_after_kill() {
         let clock = ManualClock::new(hearth_meta::Timestamp::UNIX_EPOCH);
         let store = Store::open(options(&folder, &clock)).await.unwrap();
         let kept: std::collections::BTreeMap<_, _> = store
-            .list(&Query::of("Card"))
+            .list(&Query::of_kind("Card"))
             .items
             .iter()
             .map(|o| (o.name().to_owned(), o.resource_version()))

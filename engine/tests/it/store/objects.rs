@@ -289,7 +289,7 @@ async fn panic_in_change_fails_only_that_write() {
     let (store, reads) = (test.store.clone(), Arc::new(AtomicUsize::new(0)));
     let count = reads.clone();
     let change = move |old: &Object| {
-        count.store(store.list(&Query::of("Card")).items.len(), Ordering::Relaxed);
+        count.store(store.list(&Query::of_kind("Card")).items.len(), Ordering::Relaxed);
         Ok(old.clone())
     };
     test.store.update(&key("Card", "a"), &WriteOptions::controller("x"), change).await.unwrap();
@@ -309,7 +309,7 @@ async fn lists_exactly_one_namespace() {
     let names = |query: &Query| -> Vec<String> {
         test.store.list(query).items.iter().map(|object| object.key().to_string()).collect()
     };
-    assert_eq!(names(&Query::of("Card").in_namespace("den")), ["Card den/a", "Card den/b"]);
-    assert_eq!(names(&Query::of("Card").in_namespace("nowhere")), [] as [&str; 0]);
-    assert_eq!(names(&Query::of("Card")).len(), 5);
+    assert_eq!(names(&Query::of_kind("Card").in_namespace("den")), ["Card den/a", "Card den/b"]);
+    assert_eq!(names(&Query::of_kind("Card").in_namespace("nowhere")), [] as [&str; 0]);
+    assert_eq!(names(&Query::of_kind("Card")).len(), 5);
 }

@@ -58,14 +58,14 @@ async fn page_reports_remaining_count_without_selector() {
             test.store.page(query, &PageRequest { limit: Some(limit), ..PageRequest::default() }).unwrap();
         (current.items.len(), current.has_more, current.remaining)
     };
-    let cards = Query::of("Card");
+    let cards = Query::of_kind("Card");
     assert_eq!(first_page(&cards, 2), (2, true, Some(4)));
     assert_eq!(first_page(&cards, 6), (6, false, Some(0)));
     assert_eq!(first_page(&cards.clone().in_namespace("den"), 2), (2, true, Some(3)));
     assert_eq!(first_page(&cards.clone().in_namespace("den"), 5), (5, false, Some(0)));
     let selected = Query { labels: parse_selector("!color").unwrap(), ..cards };
     assert_eq!(first_page(&selected, 2), (2, true, None));
-    assert_eq!(first_page(&Query::of("Lamp"), 2), (0, false, Some(0)));
+    assert_eq!(first_page(&Query::of_kind("Lamp"), 2), (0, false, Some(0)));
 }
 
 #[derive(Clone, Debug)]
@@ -116,7 +116,7 @@ fn pages_show_state_of_first_page() {
                 perform(&test, action).await;
             }
             let labels = parse_selector(if selects { "color" } else { "" }).unwrap();
-            let query = Query { labels, ..Query::of("Card") };
+            let query = Query { labels, ..Query::of_kind("Card") };
             let (expected, at) = (shown(&test, &query), test.store.resource_version());
             let chunks: Vec<_> = between.chunks(3).collect();
             let pages = read(&test, &query, limit, async |number| {
@@ -145,7 +145,7 @@ async fn page_of_unknown_earlier_state_expires() {
     for n in 0..4 {
         test.card(&format!("c{n}")).await;
     }
-    let cards = Query::of("Card");
+    let cards = Query::of_kind("Card");
     let at = |at| PageRequest { resource_version: Some(at), ..PageRequest::default() };
     let early = test.store.resource_version();
     for n in 0..1030 {
@@ -164,7 +164,7 @@ async fn page_of_unknown_earlier_state_expires() {
     // The state of the deleted card before its deletion is older than the changes that were loaded.
     assert!(expired(&test, newest - 1));
     assert_eq!(test.store.page(&cards, &at(newest)).unwrap().items.len(), 3);
-    assert_eq!(test.store.page(&Query::of("Lamp"), &at(newest - 1)).unwrap().items.len(), 0);
+    assert_eq!(test.store.page(&Query::of_kind("Lamp"), &at(newest - 1)).unwrap().items.len(), 0);
     let after = PageRequest { after: Some(Key::new("Card", "den", "c2")), ..PageRequest::default() };
     assert_eq!(test.store.page(&cards, &after).unwrap().items.len(), 1);
 }
@@ -183,7 +183,7 @@ async fn compaction_keeps_objects_and_recent_changes() {
             written.unwrap();
         }
     }
-    let (newest, items) = (test.store.resource_version(), test.store.list(&Query::of("Card")).items);
+    let (newest, items) = (test.store.resource_version(), test.store.list(&Query::of_kind("Card")).items);
     test.store.close().await;
     let file = test.folder.path().join("store.db");
     let mut connection = SqliteConnection::connect(&format!("sqlite://{}", file.display())).await.unwrap();
@@ -193,15 +193,17 @@ async fn compaction_keeps_objects_and_recent_changes() {
     assert!(u64::try_from(oldest).unwrap() > old);
     connection.close().await.unwrap();
     let test = test.reopen().await;
-    assert_eq!(test.store.list(&Query::of("Card")).items, items, "including old objects");
-    assert!(test.store.watch(Query::of("Card"), Some(old)).is_err());
+    assert_eq!(test.store.list(&Query::of_kind("Card")).items, items, "including old objects");
+    assert!(test.store.watch(Query::of_kind("Card"), Some(old)).is_err());
     let page = |at| {
-        test.store
-            .page(&Query::of("Card"), &PageRequest { resource_version: Some(at), ..PageRequest::default() })
+        test.store.page(
+            &Query::of_kind("Card"),
+            &PageRequest { resource_version: Some(at), ..PageRequest::default() },
+        )
     };
     assert!(matches!(page(old), Err(PageError::Expired(_))));
     assert_eq!(page(newest - 500).unwrap().items[0].resource_version(), newest - 500);
-    let mut watch = test.store.watch(Query::of("Card"), Some(newest - 500)).unwrap();
+    let mut watch = test.store.watch(Query::of_kind("Card"), Some(newest - 500)).unwrap();
     let mut events = 0;
     while let Some(Some(_)) = futures::FutureExt::now_or_never(watch.next()) {
         events += 1;

@@ -15,7 +15,7 @@ use crate::fixtures::{TestStore, card, key};
 type Versions = BTreeMap<String, u64>;
 
 fn red() -> Query {
-    Query { labels: parse_selector("color=red").unwrap(), ..Query::of("Card") }
+    Query { labels: parse_selector("color=red").unwrap(), ..Query::of_kind("Card") }
 }
 
 fn listed(test: &TestStore, query: &Query) -> (Versions, u64) {
@@ -103,9 +103,13 @@ fn list_plus_watch_equals_current_list() {
     let outcome = runner.run(&actions(), |actions| {
         runtime.block_on(async {
             let test = TestStore::new().await;
-            let mut all_changes = test.store.watch(Query::of(Query::EVERY_KIND), None).unwrap();
-            let queries =
-                [Query::of("Card"), red(), Query::of("Card").in_namespace("den"), Query::of("Lamp")];
+            let mut all_changes = test.store.watch(Query::of_kind(Query::EVERY_KIND), None).unwrap();
+            let queries = [
+                Query::of_kind("Card"),
+                red(),
+                Query::of_kind("Card").in_namespace("den"),
+                Query::of_kind("Lamp"),
+            ];
             let mut listings = Vec::new();
             for action in &actions {
                 listings.push(queries.clone().map(|query| listed(&test, &query)));
@@ -172,16 +176,16 @@ async fn watch_reports_only_its_kind() {
         }
         names
     };
-    assert_eq!(names(test.store.watch(Query::of(Query::EVERY_KIND), Some(from)).unwrap()), ["a", "l"]);
-    assert_eq!(names(test.store.watch(Query::of("Lamp"), Some(from)).unwrap()), ["l"]);
-    let mut lamps = test.store.watch(Query::of("Lamp"), Some(from)).unwrap();
+    assert_eq!(names(test.store.watch(Query::of_kind(Query::EVERY_KIND), Some(from)).unwrap()), ["a", "l"]);
+    assert_eq!(names(test.store.watch(Query::of_kind("Lamp"), Some(from)).unwrap()), ["l"]);
+    let mut lamps = test.store.watch(Query::of_kind("Lamp"), Some(from)).unwrap();
     assert_eq!(lamps.next_change().await.unwrap().key, key("Lamp", "l"), "the card is not reported");
 }
 
 #[tokio::test]
 async fn idle_watch_advances_resource_version() {
     let test = TestStore::new().await;
-    let mut watch = test.store.watch(Query::of("Lamp"), None).unwrap();
+    let mut watch = test.store.watch(Query::of_kind("Lamp"), None).unwrap();
     test.card("a").await;
     assert_eq!(watch.resource_version(), 2);
     test.lamp("l", json!({"color": "red"})).await;
@@ -195,22 +199,25 @@ async fn idle_watch_advances_resource_version() {
 async fn watch_from_old_or_future_version_expires() {
     let test = TestStore::new().await;
     test.card("a").await;
-    assert!(test.store.watch(Query::of("Card"), Some(3)).is_err(), "a version of another store's future");
+    assert!(
+        test.store.watch(Query::of_kind("Card"), Some(3)).is_err(),
+        "a version of another store's future"
+    );
     for n in 0..1030 {
         test.patch(key("Card", "a"), json!({"spec": {"n": n + 1}})).await.unwrap();
     }
-    assert!(test.store.watch(Query::of("Card"), Some(2)).is_err());
-    assert!(test.store.watch(Query::of("Card"), Some(1000)).is_ok());
+    assert!(test.store.watch(Query::of_kind("Card"), Some(2)).is_err());
+    assert!(test.store.watch(Query::of_kind("Card"), Some(1000)).is_ok());
     let test = test.reopen().await;
-    assert!(test.store.watch(Query::of("Card"), Some(2)).is_err());
-    assert!(test.store.watch(Query::of("Card"), Some(1000)).is_ok());
+    assert!(test.store.watch(Query::of_kind("Card"), Some(2)).is_err());
+    assert!(test.store.watch(Query::of_kind("Card"), Some(1000)).is_ok());
 }
 
 #[tokio::test]
 async fn slow_watch_ends_without_gap() {
     let test = TestStore::new().await;
     test.card("a").await;
-    let mut slow = test.store.watch(Query::of("Card"), None).unwrap();
+    let mut slow = test.store.watch(Query::of_kind("Card"), None).unwrap();
     for n in 0..1100 {
         test.patch(key("Card", "a"), json!({"spec": {"n": n + 1}})).await.unwrap();
     }
@@ -221,20 +228,20 @@ async fn slow_watch_ends_without_gap() {
     }
     assert!(last < test.store.resource_version());
     assert_eq!(slow.resource_version(), last, "the missed changes are not included");
-    assert!(test.store.watch(Query::of("Card"), Some(last)).is_ok(), "a new watch can continue there");
+    assert!(test.store.watch(Query::of_kind("Card"), Some(last)).is_ok(), "a new watch can continue there");
 }
 
 #[tokio::test]
 async fn watches_end_when_store_closes() {
     let test = TestStore::new().await;
-    let mut watch = test.store.watch(Query::of("Card"), None).unwrap();
+    let mut watch = test.store.watch(Query::of_kind("Card"), None).unwrap();
     test.card("a").await;
     test.store.close().await;
     assert!(test.store.is_closed());
     assert!(watch.next().await.is_some());
     assert!(watch.next().await.is_none());
-    assert!(test.store.watch(Query::of("Card"), None).unwrap().next().await.is_none());
-    let mut watch = test.store.watch(Query::of("Card"), None).unwrap();
+    assert!(test.store.watch(Query::of_kind("Card"), None).unwrap().next().await.is_none());
+    let mut watch = test.store.watch(Query::of_kind("Card"), None).unwrap();
     drop(test);
     assert!(watch.next().await.is_none());
 }
@@ -244,7 +251,7 @@ fn parses_selectors_or_rejects_them() {
     let matches = |selector: &str, labels: serde_json::Value| {
         let mut value = card("a");
         value["metadata"]["labels"] = labels;
-        let query = Query { labels: parse_selector(selector).unwrap(), ..Query::of("Card") };
+        let query = Query { labels: parse_selector(selector).unwrap(), ..Query::of_kind("Card") };
         query.matches(&crate::fixtures::object(value))
     };
     let labels = json!({"a": "1", "b": "2"});

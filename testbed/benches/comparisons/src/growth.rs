@@ -107,7 +107,7 @@ async fn measure_server(folder: &Path, objects: usize) -> anyhow::Result<ServerS
     wait_until_idle(&engine).await;
     let resync_ms = milliseconds(started_at.elapsed());
     stop.cancel();
-    let query = Query::of(KIND).in_namespace("den-0");
+    let query = Query::of_kind(KIND).in_namespace("den-0");
     let lists = (0..200).map(|_| timed(|| store.list(&query).items.len()));
     let list_us = Durations::of(lists.collect()).percentile(50) * 1000.0;
     let write_us = Durations::of(writes(&store).await?).percentile(50) * 1000.0;

@@ -89,6 +89,7 @@ impl Step for NoStep {
 #[async_trait]
 impl Controller for Lamps {
     type Kind = Lamp;
+    type Subject = Desired<Lamp>;
     type Observed = ();
     type Step = NoStep;
     const NAME: &'static str = "lamp";
@@ -106,13 +107,13 @@ impl Controller for Lamps {
         Ok(Vec::new())
     }
 
-    async fn observe(&self, desired: &[Desired<Lamp>]) -> Result<(), Unavailable> {
+    async fn observe(&self, lamp: &Desired<Lamp>) -> Result<(), Unavailable> {
         // The receiver is dropped at the end of the measurement.
-        match (&self.activity, desired) {
-            (Activity::Requeue(due), [lamp]) => {
+        match &self.activity {
+            Activity::Requeue(due) => {
                 let _ = due.send(Key::new(KIND, lamp.namespace(), lamp.name()));
             }
-            (Activity::Work { work, names, .. }, [lamp]) => {
+            Activity::Work { work, names, .. } => {
                 let _ = names.send(lamp.name().to_owned());
                 tokio::time::sleep(*work).await;
             }
@@ -125,9 +126,9 @@ impl Controller for Lamps {
         Comparison::Owned(Vec::new())
     }
 
-    fn plan(&self, desired: &[Desired<Lamp>], (): &()) -> Plan<NoStep> {
-        match (&self.activity, desired) {
-            (Activity::Work { work, again, .. }, [lamp]) => {
+    fn plan(&self, lamp: &Desired<Lamp>, (): &()) -> Plan<NoStep> {
+        match &self.activity {
+            Activity::Work { work, again, .. } => {
                 let until = lamp.now.saturating_add(*work + *again);
                 let wait = Wait::new(Reason::DependencyNotReady, "It is due again soon");
                 Plan::wait(until.map_or(wait.clone(), |until| wait.until(until)))
@@ -136,7 +137,7 @@ impl Controller for Lamps {
         }
     }
 
-    async fn act(&self, _: &NoStep, _: &[Desired<Lamp>], _: &StepContext) -> Result<(), StepError> {
+    async fn act(&self, _: &NoStep, _: &Desired<Lamp>, _: &StepContext) -> Result<(), StepError> {
         Ok(())
     }
 

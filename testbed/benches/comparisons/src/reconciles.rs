@@ -98,7 +98,7 @@ async fn compare_fairness(options: &Options) -> anyhow::Result<Vec<Row>> {
 
 /// All lamps, in the form that the applier needs.
 fn typed(store: &Store) -> anyhow::Result<Vec<Arc<Lamp>>> {
-    let lamps = store.list(&Query::of(KIND)).items;
+    let lamps = store.list(&Query::of_kind(KIND)).items;
     lamps.iter().map(|lamp| Ok(Arc::new(lamp.typed::<Lamp>().map_err(anyhow::Error::msg)?))).collect()
 }
 

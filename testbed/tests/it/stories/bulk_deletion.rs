@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use hearth_engine::Query;
+use hearth_kinds::App;
 use serde_json::json;
 
 use crate::test_server::{TestServer, app, on_fake, on_real};
@@ -24,7 +25,7 @@ async fn twelve_apps_are_deleted_without_confirmation(server: &TestServer) {
     server.cli(&["delete", "-f", &file, "--yes", "--timeout", "150s"]).await;
     server.wait_until_idle().await;
     for kind in ["App", "Container", "Network", "Volume", "Route", "Revision"] {
-        let left = server.store().list(&Query::of(kind).in_namespace("household")).items;
+        let left = server.store().list(&Query::of_kind(kind).in_namespace("household")).items;
         assert!(left.is_empty(), "{kind}: {}", left.len());
     }
     let (containers, networks) = server.machine.resource_names().await;
@@ -60,7 +61,7 @@ async fn apps_missing_in_older_store_keep_running(server: &TestServer) {
     write_store_files(server, &older);
     server.machine.start_recording().await;
     server.start().await;
-    assert_eq!(server.store().list(&Query::of("App")).items.len(), 0, "the older store has no apps");
+    assert_eq!(server.store().list(&Query::of::<App>()).items.len(), 0, "the older store has no apps");
     for _ in 0..4 {
         server.resync().await;
         server.advance_minutes(1).await;

@@ -167,7 +167,7 @@ async fn assert_created_once(server: &TestServer, name: &str) {
 }
 
 async fn assert_deleted(server: &TestServer, name: &str) {
-    let left = server.store().list(&Query::of(Query::EVERY_KIND)).items;
+    let left = server.store().list(&Query::of_kind(Query::EVERY_KIND)).items;
     let left: Vec<String> = left
         .iter()
         .filter(|object| object.name() == name || object.name().contains(&format!("{name}-")))

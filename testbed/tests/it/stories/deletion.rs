@@ -27,7 +27,7 @@ async fn deleted_app_keeps_data_unless_policy_is_delete(server: &TestServer) {
 
         server.cli(&["delete", "app/trio", "--yes", "--timeout", "140s"]).await;
         for kind in ["App", "Container", "Network", "Volume", "Route", "Revision"] {
-            let query = Query { namespace: Some("household".into()), ..Query::of(kind) };
+            let query = Query { namespace: Some("household".into()), ..Query::of_kind(kind) };
             server
                 .wait_for(&format!("every {kind} is deleted"), async || {
                     server.store().list(&query).items.is_empty().then_some(())
@@ -65,7 +65,7 @@ fn real_foreground_deletion_removes_app_last() {
 async fn foreground_deletion_removes_app_last(server: &TestServer) {
     server.install(&app("trio", &sample_services(server).await)).await;
     server.wait_until_served("trio").await;
-    let mut watch = server.store().watch(Query::of(Query::EVERY_KIND), None).unwrap();
+    let mut watch = server.store().watch(Query::of_kind(Query::EVERY_KIND), None).unwrap();
     server.cli(&["delete", "app/trio", "--cascade", "foreground", "--timeout", "140s"]).await;
     assert!(server.find("App", "trio").is_none());
     let mut deleted = Vec::new();

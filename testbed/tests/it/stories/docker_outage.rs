@@ -179,7 +179,7 @@ async fn wait_until_recovered(server: &TestServer, objects: &[(&str, &str)]) {
 }
 
 fn object_uids(server: &TestServer) -> Vec<String> {
-    let objects = server.store().list(&Query::of(Query::EVERY_KIND)).items;
+    let objects = server.store().list(&Query::of_kind(Query::EVERY_KIND)).items;
     objects.iter().map(|object| format!("{} {}", object.key(), object.uid())).collect()
 }
 

@@ -260,7 +260,7 @@ async fn resource_state(server: &TestServer) -> Vec<String> {
     for name in networks {
         lines.push(format!("{name} {}", server.backends.networks.inspect(&name).await.unwrap().unwrap().id));
     }
-    let objects = server.store().list(&Query::of(Query::EVERY_KIND)).items;
+    let objects = server.store().list(&Query::of_kind(Query::EVERY_KIND)).items;
     lines.extend(objects.iter().map(|object| format!("{} {}", object.key(), object.uid())));
     lines.sort();
     lines

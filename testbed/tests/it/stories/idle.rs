@@ -1,6 +1,7 @@
 //! A server with nothing to do writes nothing.
 
 use hearth_engine::Query;
+use hearth_kinds::Container;
 
 use crate::test_server::{TestServer, app, on_fake, on_real, sample_services, web_app};
 
@@ -38,7 +39,7 @@ async fn idle_server_writes_nothing(server: &TestServer) {
     let reconciles = count_reconciles(server);
     // Three resyncs of every object, which happen at least every ten minutes.
     server.advance_minutes(33).await;
-    let containers = server.store().list(&Query::of("Container")).items.len() as u64;
+    let containers = server.store().list(&Query::of::<Container>()).items.len() as u64;
     assert!(count_reconciles(server) >= reconciles + 3 * containers);
     assert_eq!(server.machine.recorded_changes().await, Vec::<String>::new(), "changes to the machine");
     assert_eq!(server.store().resource_version(), version, "writes to the store");

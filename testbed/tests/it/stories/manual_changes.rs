@@ -6,6 +6,7 @@ use hearth_backends::containers::{ContainerState, NetworkAttachment, ObservedCon
 use hearth_backends::networks::{NewNetwork, ObservedNetwork};
 use hearth_cli::exit::Exit;
 use hearth_engine::Query;
+use hearth_kinds::Network;
 use hearth_meta::labels;
 
 use crate::test_server::{ContainerChange, TestServer, app, on_fake, on_real, sample_services, web_app};
@@ -198,7 +199,7 @@ fn real_app_avoids_subnet_of_another_network() {
 
 async fn app_avoids_subnet_of_another_network(server: &TestServer) {
     // The subnet that the next app would get.
-    let next = server.store().list(&Query::of("Network")).items.len();
+    let next = server.store().list(&Query::of::<Network>()).items.len();
     let unmanaged = create_unmanaged_network(server, next).await;
     server.install(&web_app(server, "page").await).await;
     server.wait_until_served("page").await;

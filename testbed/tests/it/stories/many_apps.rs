@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use hearth_engine::Query;
+use hearth_kinds::Network;
 use serde_json::json;
 
 use crate::test_server::{TestServer, app, on_fake, on_real};
@@ -35,7 +36,7 @@ async fn forty_apps_start_without_restarting_proxy(server: &TestServer) {
     }
     server.wait_until_idle().await;
 
-    let networks = server.store().list(&Query::of("Network").in_namespace("household")).items;
+    let networks = server.store().list(&Query::of::<Network>().in_namespace("household")).items;
     let subnets: BTreeSet<String> =
         networks.iter().map(|network| network.spec()["subnet"].to_string()).collect();
     assert_eq!(subnets.len(), APPS);

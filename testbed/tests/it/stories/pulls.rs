@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use hearth_fake::Op;
+use hearth_kinds::Image;
 use serde_json::{Value, json};
 
 use crate::test_server::{TestServer, app, on_fake, on_real, web_app};
@@ -46,7 +47,7 @@ async fn hanging_pulls_do_not_block_other_apps(server: &TestServer) {
     server.wait_for_summary("App", "hung1", "Ready").await;
     server.wait_until_served("hung1").await;
     server.wait_for("its pull is cancelled", async || (pulls() < before).then_some(())).await;
-    let images = server.store().list(&hearth_engine::Query::of("Image")).items;
+    let images = server.store().list(&hearth_engine::Query::of::<Image>()).items;
     assert!(!images.iter().any(|image| image.spec()["reference"].to_string().contains("hung1")));
     assert_ne!(server.summary("App", "hung2"), "Ready");
 

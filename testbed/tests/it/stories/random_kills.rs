@@ -8,6 +8,7 @@ use std::time::Duration;
 use hearth_backends::proxy::ObservedRoute;
 use hearth_cli::exit::Exit;
 use hearth_engine::Query;
+use hearth_kinds::Container;
 use serde_json::{Value, json};
 
 use crate::test_server::{
@@ -256,7 +257,7 @@ impl ChangePlan {
         );
         self.assert_creation_counts(server).await;
         self.assert_jobs_ran_once(server).await;
-        for object in server.store().list(&Query::of("Container")).items {
+        for object in server.store().list(&Query::of::<Container>()).items {
             let namespace = object.metadata.namespace.clone().unwrap_or_default();
             let name = format!("{namespace}/{}", object.name());
             let drifted = server.count_events("Container", &name, "Drifted", "").await;

@@ -25,7 +25,7 @@ async fn killed_server_resumes_install_without_duplicates(server: &TestServer) {
     for (index, (kind, name, condition)) in interruptions.into_iter().enumerate() {
         server
             .wait_for(condition, async || {
-                let listed = server.store().list(&Query::of(kind)).items;
+                let listed = server.store().list(&Query::of_kind(kind)).items;
                 let of_the_app = listed.iter().filter(|object| !object.name().contains("caddy"));
                 let matches = |object: &hearth_engine::Object| match name {
                     "" => true,
@@ -46,7 +46,7 @@ async fn killed_server_resumes_install_without_duplicates(server: &TestServer) {
     server.wait_until_ready("trio").await;
     server.wait_until_served("trio").await;
 
-    let count = |kind: &str| server.store().list(&Query::of(kind).in_namespace("household")).items.len();
+    let count = |kind: &str| server.store().list(&Query::of_kind(kind).in_namespace("household")).items.len();
     assert_eq!(["App", "Container", "Network", "Volume", "Route", "Revision"].map(count), [1, 3, 1, 2, 1, 1]);
     let folder = server.data_path("trio", "migrations");
     assert_eq!(server.machine.count_runs(&server.docker_name("trio-migrate"), &folder).await, 1);

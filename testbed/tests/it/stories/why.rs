@@ -5,6 +5,7 @@ use std::time::Duration;
 use hearth_backends::BackendError;
 use hearth_backends::volumes::DataDir;
 use hearth_fake::{Backend, Behaviour, Machine, Op};
+use hearth_kinds::Image;
 use hearth_meta::{Reason, Timestamp};
 use serde_json::{Value, json};
 
@@ -201,7 +202,7 @@ async fn pull_hangs(server: &TestServer) -> RootCause {
 async fn image_of(server: &TestServer) -> &'static str {
     let name = server
         .wait_for("the Image is created", async || {
-            let images = server.store().list(&hearth_engine::Query::of("Image")).items;
+            let images = server.store().list(&hearth_engine::Query::of::<Image>()).items;
             images.iter().find(|image| image.name().contains("page")).map(|image| image.name().to_owned())
         })
         .await;

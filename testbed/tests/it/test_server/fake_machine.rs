@@ -5,13 +5,13 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
+use hearth_backends::Backends;
 use hearth_backends::containers::{BindMount, ImageDefaults};
 use hearth_backends::proxy::{ObservedRoute, RouteAction};
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{Containers, Networks};
 use hearth_fake::{Machine, Op};
 use hearth_server::config::Config;
-use hearth_backends::Backends;
 
 use super::clock::JumpingClock;
 use super::test_machine::{ContainerChange, PageResponse, TestMachine};
@@ -39,7 +39,7 @@ impl FakeMachine {
 #[async_trait]
 impl TestMachine for FakeMachine {
     fn backends(&self) -> Backends {
-        self.machine.clone().into()
+        Backends::of(self.machine.clone())
     }
 
     async fn image(&self, name: &str) -> String {

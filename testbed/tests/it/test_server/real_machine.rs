@@ -17,10 +17,10 @@ use bollard::query_parameters::{
     StartContainerOptions, StopContainerOptionsBuilder,
 };
 use futures::TryStreamExt;
+use hearth_backends::Backends;
 use hearth_backends::volumes::DataDir;
 use hearth_engine::{Clock, SystemClock};
 use hearth_server::config::Config;
-use hearth_backends::Backends;
 use hearth_server::serve::wiring;
 use reqwest::{Client, Method};
 use serde_json::{Value, json};

@@ -4,8 +4,8 @@ use std::collections::BTreeMap;
 use std::path::Path;
 
 use async_trait::async_trait;
-use hearth_backends::volumes::DataDir;
 use hearth_backends::Backends;
+use hearth_backends::volumes::DataDir;
 
 use super::real_machine::RealMachine;
 

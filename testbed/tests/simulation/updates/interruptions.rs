@@ -3,7 +3,7 @@
 use std::time::Duration;
 
 use hearth_engine::Query;
-use hearth_fake::{Backend};
+use hearth_fake::Backend;
 use hearth_meta::labels;
 use hearth_simulation::{Simulation, SimulationError};
 
@@ -87,7 +87,7 @@ impl Interruption {
                 simulation.apply(&ledger::request(simulation, labels::ROLLBACK, &target))
             }
             Self::Delete(kind) => {
-                let objects = simulation.store().list(&Query::of(kind).in_namespace("household")).items;
+                let objects = simulation.store().list(&Query::of_kind(kind).in_namespace("household")).items;
                 objects.iter().try_for_each(|object| simulation.delete(kind, object.name()))
             }
             _ => Ok(()),

@@ -1,7 +1,7 @@
 //! The effects of a change on the machine, which `hearth diff` predicts.
 
 use hearth_cli::exit::Exit;
-use hearth_fake::{Backend};
+use hearth_fake::Backend;
 
 use super::full_server::{FullServer, PHOTOS};
 

@@ -4,6 +4,7 @@ use std::ffi::OsString;
 use std::sync::Arc;
 use std::time::Duration;
 
+use hearth_backends::Backends;
 use hearth_cli::exit::Exit;
 use hearth_cli::output::Output;
 use hearth_engine::{Clock, Engine, SystemClock};
@@ -77,7 +78,7 @@ impl FullServer {
             std::fs::create_dir(folder).unwrap();
         }
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
-        let running = RunningServer::start_with(&config, clock, machine.clone().into()).await.unwrap();
+        let running = RunningServer::start_with(&config, clock, Backends::of(machine.clone())).await.unwrap();
         Self { running, folder, machine }
     }
 

@@ -8,6 +8,7 @@ use std::path::Path;
 use std::sync::Arc;
 use std::time::Duration;
 
+use hearth_backends::Backends;
 use hearth_backends::volumes::DataDir;
 use hearth_cli::output::Output;
 use hearth_engine::{Clock, ManualClock};
@@ -113,7 +114,7 @@ impl StoppedClockServer {
             log: "error".into(),
         };
         let running =
-            RunningServer::start_with(&config, Arc::new(clock.clone()), machine.into()).await.unwrap();
+            RunningServer::start_with(&config, Arc::new(clock.clone()), Backends::of(machine)).await.unwrap();
         let changed = app("photos", &PHOTOS.replace("database:17", "database:18"), &json!([])).to_string();
         for (name, text) in [("changed.yaml", &*changed), ("compose.yaml", VAULT), ("invalid.yaml", INVALID)]
         {

@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use axum::http::Request;
 use hearth_cli::exit::Exit;
-use hearth_fake::{Backend};
+use hearth_fake::Backend;
 use http_body_util::BodyExt;
 use kube::client::Body;
 use kube::config::{KubeConfigOptions, Kubeconfig};

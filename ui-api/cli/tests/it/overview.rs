@@ -1,7 +1,7 @@
 //! `hearth status`, `top`, `version`, `api-resources`, and the help texts.
 
 use hearth_cli::exit::Exit;
-use hearth_fake::{Backend};
+use hearth_fake::Backend;
 
 use super::full_server::{FullServer, PHOTOS};
 use super::test_server::TestServer;

@@ -4,6 +4,7 @@ use std::os::unix::fs::PermissionsExt;
 
 use hearth_cli::exit::Exit;
 use hearth_engine::Key;
+use hearth_kinds::Token;
 use serde_json::json;
 
 use super::test_server::TestServer;
@@ -166,7 +167,7 @@ async fn rejects_invalid_arguments_before_creating_token() {
         assert_eq!(output.exit, Exit::Usage, "{words:?}: {}", output.stderr);
         assert!(output.stderr.contains(part), "{words:?}: {}", output.stderr);
     }
-    assert!(server.store.list(&hearth_engine::Query::of("Token")).items.is_empty());
+    assert!(server.store.list(&hearth_engine::Query::of::<Token>()).items.is_empty());
 }
 
 #[tokio::test(flavor = "multi_thread")]

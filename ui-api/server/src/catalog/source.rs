@@ -4,8 +4,8 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 
 use futures::{Stream, StreamExt, TryStreamExt, stream};
-use hearth_agent_client::Client;
 use hearth_backends::InstanceFiles;
+use hearth_backends::remote::Remote;
 use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
 use hearth_engine::controller::join_problems;
 use hearth_kinds::CatalogSourceSpec;
@@ -52,7 +52,7 @@ struct IndexEntry {
 pub(super) async fn read(
     spec: &CatalogSourceSpec,
     before: &Packages,
-    agent: Option<&Client>,
+    agent: Option<&Remote>,
 ) -> Result<Vec<Entry>, String> {
     if let Some(url) = &spec.url {
         return read_index(url, before).await;

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use hearth_engine::{Clock, Key, Object, Store, WriteError, WriteOptions};
 use hearth_kinds::SYSTEM;
+use hearth_kinds::core::Namespace;
 use hearth_meta::Timestamp;
 
 use super::Check;
@@ -110,5 +111,5 @@ fn creation_times(store: &Store) -> impl Iterator<Item = Timestamp> {
 }
 
 fn system_namespace() -> Key {
-    Key::new("Namespace", "", SYSTEM)
+    Key::of::<Namespace>("", SYSTEM)
 }

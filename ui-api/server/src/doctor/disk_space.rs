@@ -9,6 +9,7 @@ use hearth_backends::volumes::DataDirState;
 use hearth_backends::{BackendError, FileSystems, Volumes};
 use hearth_engine::store::DiskSpace;
 use hearth_engine::{Query, Store};
+use hearth_kinds::Folder;
 
 use super::Check;
 
@@ -95,7 +96,7 @@ pub(super) async fn check_data_disks(
 
 /// Checks the disks of Folders outside the data directory. A Folder reports a missing disk itself.
 pub(super) async fn check_folder_disks(store: &Store, file_systems: &dyn FileSystems) -> Vec<Check> {
-    let folders = store.list(&Query::of("Folder")).items;
+    let folders = store.list(&Query::of::<Folder>()).items;
     let mut checks = Vec::new();
     for folder in &folders {
         if let Some(path) = folder.spec()["path"].as_str()

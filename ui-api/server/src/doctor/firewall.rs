@@ -3,6 +3,7 @@
 //! The installer takes the commands from this check.
 
 use hearth_engine::{Query, Store};
+use hearth_kinds::Route;
 use hearth_kinds::permissions::Protocol::{Tcp, Udp};
 
 use super::Check;
@@ -19,7 +20,7 @@ pub(super) async fn check_firewall(machine: &MachineAccess, store: &Store) -> Op
         (SMB_PORT, Tcp, "shared folders".to_owned()),
         (MDNS_PORT, Udp, ".local names".to_owned()),
     ];
-    for route in store.list(&Query::of("Route")).items {
+    for route in store.list(&Query::of::<Route>()).items {
         let port = route.spec()["port"].as_u64().and_then(|port| u16::try_from(port).ok());
         needed.extend(port.filter(|port| *port > 0).map(|port| (port, Tcp, format!("app {}", route.name()))));
     }

@@ -4,8 +4,9 @@ use std::net::IpAddr;
 
 use hearth_engine::diagnostics::Diagnostics;
 use hearth_engine::{Engine, Key, Object, Store, pause};
+use hearth_kinds::core::Namespace;
 use hearth_kinds::home_network::Reach;
-use hearth_kinds::{HOUSEHOLD, SYSTEM};
+use hearth_kinds::{Container, HOUSEHOLD, SYSTEM};
 use hearth_meta::Summary;
 
 use super::Check;
@@ -18,7 +19,7 @@ pub(super) const MAX_NAMED: usize = 5;
 /// Checks that the proxy is ready, and names the port of the apps.
 pub(super) fn check_app_port(store: &Store, addresses: &[IpAddr], port: u16) -> Check {
     let advice = "see why with `hearth why container/caddy -n system`";
-    let Some(caddy) = store.get(&Key::new("Container", SYSTEM, "caddy")) else {
+    let Some(caddy) = store.get(&Key::of::<Container>(SYSTEM, "caddy")) else {
         let next = "see the proxy's image with `hearth get images`, and `hearth events -n system`";
         return Check::failure(
             "edge",
@@ -136,7 +137,7 @@ pub(super) fn check_pauses(store: &Store) -> Vec<Check> {
     let mut checks: Vec<Check> = namespaces.collect();
     let now = store.clock().now();
     checks.extend(store.all().iter().filter_map(|object| {
-        let until = (object.kind != "Namespace").then(|| pause::of_object(object, now)).flatten()?;
+        let until = (!object.is::<Namespace>()).then(|| pause::of_object(object, now)).flatten()?;
         let name = format!("{}/{}", object.kind.to_lowercase(), object.name());
         let message = format!("{name} is paused until {until}");
         Some(Check::warning(

@@ -6,8 +6,8 @@ use super::{
     Check, CheckStatus, ClockReading, agent, backends, certificates, clock, disk_space, objects, store,
 };
 use crate::serve::manifests::ManifestsFolder;
-use hearth_backends::Backends;
 use crate::server::MachineAccess;
+use hearth_backends::Backends;
 
 /// The parts of a running server.
 pub struct ServerParts<'a> {

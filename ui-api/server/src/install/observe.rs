@@ -10,7 +10,7 @@ use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::folder::STANDARD_FOLDERS;
 use hearth_kinds::permissions::{PortGrant, Protocol, port_claim};
-use hearth_kinds::{App, AppSpec, HOUSEHOLD};
+use hearth_kinds::{App, AppSpec, Folder, HOUSEHOLD};
 use hearth_meta::labels;
 
 use super::grants::{main_port_grant, port_grant};
@@ -174,7 +174,7 @@ impl Observer<'_> {
     }
 
     fn folders(&self) -> BTreeSet<String> {
-        let list = |namespace| self.store.list(&Query::of("Folder").in_namespace(namespace)).items;
+        let list = |namespace| self.store.list(&Query::of::<Folder>().in_namespace(namespace)).items;
         let stored = [self.namespace, HOUSEHOLD].into_iter().flat_map(list);
         stored.map(|folder| folder.name().to_owned()).chain(standard_folders()).collect()
     }

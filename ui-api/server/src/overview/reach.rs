@@ -1,6 +1,7 @@
 //! An upgraded installation answers everybody until an admin decides. Nothing has failed, so no status reports it.
 
 use hearth_engine::Object;
+use hearth_kinds::HomeNetwork;
 use hearth_wire::Caller;
 
 use super::causes::Objects;
@@ -8,7 +9,7 @@ use super::fixes::Situation;
 use super::{Diagnosis, Issue, Severity};
 
 pub(super) fn find_issue(home: &Object, objects: &Objects, caller: &Caller) -> Option<Issue> {
-    if home.kind != "HomeNetwork" || home.spec()["reach"] != "Undecided" {
+    if !home.is::<HomeNetwork>() || home.spec()["reach"] != "Undecided" {
         return None;
     }
     let reason = Diagnosis::ReachUndecided;

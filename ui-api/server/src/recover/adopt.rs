@@ -173,7 +173,7 @@ impl Adoption<'_> {
 
     async fn adopt_volume(&self, name: &str) -> Result<(), String> {
         let (namespace, name) = name.split_once('/').unwrap_or((hearth_kinds::HOUSEHOLD, name));
-        let key = Key::new("Volume", namespace, name);
+        let key = Key::of::<Volume>(namespace, name);
         let object = self.store.get(&key).ok_or_else(|| format!("{key} does not exist; create it first"))?;
         let volume: Volume = object.typed()?;
         let data_dir = DataDir { instance: volume.spec.instance.clone(), path: volume.spec.path.clone() };

@@ -7,7 +7,7 @@ use hearth_backends::volumes::ListedDataDir;
 use hearth_controllers::app::{RECORD, Record};
 use hearth_controllers::naming::{Naming, child_name, store_version};
 use hearth_engine::Key;
-use hearth_kinds::SYSTEM;
+use hearth_kinds::{SYSTEM, Volume};
 use hearth_meta::labels;
 
 use crate::serve::bundle;
@@ -73,7 +73,7 @@ impl Instance {
         let unrecorded = self.data_dirs.iter().filter(|data_dir| !is_recorded(data_dir));
         let named = |data_dir: &ListedDataDir| {
             let name = child_name(record.app.name(), &data_dir.data_dir.path);
-            (Key::new("Volume", namespace.clone(), name), data_dir.marker.clone())
+            (Key::of::<Volume>(namespace.clone(), name), data_dir.marker.clone())
         };
         unrecorded.map(named).collect()
     }
@@ -177,7 +177,7 @@ impl Inventory {
         let bundle = self.instances.iter().filter(|instance| instance.name == bundle::INSTANCE);
         let data_dirs = bundle.flat_map(|instance| &instance.data_dirs).map(|data_dir| {
             let name = bundle::volume_name(&data_dir.data_dir.path);
-            (Key::new("Volume", SYSTEM, name), data_dir.marker.clone())
+            (Key::of::<Volume>(SYSTEM, name), data_dir.marker.clone())
         });
         own.chain(data_dirs).collect()
     }

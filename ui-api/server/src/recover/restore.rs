@@ -2,6 +2,7 @@
 //! and data belong to them again.
 
 use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
+use hearth_kinds::core::Secret;
 use serde_json::json;
 
 use hearth_controllers::app::Record;
@@ -70,7 +71,7 @@ async fn create_namespace(store: &Store, name: &str, options: &WriteOptions) -> 
 
 /// Whether a Secret exists and has this key.
 pub fn has_secret(store: &Store, namespace: &str, name: &str, key: &str) -> bool {
-    let secret = store.get(&Key::new("Secret", namespace, name));
+    let secret = store.get(&Key::of::<Secret>(namespace, name));
     secret.is_some_and(|secret| secret.body.get("data").is_some_and(|data| data.get(key).is_some()))
 }
 

@@ -15,7 +15,7 @@ use hearth_kinds::container::{ImagePin, Mount, Tmpfs};
 use hearth_kinds::image::Pull;
 use hearth_kinds::volume::Owner;
 use hearth_kinds::{
-    Container, ContainerSpec, DataPolicy, Image, ImageSpec, MdnsName, MdnsNameSpec, SYSTEM, Volume,
+    Container, ContainerSpec, DataPolicy, Image, ImageSpec, MdnsName, MdnsNameSpec, Network, SYSTEM, Volume,
     VolumeSpec,
 };
 use kube::Resource;
@@ -90,7 +90,7 @@ impl Bundle {
     /// Reapplies the objects after changes, until cancelled.
     pub async fn keep_applied(mut self, store: Store, stop: CancellationToken) {
         loop {
-            let mut watch = store.watch(Query::of(Query::EVERY_KIND), None).ok();
+            let mut watch = store.watch(Query::of_kind(Query::EVERY_KIND), None).ok();
             tokio::select! { biased;
                 () = stop.cancelled() => return,
                 () = self.choose_image() => {}
@@ -130,7 +130,7 @@ impl Bundle {
         let Some(spec) = &self.image else { return Ok(()) };
         let image_name = name_of_image(&spec.reference);
         // The container needs the digest of the image, which is known after the pull.
-        let Some(image) = store.get(&Key::new("Image", "", image_name.as_str())) else { return Ok(()) };
+        let Some(image) = store.get(&Key::of::<Image>("", image_name.as_str())) else { return Ok(()) };
         let status: Option<Image> = image.typed().ok();
         let pin = status.and_then(|image| image.status?.pinned_id().map(str::to_owned));
         match pin {
@@ -140,7 +140,7 @@ impl Bundle {
         if self.docker.is_some() {
             remove_other_images(store, &image_name).await?;
         }
-        remove(store, Key::new("Network", SYSTEM, OLD_NETWORK)).await
+        remove(store, Key::of::<Network>(SYSTEM, OLD_NETWORK)).await
     }
 }
 
@@ -155,7 +155,7 @@ fn name_of_image(reference: &str) -> String {
 
 /// Removes the Images that were chosen for the proxy before. One that never arrived would stay a problem for ever.
 async fn remove_other_images(store: &Store, current: &str) -> anyhow::Result<()> {
-    for image in store.list(&Query::of("Image")).items {
+    for image in store.list(&Query::of::<Image>()).items {
         let reference = image.spec()["reference"].as_str().unwrap_or_default();
         if image.name() != current && image.name() == name_of_image(reference) {
             remove(store, image.key()).await?;

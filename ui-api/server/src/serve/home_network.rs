@@ -3,6 +3,7 @@
 use anyhow::Context;
 use hearth_controllers::home_network::key;
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
+use hearth_kinds::core::Namespace;
 use hearth_kinds::home_network::{NAME, Reach};
 use hearth_kinds::{HomeNetwork, HomeNetworkSpec, SYSTEM};
 
@@ -12,7 +13,7 @@ pub(super) const KNOWS_REACH: &str = "hearth.dev/knows-reach";
 
 /// Runs before the controllers start, so that an upgrade refuses nobody even for a moment.
 pub(super) async fn keep_earlier_reach(store: &Store) -> anyhow::Result<()> {
-    let system = Key::new("Namespace", "", SYSTEM);
+    let system = Key::of::<Namespace>("", SYSTEM);
     if store.get(&system).is_none_or(|system| system.annotation(KNOWS_REACH).is_some()) {
         return Ok(());
     }
@@ -28,7 +29,7 @@ pub(super) async fn keep_earlier_reach(store: &Store) -> anyhow::Result<()> {
 /// Creates the default whenever there is no HomeNetwork, until the store closes.
 pub(super) async fn keep_existing(store: Store) {
     while !store.is_closed() {
-        let Ok(mut watch) = store.watch(Query::of("HomeNetwork"), None) else { return };
+        let Ok(mut watch) = store.watch(Query::of::<HomeNetwork>(), None) else { return };
         let ensure = async {
             keep_earlier_reach(&store).await?;
             create(&store, HomeNetworkSpec::default()).await
@@ -46,7 +47,7 @@ pub(super) async fn keep_existing(store: Store) {
 /// Whether an object is the HomeNetwork as Hearth created it.
 pub(super) fn is_unchanged(object: &Object) -> bool {
     let is_initial = |home: HomeNetwork| [HomeNetworkSpec::default(), upgraded()].contains(&home.spec);
-    object.kind == "HomeNetwork" && object.typed().is_ok_and(is_initial)
+    object.is::<HomeNetwork>() && object.typed().is_ok_and(is_initial)
 }
 
 /// A listed header would displace its twin with `-`, which an installed app may use.

@@ -45,7 +45,12 @@ impl Proxy for PortConflicts {
 async fn explain(error: BackendError, host: &dyn Host) -> BackendError {
     let text = error.to_string();
     let Some(port) = taken_port(&text) else { return error };
-    let holder = host.find_program(port, Protocol::Tcp).await.ok().flatten().unwrap_or_else(|| "another program".into());
+    let holder = host
+        .find_program(port, Protocol::Tcp)
+        .await
+        .ok()
+        .flatten()
+        .unwrap_or_else(|| "another program".into());
     BackendError::Failed(format!(
         "port {port} of this machine is used by {holder}; stop it, or set another port as \
          `edge-http-port` or `edge-https-port` in {FILE} and restart Hearth"

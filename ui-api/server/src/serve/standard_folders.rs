@@ -5,7 +5,7 @@ use anyhow::Context;
 use hearth_controllers::folder::used_folders;
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::folder::STANDARD_FOLDERS;
-use hearth_kinds::{Folder, FolderSpec, HOUSEHOLD};
+use hearth_kinds::{Container, Folder, FolderSpec, HOUSEHOLD};
 
 pub(super) async fn ensure_all(store: &Store) -> anyhow::Result<()> {
     ensure(store, |_| true).await
@@ -13,7 +13,7 @@ pub(super) async fn ensure_all(store: &Store) -> anyhow::Result<()> {
 
 pub(super) async fn ensure_used(store: &Store) -> anyhow::Result<()> {
     ensure(store, |name| {
-        let containers = store.list(&Query::of("Container")).items;
+        let containers = store.list(&Query::of::<Container>()).items;
         containers.iter().any(|container| used_folders(container).any(|(used, _)| used == name))
     })
     .await
@@ -24,7 +24,7 @@ pub(super) fn is_unchanged(object: &Object) -> bool {
     let is_standard = |folder: Folder| {
         all().any(|own| own.metadata.name == folder.metadata.name && own.spec == folder.spec)
     };
-    object.kind == "Folder" && object.typed().is_ok_and(is_standard)
+    object.is::<Folder>() && object.typed().is_ok_and(is_standard)
 }
 
 fn all() -> impl Iterator<Item = Folder> {

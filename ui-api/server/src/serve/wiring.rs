@@ -4,14 +4,17 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::Context;
-use hearth_agent_client::mirror::Mirror;
 use hearth_agent_client::Client;
+use hearth_agent_client::mirror::Mirror;
 use hearth_backends::remote::Remote;
 use hearth_backends::{Backends, Containers};
 use hearth_caddy::render::Listen;
 use hearth_controllers::app::{Findings, INSTALL_SLOTS};
 use hearth_controllers::catalog_source::{CatalogCopies, CatalogSourceController};
-use hearth_controllers::{AppController, ContainerController, ImageController, Naming, NetworkController, RouteController, SnapshotController, UserController, VolumeController};
+use hearth_controllers::{
+    AppController, ContainerController, ImageController, Naming, NetworkController, RouteController,
+    SnapshotController, UserController, VolumeController,
+};
 use hearth_engine::{Clock, Engine, Store};
 use hearth_fake::Machine;
 use tokio::task::JoinHandle;
@@ -121,6 +124,11 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
             hearth_avahi::interface_addresses,
         )),
     })
+}
+
+/// The backends that the agent offers, if there is one.
+pub(super) fn remote_backends(config: &Config) -> Option<Remote> {
+    config.agent.as_ref().map(|socket| Remote::new(Client::new(socket), folder_mounts(config)))
 }
 
 /// The backends of a server that reaches the machine only through the agent and its gate.

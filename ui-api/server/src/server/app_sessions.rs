@@ -14,6 +14,7 @@ use std::path::Path;
 use std::sync::Arc;
 
 use hearth_engine::{Object, Store};
+use hearth_kinds::Route;
 use hearth_kinds::access::Access;
 use hearth_wire::Caller;
 use hmac::{Hmac, KeyInit, Mac};
@@ -65,7 +66,7 @@ impl AppSessions {
 
     /// A Route and who may open it. The setting of its App counts before the controller has copied it.
     fn find_route(&self, uid: &str) -> Option<(Arc<Object>, Access)> {
-        let route = self.store.by_uid(uid).filter(|object| object.kind == "Route")?;
+        let route = self.store.by_uid(uid).filter(|object| object.is::<Route>())?;
         let app = route.owners().filter_map(|uid| self.store.by_uid(uid)).find(|owner| owner.kind == "App");
         let access = crate::shared_apps::access_of(app.as_ref().unwrap_or(&route))?;
         Some((route, access))

@@ -104,7 +104,7 @@ impl<'a> WritableApp<'a> {
         let right = |verb| AccessRequest::for_kind(verb, kind, namespace, name);
         caller.check(&right("get"))?;
         let access = authorizer.authorize(caller, &right("patch"))?;
-        let stored = access.store().get(&Key::new("App", namespace, name));
+        let stored = access.store().get(&Key::of::<App>(namespace, name));
         let stored = stored.ok_or_else(|| ApiError::not_found(kind, name))?;
         if stored.is_terminating() {
             return Err(ApiError::conflict(kind, name, "it is being deleted"));

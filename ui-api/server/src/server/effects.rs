@@ -7,6 +7,7 @@ use std::time::Duration;
 
 use hearth_engine::controller::{PreviewedStep, Unavailable};
 use hearth_engine::{Engine, Object, Store, WriteError, WriteOptions};
+use hearth_kinds::App;
 use serde_json::Value;
 
 use super::state::ServerAccess;
@@ -31,7 +32,7 @@ pub(super) async fn of(access: &ServerAccess, object: &Object) -> Result<Vec<Str
     let mut effects = effects
         .unwrap_or_else(|_| Err(Unavailable(format!("no answer within {} seconds", TIMEOUT.as_secs()))))?;
     let is_disruptive = effects.iter().any(|effect| effect.is_disruptive);
-    if object.kind == "App" && is_disruptive && has_data(access.store(), object) {
+    if object.is::<App>() && is_disruptive && has_data(access.store(), object) {
         effects.push(Effect::of("its data is kept".into()));
     }
     Ok(effects.into_iter().map(|effect| effect.description).collect())

@@ -13,6 +13,8 @@ use futures::stream::{self, BoxStream};
 use futures::{StreamExt, TryStreamExt};
 use hearth_backends::{BackendError, Containers};
 use hearth_engine::{Key, Store};
+use hearth_kinds::Container;
+use hearth_kinds::core::Secret;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::{Value, json};
 use tokio_util::sync::CancellationToken;
@@ -100,7 +102,7 @@ impl ReadableContainer {
         let request = AccessRequest::for_kind("get", kind, &namespace, name).subresource("log");
         let access = authorizer.authorize(caller, &request)?;
         let (store, state) = (access.store(), access.state());
-        let key = Key::new("Container", namespace, name);
+        let key = Key::of::<Container>(namespace, name);
         let container = store.get(&key).ok_or_else(|| ApiError::not_found(kind, name))?;
         let engine =
             state.containers.clone().ok_or_else(|| unavailable("this server has no container engine"))?;
@@ -123,7 +125,7 @@ impl ReadableContainer {
     fn redactor(&self) -> Redactor {
         let mut redactor = Redactor::default();
         for secret in
-            self.store.list(&hearth_engine::Query::of("Secret").in_namespace(&self.key.namespace)).items
+            self.store.list(&hearth_engine::Query::of::<Secret>().in_namespace(&self.key.namespace)).items
         {
             redactor.add_secret_object(&secret.body);
         }

@@ -9,6 +9,7 @@ use axum::Json;
 use axum::body::Bytes;
 use hearth_engine::driver::{OrphanSet, Orphans};
 use hearth_engine::{Key, Object};
+use hearth_kinds::core::Namespace;
 use hearth_meta::labels::{SYSTEM, keep_orphans, remove_orphans};
 use hearth_wire::ApiError;
 use http::StatusCode;
@@ -67,7 +68,7 @@ pub(super) async fn decide(Authorized(access): Authorized, body: Bytes) -> Resul
         }
         Ok(new)
     };
-    let written = access.store().update(&Key::new("Namespace", "", SYSTEM), &options, change).await;
+    let written = access.store().update(&Key::of::<Namespace>("", SYSTEM), &options, change).await;
     let kind =
         access.store().kinds().find(|kind| kind.kind == "Namespace").ok_or_else(ApiError::path_not_found)?;
     written.map_err(|error| ApiError::from_write_error(error, kind, SYSTEM))?;

@@ -7,6 +7,7 @@ use futures::{FutureExt, Stream, stream};
 use hearth_agent_client::mirror::Mirror;
 use hearth_engine::store::Watch;
 use hearth_engine::{Key, Query, Store, pause};
+use hearth_kinds::core::Namespace;
 use hearth_wire::{AccessRequest, Caller};
 use serde_json::{Value, json};
 
@@ -44,7 +45,7 @@ pub(super) fn changes(
                 }
                 // Started before the read, so that no change is missed.
                 if watch.is_none() {
-                    watch = Some(store.watch(Query::of(Query::EVERY_KIND), None).ok()?);
+                    watch = Some(store.watch(Query::of_kind(Query::EVERY_KIND), None).ok()?);
                 }
                 let current = json!(read(&store, mirror.as_ref(), &caller));
                 if current != last {
@@ -79,7 +80,7 @@ fn read(store: &Store, mirror: Option<&Mirror>, caller: &Caller) -> Overview {
     let can_diagnose = caller.is_allowed(&AccessRequest::path("get", "/hearth/v1/doctor"));
     let redact = |message| if can_diagnose { message } else { String::new() };
     let mut pauses = pause::active_pauses(store);
-    pauses.retain(|pause| pause.is_global || can_read(&Key::new("Namespace", "", &pause.namespace)));
+    pauses.retain(|pause| pause.is_global || can_read(&Key::of::<Namespace>("", &pause.namespace)));
     let held = mirror.filter(|_| can_diagnose).and_then(|mirror| mirror.state().heartbeat?.held);
     let server = ServerConditions {
         observe_only: store.observe_only().map(redact),

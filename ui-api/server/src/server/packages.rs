@@ -7,6 +7,7 @@ use axum::response::Response;
 use futures::{StreamExt, stream};
 use hearth_charts::package::PACKAGE_SCHEMA;
 use hearth_engine::{Object, Query};
+use hearth_kinds::CatalogSource;
 use hearth_meta::{KindInfo, Scope, labels};
 use hearth_wire::{ApiError, Caller, ComputedObjects, serve_computed};
 
@@ -39,7 +40,7 @@ pub(super) async fn serve(
     let (kind, path) = (kind(), uri.path().trim_start_matches("/apis/hearth.dev/v1/"));
     let access = authorizer.authorize(&caller, &access_request(&kind, path, &uri)?)?;
     // The status of a source changes after its copy did.
-    let sources = access.store().watch(Query::of("CatalogSource"), None).ok();
+    let sources = access.store().watch(Query::of::<CatalogSource>(), None).ok();
     let updates = stream::unfold((access.clone(), sources), |(access, mut sources)| async move {
         sources.as_mut()?.next().await?;
         Some((list(&access).await, (access, sources)))

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::Role;
+use hearth_kinds::{Role, User};
 use hearth_wire::Caller;
 
 /// Annotation on a Token, and attribute of its caller: the UID of the User with whom it ends. An owner reference would
@@ -21,7 +21,7 @@ impl Person {
     }
 
     pub(super) fn find(store: &Store, name: &str) -> Option<Self> {
-        Self::new(store.get(&Key::new("User", "", name))?)
+        Self::new(store.get(&Key::of::<User>("", name))?)
     }
 
     pub(super) fn find_by_uid(store: &Store, uid: &str) -> Option<Self> {
@@ -29,7 +29,7 @@ impl Person {
     }
 
     pub(super) fn list(store: &Store) -> impl Iterator<Item = Self> {
-        store.list(&Query::of("User")).items.into_iter().filter_map(Self::new)
+        store.list(&Query::of::<User>()).items.into_iter().filter_map(Self::new)
     }
 
     pub(super) fn role(&self) -> Role {
@@ -66,7 +66,7 @@ pub(super) fn display_name(user: &Object) -> &str {
 pub(super) fn uid_of_token(store: &Store, token: &Object) -> Option<String> {
     let by_name = || {
         let name = token.spec()["user"].as_str().unwrap_or(token.name());
-        Some(store.get(&Key::new("User", "", name))?.uid().to_owned())
+        Some(store.get(&Key::of::<User>("", name))?.uid().to_owned())
     };
     token.annotation(USER_UID).map(str::to_owned).or_else(by_name)
 }

@@ -8,7 +8,7 @@ use axum::response::{IntoResponse, Response};
 use hearth_agent_client::mirror::Mirror;
 use hearth_controllers::naming::Naming;
 use hearth_engine::{Query, Store, WriteOptions};
-use hearth_kinds::{App, SYSTEM};
+use hearth_kinds::{App, SYSTEM, Volume};
 use hearth_meta::Reason;
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -99,7 +99,7 @@ fn foreign(store: &Store, inventory: &Inventory) -> Vec<Value> {
 
 /// Folders of apps without an object.
 fn instances(store: &Store, inventory: &Inventory) -> Vec<Value> {
-    let volumes = store.list(&Query::of("Volume")).items;
+    let volumes = store.list(&Query::of::<Volume>()).items;
     let used: BTreeSet<&str> =
         volumes.iter().filter_map(|volume| volume.spec()["instance"].as_str()).collect();
     let without = inventory.instances.iter().filter(|instance| {
@@ -138,7 +138,7 @@ fn kept(store: &Store, inventory: &Inventory) -> Vec<Value> {
 }
 
 fn lost_volumes(store: &Store) -> Vec<Value> {
-    let volumes = store.list(&Query::of("Volume")).items;
+    let volumes = store.list(&Query::of::<Volume>()).items;
     let is_lost = |reason: &str| LOST_DATA_REASONS.iter().any(|lost| lost.as_str() == reason);
     volumes
         .iter()
@@ -153,7 +153,7 @@ fn lost_volumes(store: &Store) -> Vec<Value> {
 /// Secrets that apps refer to and that do not exist.
 fn missing_secrets(store: &Store) -> Vec<Value> {
     let mut missing = BTreeMap::new();
-    for app in store.list(&Query::of("App")).items {
+    for app in store.list(&Query::of::<App>()).items {
         let namespace = app.metadata.namespace.clone().unwrap_or_default();
         let Ok(typed) = app.typed::<App>() else { continue };
         for secret in typed.spec.values.into_iter().filter_map(|value| Some(value.value_from?.secret_key_ref))

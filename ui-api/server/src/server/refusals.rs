@@ -11,6 +11,7 @@ use axum::middleware::Next;
 use axum::response::Response;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Store};
+use hearth_kinds::User;
 use hearth_wire::Caller;
 use serde_json::Value;
 
@@ -48,7 +49,7 @@ impl Refusals {
             ..=MAX_DETAILED_PER_DAY => format!("Refused {request} by {}: {reason}", caller.audit_name()),
             _ => format!("Refused further requests by {}", caller.name),
         };
-        let key = Key::new("User", "", &caller.name);
+        let key = Key::of::<User>("", &caller.name);
         let uid = self.store.get(&key).map(|user| user.uid().to_owned()).unwrap_or_default();
         let (kind, reason, reporter) = (EventKind::Warning, "RequestRefused".to_owned(), "api".to_owned());
         self.store

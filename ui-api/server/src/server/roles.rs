@@ -1,12 +1,12 @@
-//! The permissions of each role, kind by kind.
-//!
-//! Members write apps, shares and secrets. They cannot write the dependents of an app: with a Container or Volume of their own they could
-//! mount the data of others. Images and tokens are cluster-scoped and would reveal the apps and names of others, so only admins
-//! see tokens, and only users who see every namespace see images.
+//! The permissions of each role. Those on Hearth's own kinds follow from the [`Rights`] that each kind declares.
 //!
 //! Members read nothing in `household`, whose objects may contain passwords. See [`crate::shared_apps`].
 
+use std::sync::LazyLock;
+
 use hearth_kinds::Role;
+use hearth_kinds::kind::Rights;
+use hearth_kinds::registry::{Entry, KINDS};
 use hearth_kinds::token::ALL_NAMESPACES;
 use hearth_wire::{Grant, Rule};
 
@@ -14,55 +14,34 @@ const GROUP: &str = "hearth.dev";
 const READ: [&str; 3] = ["get", "list", "watch"];
 const WRITE: [&str; 5] = ["create", "update", "patch", "delete", "deletecollection"];
 
-/// Kinds that everybody with access to their namespace may read.
-const READABLE: [&str; 10] = [
-    "apps",
-    "containers",
-    "folders",
-    "mdnsnames",
-    "networks",
-    "revisions",
-    "routes",
-    "shares",
-    "snapshots",
-    "volumes",
-];
-const READABLE_STATUS: [&str; 10] = [
-    "apps/status",
-    "containers/status",
-    "folders/status",
-    "mdnsnames/status",
-    "networks/status",
-    "revisions/status",
-    "routes/status",
-    "shares/status",
-    "snapshots/status",
-    "volumes/status",
-];
-/// Logs and audit logs.
-const RECORDS: [&str; 11] = [
-    "apps/history",
-    "containers/history",
-    "containers/log",
-    "folders/history",
-    "mdnsnames/history",
-    "networks/history",
-    "revisions/history",
-    "routes/history",
-    "shares/history",
-    "snapshots/history",
-    "volumes/history",
-];
-/// Decisions about drift.
-const DRIFT: [&str; 7] = [
-    "apps/drift",
-    "containers/drift",
-    "mdnsnames/drift",
-    "networks/drift",
-    "routes/drift",
-    "shares/drift",
-    "volumes/drift",
-];
+/// The resources that follow from the [`Rights`] of the kinds.
+struct Resources {
+    /// Objects and their statuses.
+    readable: Vec<&'static str>,
+    history: Vec<&'static str>,
+    drift: Vec<&'static str>,
+    writable: Vec<&'static str>,
+}
+
+static NAMESPACED: LazyLock<Resources> = LazyLock::new(|| Resources::of(Entry::is_namespaced));
+static CLUSTER_SCOPED: LazyLock<Resources> = LazyLock::new(|| Resources::of(|kind| !kind.is_namespaced()));
+
+impl Resources {
+    /// The names last as long as the process.
+    fn of(is_included: fn(&Entry) -> bool) -> Self {
+        let names = |least: Rights, suffix: &str| -> Vec<&'static str> {
+            let kinds = KINDS.iter().filter(|kind| is_included(kind) && kind.rights >= least);
+            kinds.map(|kind| &*format!("{}{suffix}", kind.plural()).leak()).collect()
+        };
+        Self {
+            readable: [names(Rights::Read, ""), names(Rights::Read, "/status")].concat(),
+            history: names(Rights::Read, "/history"),
+            drift: names(Rights::DecideDrift, "/drift"),
+            writable: names(Rights::Write, ""),
+        }
+    }
+}
+
 /// Paths about the whole server, for users who see every namespace.
 const SERVER_PATHS: [&str; 4] =
     ["/metrics", "/hearth/v1/controllers", "/hearth/v1/doctor", "/hearth/v1/disk"];
@@ -110,7 +89,7 @@ fn rule(verbs: &[&'static str], group: &'static str, resources: &[&'static str])
 /// Permissions of everybody with access to a namespace.
 fn read_rules() -> Vec<Rule> {
     vec![
-        rule(&READ, GROUP, &[READABLE, READABLE_STATUS].concat()),
+        rule(&READ, GROUP, &NAMESPACED.readable),
         rule(&READ, "", &["events", "namespaces", "pods", "services"]),
         rule(&["get", "list"], "metrics.k8s.io", &["pods"]),
         rule(&READ, "events.k8s.io", &["events"]),
@@ -118,14 +97,18 @@ fn read_rules() -> Vec<Rule> {
 }
 
 fn record_rules() -> Vec<Rule> {
-    vec![rule(&["get"], GROUP, &RECORDS), rule(&["get"], "", &["pods/log"])]
+    vec![
+        rule(&["get"], GROUP, &NAMESPACED.history),
+        rule(&["get"], GROUP, &["containers/log"]),
+        rule(&["get"], "", &["pods/log"]),
+    ]
 }
 
 /// Permissions of members in their namespaces.
 fn member_rules() -> Vec<Rule> {
     vec![
-        rule(&WRITE, GROUP, &["apps", "shares"]),
-        rule(&["update"], GROUP, &DRIFT),
+        rule(&WRITE, GROUP, &NAMESPACED.writable),
+        rule(&["update"], GROUP, &NAMESPACED.drift),
         rule(&[&READ[..], &WRITE[..]].concat(), "", &["secrets"]),
         rule(&["get"], "", &["secrets/history"]),
         rule(&["create"], "", &["events"]),
@@ -145,8 +128,9 @@ fn overview_rule() -> Rule {
 fn cluster_rules() -> Vec<Rule> {
     let places = Rule { verbs: vec!["get"], paths: SERVER_PATHS.to_vec(), ..Rule::default() };
     vec![
-        rule(&READ, GROUP, &["images", "images/status", "packages"]),
-        rule(&["get"], GROUP, &["images/history"]),
+        rule(&READ, GROUP, &CLUSTER_SCOPED.readable),
+        rule(&READ, GROUP, &["packages"]),
+        rule(&["get"], GROUP, &CLUSTER_SCOPED.history),
         rule(&READ, "", &["nodes"]),
         rule(&["get", "list"], "metrics.k8s.io", &["nodes"]),
         places,
@@ -156,41 +140,14 @@ fn cluster_rules() -> Vec<Rule> {
 
 #[cfg(test)]
 mod tests {
-    use hearth_kinds::{Role, Settings};
-    use hearth_meta::Scope;
+    use hearth_kinds::Role;
     use hearth_wire::{AccessRequest, Caller};
 
-    use super::{READABLE, grants};
+    use super::grants;
 
     fn of(role: Role, namespaces: &[&str]) -> Caller {
         let namespaces: Vec<String> = namespaces.iter().map(|name| (*name).to_owned()).collect();
         Caller::new("anna", grants(role, &namespaces))
-    }
-
-    #[test]
-    fn every_kind_has_a_rule() {
-        // These have rules of their own.
-        let apart = [
-            "secrets",
-            "namespaces",
-            "images",
-            "tokens",
-            "catalogsources",
-            "users",
-            "homenetworks",
-            "hostfiles",
-            "hostunits",
-            "hostpackages",
-        ];
-        for kind in hearth_kinds::all(&Settings::default()) {
-            let is_readable = READABLE.contains(&kind.plural);
-            assert!(
-                is_readable != apart.contains(&kind.plural),
-                "{} must be in exactly one of the lists",
-                kind.plural
-            );
-            assert!(!is_readable || kind.scope == Scope::Namespaced, "{}", kind.plural);
-        }
     }
 
     #[test]

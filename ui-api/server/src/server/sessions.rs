@@ -14,6 +14,7 @@ use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Clock, Object, Query, Store, WriteError, WriteOptions};
+use hearth_kinds::Token;
 use hearth_meta::Timestamp;
 use hearth_wire::{ApiError, Caller};
 use serde_json::{Value, json};
@@ -137,7 +138,7 @@ pub(super) fn is_session(token: &Object) -> bool {
 
 /// The most recently used one comes first.
 fn list_sessions(store: &Store, filter: impl Fn(&Object) -> bool) -> Vec<Arc<Object>> {
-    let mut tokens = store.list(&Query::of("Token")).items;
+    let mut tokens = store.list(&Query::of::<Token>()).items;
     tokens.retain(|token| is_session(token) && filter(token));
     tokens.sort_by_cached_key(|token| Reverse(last_seen_at(token)));
     tokens

@@ -7,6 +7,7 @@ use axum::http::StatusCode;
 use axum::{Extension, Json};
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::folder::split_reference;
+use hearth_kinds::{Folder, MdnsName, Share};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::{Value, json};
 
@@ -26,7 +27,7 @@ pub(super) async fn list_connections(Authorized(access): Authorized) -> Result<J
             &key.name,
         ))
     };
-    let mut shares = access.store().list(&Query::of("Share")).items;
+    let mut shares = access.store().list(&Query::of::<Share>()).items;
     shares.retain(can_read);
     let connections = match &access.state().machine {
         Some(machine) if !shares.is_empty() => machine.backends.shares.list_connections().await,
@@ -54,15 +55,15 @@ pub(super) async fn list_shared(
     Extension(caller): Extension<Caller>,
 ) -> Json<Value> {
     // For devices that do not resolve `.local`. A member may have no MdnsName to read it from.
-    let names = store.list(&Query::of("MdnsName")).items;
+    let names = store.list(&Query::of::<MdnsName>()).items;
     let machine_address = names.iter().find_map(|name| name.status()["addresses"].get(0));
-    let items = store.list(&Query::of("Share")).items.into_iter().filter_map(|share| {
+    let items = store.list(&Query::of::<Share>()).items.into_iter().filter_map(|share| {
         let (spec, key) = (share.spec(), share.key());
         let names_caller =
             |list: &&str| spec[*list].as_array().into_iter().flatten().any(|name| *name == caller.name);
         let right = ["write", "read"].into_iter().find(names_caller)?;
         let folder =
-            store.get(&Key::new("Folder", &*key.namespace, split_reference(spec["folder"].as_str()?).0));
+            store.get(&Key::of::<Folder>(&*key.namespace, split_reference(spec["folder"].as_str()?).0));
         Some(json!({
             "namespace": key.namespace,
             "name": key.name,

@@ -8,6 +8,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
+use hearth_kinds::{Token, User};
 use hearth_meta::{SignedDuration, Timestamp};
 use hearth_wire::{Caller, Users};
 use serde_json::json;
@@ -85,7 +86,7 @@ impl Tokens {
 
     fn find_object(&self, token: &str) -> Option<Arc<Object>> {
         let hash = credentials::hash_token(token);
-        let tokens = self.inner.store.list(&Query::of("Token")).items;
+        let tokens = self.inner.store.list(&Query::of::<Token>()).items;
         // Every token is compared, so that the response time reveals nothing.
         tokens.into_iter().fold(None, |found, object| {
             let entry = object.spec()["sha256"].as_str().unwrap_or_default();
@@ -157,8 +158,8 @@ impl Tokens {
     pub(super) async fn watch_revocations(self) {
         let clock = self.inner.store.clock().clone();
         while !self.inner.closing.is_cancelled() {
-            let Ok(mut watch) = self.inner.store.watch(Query::of("Token"), None) else { return };
-            let Ok(mut users) = self.inner.store.watch(Query::of("User"), None) else { return };
+            let Ok(mut watch) = self.inner.store.watch(Query::of::<Token>(), None) else { return };
+            let Ok(mut users) = self.inner.store.watch(Query::of::<User>(), None) else { return };
             loop {
                 let next = self.revoke_invalid_callers(clock.now());
                 self.bind_to_people().await;
@@ -201,7 +202,7 @@ impl Tokens {
             return;
         }
         let (store, options) = (&self.inner.store, WriteOptions::controller("tokens"));
-        for token in store.list(&Query::of("Token")).items {
+        for token in store.list(&Query::of::<Token>()).items {
             let Some(uid) = person::uid_of_token(store, &token).filter(|_| !token.is_terminating()) else {
                 continue;
             };
@@ -234,7 +235,7 @@ impl Users for Tokens {
             return self.admin(ADMIN);
         }
         let now = self.inner.store.clock().now();
-        let tokens = self.inner.store.list(&Query::of("Token")).items;
+        let tokens = self.inner.store.list(&Query::of::<Token>()).items;
         let rights = tokens.iter().filter_map(|object| Rights::of(&self.inner.store, object, now));
         let mut grants: Vec<_> =
             rights.filter(|rights| rights.user == name).flat_map(|rights| rights.grants()).collect();
@@ -252,7 +253,7 @@ impl Users for Tokens {
 /// The names of all tokens that are valid now.
 pub(super) fn valid_token_names(store: &Store) -> Vec<String> {
     let now = store.clock().now();
-    let tokens = store.list(&Query::of("Token")).items;
+    let tokens = store.list(&Query::of::<Token>()).items;
     tokens
         .iter()
         .filter(|object| Rights::of(store, object, now).is_some())

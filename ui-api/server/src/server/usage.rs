@@ -8,6 +8,7 @@ use axum::{Extension, Json};
 use futures::StreamExt;
 use hearth_backends::containers::Usage;
 use hearth_engine::{Object, Query};
+use hearth_kinds::Container;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::{Value, json};
 
@@ -39,7 +40,7 @@ pub(super) async fn list(
         )
     })?;
     let clock = access.store().clock();
-    let objects = access.store().list(&Query { namespace, ..Query::of("Container") }).items;
+    let objects = access.store().list(&Query { namespace, ..Query::of::<Container>() }).items;
     let mut running = Vec::new();
     for object in objects {
         let name = machine

@@ -21,7 +21,7 @@ impl Baseline {
             return None;
         }
         let revision = app.status.as_ref()?.revision.clone()?;
-        let stored = store.get(&Key::new("Revision", app.namespace()?, &revision))?;
+        let stored = store.get(&Key::of::<Revision>(app.namespace()?, &revision))?;
         let held =
             held_update(app).map(|update| update.held_images.clone()).filter(|images| !images.is_empty());
         Some(Self { revision, running: stored.typed::<Revision>().ok()?.spec.images, held })

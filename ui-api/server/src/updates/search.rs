@@ -8,9 +8,10 @@ use hearth_controllers::app::Finding;
 use hearth_controllers::image::{find_credentials, pull_secrets};
 use hearth_engine::controller::{join_problems, spec_hash};
 use hearth_engine::{Key, Query, WriteError, WriteOptions};
-use hearth_kinds::App;
 use hearth_kinds::app::{AvailableUpdate, UpdateCheck};
+use hearth_kinds::core::Secret;
 use hearth_kinds::revision::RevisionImage;
+use hearth_kinds::{App, CatalogSource, Image};
 use hearth_meta::labels::{CHECK_REQUESTED_AT, DECLARED_IN, PACKAGE};
 use kube::ResourceExt;
 use tokio::sync::OnceCell;
@@ -96,7 +97,7 @@ impl Updater {
     async fn refresh_images(&self, search: &mut Search, app: &App, baseline: &Baseline) {
         let Finding { available, check } = self.findings.get(app);
         let secrets =
-            pull_secrets(app).into_iter().map(|secret| Key::new("Secret", secret.namespace, secret.name));
+            pull_secrets(app).into_iter().map(|secret| Key::of::<Secret>(secret.namespace, secret.name));
         let secrets: Vec<_> = secrets.map(|key| Some(self.store.get(&key)?.resource_version())).collect();
         let inputs = spec_hash(&(&baseline.running, &baseline.held, secrets, last_update(app)));
         let is_reported =
@@ -160,7 +161,7 @@ impl Updater {
 
     /// In the containerd image store, where digest and id are the same, a digest does not prove a pull.
     fn may_be_built_here(&self, reference: &str) -> bool {
-        let images = self.store.list(&Query::of("Image")).items;
+        let images = self.store.list(&Query::of::<Image>()).items;
         images.iter().filter(|image| image.spec()["reference"] == reference).any(|image| {
             let status = image.status();
             status["digest"].is_string()
@@ -170,7 +171,7 @@ impl Updater {
     }
 
     async fn refresh_package(&self, answer: &mut Answer<AvailableUpdate>, app: &App, packages: &Packages) {
-        let sources = self.store.list(&Query::of("CatalogSource")).items;
+        let sources = self.store.list(&Query::of::<CatalogSource>()).items;
         let sources: Vec<u64> = sources.iter().map(|source| source.resource_version()).collect();
         let inputs = spec_hash(&(app.metadata.generation, app.annotations(), app.labels(), sources));
         if inputs == answer.inputs {
@@ -187,7 +188,7 @@ impl Updater {
     /// The copy of a source that cannot be read may lack a newer version.
     fn catalog_error(&self, app: &App) -> Option<String> {
         let name = Origin::of(app)?.catalog_source?;
-        let Some(source) = self.store.get(&Key::new("CatalogSource", "", &name)) else {
+        let Some(source) = self.store.get(&Key::of::<CatalogSource>("", &name)) else {
             return Some(format!("the catalogue {name} was removed; add it again to get updates"));
         };
         let is_failing = source.status()["reason"] == "StepFailed";

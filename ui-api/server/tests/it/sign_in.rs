@@ -6,8 +6,10 @@ use std::time::Duration;
 use axum::http::Method;
 use futures::future::join_all;
 use hearth_backends::BackendError;
+use hearth_backends::Backends;
 use hearth_engine::{Clock, Key, Query, SystemClock};
 use hearth_fake::{Machine, Op};
+use hearth_kinds::{Token, User};
 use hearth_server::config::Config;
 use hearth_server::serve::{RunningServer, ServeOptions};
 use http_body_util::BodyExt;
@@ -40,7 +42,7 @@ impl Household {
             Config::resolve(ServeOptions { data_dir, listen, fake: Some(true), ..ServeOptions::default() })
                 .unwrap();
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
-        let running = RunningServer::start_with(&config, clock, machine.clone().into()).await.unwrap();
+        let running = RunningServer::start_with(&config, clock, Backends::of(machine.clone())).await.unwrap();
         let root =
             ApiClient { client: client(Kubeconfig::read_from(running.server.kubeconfig()).unwrap()).await };
         Self { running, machine, root, folder }
@@ -163,7 +165,7 @@ async fn interrupted_setup_continues_with_any_name() {
         ok(home.root.post(USERS, &user).await);
         let home = home.restart().await;
         ok(home.set_up(&code, name).await);
-        until(|| home.running.store.list(&Query::of("User")).items.len() == 1).await;
+        until(|| home.running.store.list(&Query::of::<User>()).items.len() == 1).await;
         home.log_in(name, PASSWORD).await;
     }
 }
@@ -275,7 +277,7 @@ async fn credentials_follow_the_role_and_end_with_the_account() {
         assert_eq!(client.get(WHO_AM_I).await.code, 401);
     }
     tokio::time::timeout(Duration::from_secs(60), watch.into_body().collect()).await.unwrap().unwrap();
-    until(|| home.running.store.list(&Query::of("Token")).items.is_empty()).await;
+    until(|| home.running.store.list(&Query::of::<Token>()).items.is_empty()).await;
 
     ok(home.root.send(Method::DELETE, &format!("{USERS}/ana"), &[], "").await);
     home.until_removed("ana").await;

@@ -68,8 +68,17 @@ impl Record {
 
 /// The backends whose writes case files and their records name. People keep records beside their cases, so a further
 /// backend here would fail their tests.
-const RECORDED_BACKENDS: [&str; 9] =
-    ["Containers", "Networks", "Images", "Proxy", "Shares", "Volumes", "InstanceFiles", "Snapshots", "Accounts"];
+const RECORDED_BACKENDS: [&str; 9] = [
+    "Containers",
+    "Networks",
+    "Images",
+    "Proxy",
+    "Shares",
+    "Volumes",
+    "InstanceFiles",
+    "Snapshots",
+    "Accounts",
+];
 
 /// The name of a write in case files and their records.
 pub(super) fn recorded_write(op: Op) -> Option<&'static str> {
@@ -136,7 +145,12 @@ fn label(object: &Object) -> String {
 /// The label of the object that a write is made for, or a similar one if it does not exist.
 fn written_object(store: &Store, op: Op, target: &str) -> String {
     let find = |kind: &str, is_target: &dyn Fn(&Object) -> bool| {
-        store.list(&Query::of(kind)).items.iter().find(|object| is_target(object)).map(|object| label(object))
+        store
+            .list(&Query::of_kind(kind))
+            .items
+            .iter()
+            .find(|object| is_target(object))
+            .map(|object| label(object))
     };
     let first = target.split(' ').next().unwrap_or_default();
     let (instance, path) = target.split_once('/').unwrap_or((target, ""));

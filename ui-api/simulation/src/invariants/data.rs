@@ -10,6 +10,7 @@ use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_engine::Object;
 use hearth_engine::store::Query;
 use hearth_fake::Op;
+use hearth_kinds::Volume;
 use hearth_meta::Reason;
 
 use super::{all_containers, changed_objects};
@@ -57,7 +58,7 @@ impl Data {
         if matches!(observation.fault, Fault::Error(_) | Fault::Timeout(_) | Fault::ReplyLost) {
             return;
         }
-        let volumes = observation.store.list(&Query::of("Volume")).items;
+        let volumes = observation.store.list(&Query::of::<Volume>()).items;
         let volume = volumes.iter().find(|volume| data_dir_of(volume) == *target);
         let uid = volume.map(|volume| volume.uid().to_owned());
         let is_present =
@@ -91,7 +92,7 @@ pub(super) fn data_dir_of(volume: &Object) -> String {
 }
 
 fn check_removal(observation: &Observation<'_>, data_dir: &str) -> Result<(), String> {
-    let volumes = observation.store.list(&Query::of("Volume")).items;
+    let volumes = observation.store.list(&Query::of::<Volume>()).items;
     let volume = volumes.iter().find(|volume| data_dir_of(volume) == data_dir);
     let is_requested =
         volume.is_some_and(|volume| volume.is_terminating() && volume.spec()["dataPolicy"] == "Delete");

@@ -13,9 +13,10 @@ use hearth_engine::store::Query;
 use hearth_engine::{Key, Object, Store};
 use hearth_fake::Machine;
 use hearth_kinds::container::{EnvPart, EnvVar, Mount};
+use hearth_kinds::core::Secret;
 use hearth_kinds::fields::SecretKeyRef;
 use hearth_kinds::route::RouteMode;
-use hearth_kinds::{Container, ContainerSpec, Network, Route};
+use hearth_kinds::{Container, ContainerSpec, Image, Network, Route, Volume};
 use hearth_meta::labels;
 use k8s_openapi::ByteString;
 
@@ -39,7 +40,7 @@ pub(super) fn matches_machine(observation: &Observation<'_>, object: &Object) ->
 /// Dependents that are being deleted do not count, because the app no longer declares them. Neither do the
 /// Revisions, Snapshots and Images of versions that do not run.
 fn are_dependents_ready(store: &Store, app: &Object) -> bool {
-    let images = store.list(&Query::of("Image").with_label(labels::OWNER_UID, app.uid())).items;
+    let images = store.list(&Query::of::<Image>().with_label(labels::OWNER_UID, app.uid())).items;
     let dependents = store.dependents(app.uid());
     let is_used = |image: &Object| dependents.iter().any(|it| it.spec()["image"]["ref"] == image.name());
     let mut counted =
@@ -85,7 +86,7 @@ fn is_container_ready(observation: &Observation<'_>, object: &Object) -> bool {
 /// True also if the pinned image is no longer on the machine.
 fn has_declared_image(observation: &Observation<'_>, spec: &ContainerSpec, own: &ObservedContainer) -> bool {
     let (name, digest) = (&spec.image.image, &spec.image.digest);
-    let Some(object) = observation.store.get(&Key::new("Image", "", name)) else { return true };
+    let Some(object) = observation.store.get(&Key::of::<Image>("", name)) else { return true };
     let reference = object.spec()["reference"].as_str().unwrap_or_default();
     let pinned = match reference.rsplit_once(':') {
         _ if reference.contains('@') => reference.to_owned(),
@@ -116,7 +117,7 @@ fn has_declared_env(store: &Store, namespace: &str, spec: &ContainerSpec, own: &
 fn value_of(store: &Store, namespace: &str, variable: &EnvVar) -> Option<String> {
     let Some(source) = &variable.value_from else { return Some(variable.value.clone().unwrap_or_default()) };
     let secret = |SecretKeyRef { name, key }: &SecretKeyRef| {
-        let secret = store.get(&Key::new("Secret", namespace, name))?;
+        let secret = store.get(&Key::of::<Secret>(namespace, name))?;
         let bytes: ByteString = serde_json::from_value(secret.body.get("data")?.get(key)?.clone()).ok()?;
         String::from_utf8(bytes.0).ok()
     };
@@ -139,7 +140,7 @@ fn has_declared_mounts(
     own: &ObservedContainer,
 ) -> bool {
     let bind_mount = |mount: &Mount| {
-        let volume = observation.store.get(&Key::new("Volume", namespace, &mount.volume))?;
+        let volume = observation.store.get(&Key::of::<Volume>(namespace, &mount.volume))?;
         let host_path = find_data_dir(observation.machine, &volume)?.host_path;
         Some(BindMount { host_path, path: mount.path.clone(), read_only: mount.read_only })
     };
@@ -153,7 +154,7 @@ fn is_route_served(observation: &Observation<'_>, object: &Object, route: &Route
     let spec = &route.spec;
     let id = format!("route-{}", object.uid());
     let declared_address = |container: &str| {
-        let container = observation.store.get(&Key::new("Container", namespace(object), container))?;
+        let container = observation.store.get(&Key::of::<Container>(namespace(object), container))?;
         let container: Container = container.typed().ok()?;
         container.spec.networks.iter().find_map(|link| link.address)
     };

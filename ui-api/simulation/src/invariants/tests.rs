@@ -56,7 +56,7 @@ fn app_object(simulation: &Simulation, kind: &str) -> Object {
     let belongs_to_app = |object: &&Arc<Object>| {
         object.uid() == app.uid() || super::owners(object).any(|uid| uid == app.uid())
     };
-    (**simulation.store().list(&Query::of(kind)).items.iter().find(belongs_to_app).unwrap()).clone()
+    (**simulation.store().list(&Query::of_kind(kind)).items.iter().find(belongs_to_app).unwrap()).clone()
 }
 
 /// The call that reads the state of an object.
@@ -280,8 +280,7 @@ fn rejects_unrequested_data_removal_even_if_slow() {
             Operation::Call(Op::RemoveDataDir, _) => injected.clone(),
             _ => Fault::None,
         });
-        let backends =
-            backends::scheduled(&simulation.machine, &simulation.scheduler, &simulation.clock);
+        let backends = backends::scheduled(&simulation.machine, &simulation.scheduler, &simulation.clock);
         let removed = simulation.spawn(async move { backends.volumes.remove(&data_dir, "marker").await });
         let error = simulation.join(removed).unwrap_err();
         assert_eq!(error.kind, ErrorKind::InvariantViolated, "{fault:?}: {error}");

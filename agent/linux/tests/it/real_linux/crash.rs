@@ -5,6 +5,7 @@ use std::path::Path;
 use std::process::{Command, Stdio};
 use std::time::Duration;
 
+use hearth_backends::InstanceFiles;
 use hearth_backends::volumes::{DataDir, DataDirState, Volumes};
 use hearth_linux::LinuxVolumes;
 use tempfile::TempDir;

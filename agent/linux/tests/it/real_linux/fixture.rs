@@ -7,8 +7,8 @@ use std::path::{Path, PathBuf};
 
 use async_trait::async_trait;
 use hearth_backends::contract::volumes::VolumeFixture;
-use hearth_backends::snapshots::{SnapshotId, Snapshots};
 use hearth_backends::instance_files::{InstanceFiles, MountedFile};
+use hearth_backends::snapshots::{SnapshotId, Snapshots};
 use hearth_backends::volumes::{DataDir, Volumes};
 use hearth_linux::LinuxVolumes;
 use tempfile::TempDir;

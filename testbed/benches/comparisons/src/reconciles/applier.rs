@@ -63,7 +63,7 @@ fn run_pure_steps(lamp: &Arc<Lamp>) {
     let desired = Desired { object: lamp.clone(), deleting: false, now: Timestamp::now(), is_held: false };
     let observed = lamps.diff(&desired, &());
     let target = lamps.desired_hash(&desired, &()).unwrap_or_else(|| spec_hash(&desired.object.spec));
-    let plan = lamps.plan(std::slice::from_ref(&desired), &());
+    let plan = lamps.plan(&desired, &());
     let report = lamps.status(&desired, Ok(&()), &Outcome::InSync);
     let is_new = lamp.status.as_ref() != Some(&report.status);
     std::hint::black_box((observed, target, plan, is_new));

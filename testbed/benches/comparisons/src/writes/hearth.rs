@@ -105,7 +105,7 @@ impl HearthStore {
     }
 
     fn watch(&self, stop: CancellationToken) -> anyhow::Result<JoinHandle<HashMap<u64, Instant>>> {
-        let mut watch = self.store.watch(Query::of(KIND), None)?;
+        let mut watch = self.store.watch(Query::of_kind(KIND), None)?;
         Ok(tokio::spawn(async move {
             let mut observed = HashMap::new();
             loop {

@@ -66,7 +66,7 @@ impl ChangeWatcher {
 
     /// Changes of objects from now on.
     pub(super) fn store_changes(&self, store: &Store) -> StoreChanges {
-        let watch = store.watch(Query::of(Query::EVERY_KIND), None).ok();
+        let watch = store.watch(Query::of_kind(Query::EVERY_KIND), None).ok();
         StoreChanges { watch, declared: self.declared.clone() }
     }
 }

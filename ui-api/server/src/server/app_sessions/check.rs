@@ -8,6 +8,7 @@ use axum::http::{HeaderMap, HeaderValue, StatusCode};
 use axum::response::{Html, IntoResponse, Response};
 use hearth_backends::proxy::{CHECKED_URI, IDENTITY_HEADERS};
 use hearth_engine::{Key, Object};
+use hearth_kinds::User;
 use hearth_wire::Caller;
 use url::Url;
 
@@ -101,7 +102,7 @@ impl Visit<'_> {
     }
 
     fn allow(&self, caller: &Caller) -> Response {
-        let user = self.sessions.store.get(&Key::new("User", "", &caller.name));
+        let user = self.sessions.store.get(&Key::of::<User>("", &caller.name));
         let display_name = user.as_ref().and_then(|user| user.spec()["displayName"].as_str());
         let display_name = display_name.filter(|name| HeaderValue::from_str(name).is_ok());
         let [user, name, groups] = IDENTITY_HEADERS;

@@ -10,6 +10,7 @@ use axum::http::header::ORIGIN;
 use axum::http::{HeaderMap, StatusCode};
 use axum::{Extension, Json};
 use hearth_engine::{Key, Object};
+use hearth_kinds::Token;
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -93,7 +94,7 @@ fn authorize(
     headers: &HeaderMap,
     request: CodeRequest,
 ) -> Option<Code> {
-    let token = sessions.store.get(&Key::new("Token", "", caller.token.as_deref()?))?;
+    let token = sessions.store.get(&Key::of::<Token>("", caller.token.as_deref()?))?;
     let (route, access) = sessions.find_route(&request.route)?;
     let dashboard = Url::parse(headers.get(ORIGIN)?.to_str().ok()?).ok()?;
     let target = Url::parse(&request.to).ok().filter(|target| leads_to(&route, target, &dashboard))?;

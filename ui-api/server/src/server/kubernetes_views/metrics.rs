@@ -13,6 +13,7 @@ use axum::response::Response;
 use futures::StreamExt;
 use hearth_backends::containers::Usage;
 use hearth_engine::{Object, Query};
+use hearth_kinds::Container;
 use hearth_meta::{KindInfo, Scope, Timestamp};
 use hearth_wire::{ApiError, Caller, ComputedObjects, serve_computed};
 use serde_json::{Value, json};
@@ -123,8 +124,10 @@ pub(in super::super) async fn serve(
 /// would mean that none runs.
 async fn pod_metrics(access: &ServerAccess, path: &str) -> Result<Vec<Object>, ApiError> {
     let (namespace, _, name) = nodes::split_path(path).ok_or_else(ApiError::path_not_found)?;
-    let query =
-        Query { namespace: Some(namespace.to_owned()).filter(|it| !it.is_empty()), ..Query::of("Container") };
+    let query = Query {
+        namespace: Some(namespace.to_owned()).filter(|it| !it.is_empty()),
+        ..Query::of::<Container>()
+    };
     let objects = access.store().list(&query).items;
     let running = objects.into_iter().filter_map(|object| {
         let id = object.status()["containerId"].as_str()?.to_owned();

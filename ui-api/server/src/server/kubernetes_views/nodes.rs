@@ -13,6 +13,7 @@ use futures::{StreamExt, stream};
 use hearth_agent_client::mirror::AgentState;
 use hearth_backends::containers::EngineInfo;
 use hearth_engine::{Key, Object};
+use hearth_kinds::core::Namespace;
 use hearth_meta::{KindInfo, Scope, Time, Timestamp, labels};
 use hearth_wire::{AccessRequest, ApiError, Caller, ComputedObjects, serve_computed};
 use serde_json::{Value, json};
@@ -149,7 +150,7 @@ async fn node(access: &ServerAccess) -> Object {
     };
     let NodeState { info, since } = access.state().node.update(response, now);
     let (failure, since) = since.unwrap_or((None, now));
-    let made = store.get(&Key::new("Namespace", "", labels::SYSTEM));
+    let made = store.get(&Key::of::<Namespace>("", labels::SYSTEM));
     let made = made.and_then(|made| made.metadata.creation_timestamp.clone());
     let name = name();
     let system = rustix::system::uname();

@@ -18,6 +18,7 @@ use futures::{StreamExt, TryStreamExt, future};
 use hearth_backends::BackendError;
 use hearth_backends::containers::{ContainerState, LogLine, LogOptions};
 use hearth_engine::{Key, Object};
+use hearth_kinds::Container;
 use hearth_meta::{SignedDuration, Timestamp};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 
@@ -83,7 +84,7 @@ pub(in super::super) async fn stream(
     let access = authorizer
         .authorize(&caller, &AccessRequest::for_kind("get", &kind, &namespace, &name).subresource("log"))?;
     let store = access.store();
-    let container = store.get(&Key::new("Container", namespace, name.clone()));
+    let container = store.get(&Key::of::<Container>(namespace, name.clone()));
     let container = container.ok_or_else(|| ApiError::not_found(&kind, &name))?;
     let requested = PodLogOptions::read(&parameters, store.clock().now())?;
     check_name(&container, &requested)?;

@@ -4,6 +4,7 @@ use axum::extract::State;
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use hearth_engine::{Object, Query, WriteError};
+use hearth_kinds::User;
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
 use serde_json::{Value, json};
@@ -50,7 +51,7 @@ pub(in crate::server) async fn list_people(
     }
     let mut records = state.records.load()?;
     let mut items = Vec::new();
-    for user in state.store.list(&Query::of("User")).items {
+    for user in state.store.list(&Query::of::<User>()).items {
         let (mut item, record) = (names(&user), records.people.remove(user.uid()).unwrap_or_default());
         if let Some(time) = record.last_sign_in {
             item["lastSignIn"] = json!(time);

@@ -7,6 +7,7 @@ use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::Response;
 use hearth_engine::{Key, WriteError};
+use hearth_kinds::User;
 use hearth_meta::Time;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde::Deserialize;
@@ -27,7 +28,7 @@ pub(in crate::server) async fn create(
     Path(name): Path<String>,
 ) -> Result<Response, ApiError> {
     caller.check(&AccessRequest::resource("create", ("hearth.dev", "users", "invite"), "", &name))?;
-    let key = Key::new("User", "", &name);
+    let key = Key::of::<User>("", &name);
     let user = state.store.get(&key).ok_or_else(|| state.user_error(WriteError::NotFound(key), &name))?;
     let person = Person::new(user).ok_or_else(|| {
         ApiError::new(

@@ -13,7 +13,7 @@ use axum::extract::State;
 use axum::response::Response;
 use hearth_controllers::home_network;
 use hearth_engine::{Clock, Key, Store};
-use hearth_kinds::SYSTEM;
+use hearth_kinds::{MdnsName, SYSTEM};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::json;
 
@@ -65,7 +65,7 @@ impl DashboardAddress {
     /// `hearth.local` while that is published.
     pub(super) fn url_by_name(&self, store: &Store) -> Option<String> {
         let Self::Proxy(_, port) = self else { return None };
-        let local = store.get(&Key::new("MdnsName", SYSTEM, "hearth"));
+        let local = store.get(&Key::of::<MdnsName>(SYSTEM, "hearth"));
         let local =
             local.filter(|name| name.status()["addresses"].is_array()).map(|_| "hearth.local".to_owned());
         let name = home_network::load(store).spec.host_names.into_iter().next().or(local)?;

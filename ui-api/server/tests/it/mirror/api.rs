@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use hearth_backends::Backends;
 use hearth_engine::SystemClock;
 use hearth_server::serve::RunningServer;
 use kube::config::Kubeconfig;
@@ -12,7 +13,7 @@ use crate::test_server::{APPS, ApiClient, app, client};
 
 async fn start(host: &Host) -> (RunningServer, ApiClient) {
     let (config, clock) = (host.server_config("server"), Arc::new(SystemClock::start()));
-    let server = RunningServer::start_with(&config, clock, host.machine.clone().into()).await.unwrap();
+    let server = RunningServer::start_with(&config, clock, Backends::of(host.machine.clone())).await.unwrap();
     let api = ApiClient { client: client(Kubeconfig::read_from(server.server.kubeconfig()).unwrap()).await };
     create(&server.store, "User", "anna", json!({})).await;
     create(&server.store, "Folder", "films", json!({})).await;

@@ -4,9 +4,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use hearth_agent::{Agent, api, socket};
-use hearth_backends::Backends;
 use hearth_agent_client::Client;
 use hearth_agent_client::mirror::Mirror;
+use hearth_backends::Backends;
 use hearth_engine::store::{Deletion, EventQuery, Preconditions};
 use hearth_engine::{Key, Object, Store, SystemClock, WriteOptions};
 use hearth_fake::Machine;
@@ -38,8 +38,7 @@ impl Host {
     }
 
     pub(super) async fn start_agent(&self) -> Process<hearth_agent::mirror::Mirror> {
-        let agent =
-            Agent::open(self.config.clone(), Backends::of(self.machine.clone())).await.unwrap();
+        let agent = Agent::open(self.config.clone(), Backends::of(self.machine.clone())).await.unwrap();
         let listener = socket::bind(&self.config.agent_socket(), self.config.account.gid).unwrap();
         let (stop, mut tasks) = (CancellationToken::new(), JoinSet::new());
         tasks.spawn(agent.mirror.clone().run(stop.clone()));
