@@ -76,6 +76,14 @@ pub struct Column {
     pub description: String,
 }
 
+impl Column {
+    /// Without a path, the code that serves the kind provides the cells.
+    pub fn new(name: &str, kind: &str, json_path: &str, priority: i32, description: &str) -> Self {
+        let [name, kind, json_path, description] = [name, kind, json_path, description].map(str::to_owned);
+        Self { name, kind, json_path, priority, description }
+    }
+}
+
 /// Who holds a claim, from the view of the object that is written.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub enum ClaimHolder {

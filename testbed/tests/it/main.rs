@@ -12,6 +12,7 @@ mod stories;
 mod third_party_controller;
 
 mod advice;
+mod floor_plan;
 mod layering;
 mod licences;
 mod names;

@@ -18,9 +18,9 @@ use futures::FutureExt;
 use hearth_backends::Backends;
 use hearth_engine::{Clock, Engine, Store};
 use hearth_server::config::Config;
+use hearth_server::machine;
 use hearth_server::recover::rebuild::{RebuildReport, rebuild};
-use hearth_server::serve::RunningServer;
-use hearth_server::serve::wiring;
+use hearth_server::start::RunningServer;
 use tempfile::TempDir;
 use tokio::runtime::Runtime;
 
@@ -160,7 +160,7 @@ pub(crate) fn on_faulty_docker(story: impl AsyncFnOnce(&TestServer, &FaultyDocke
         let machine = real_machine::RealMachine::new(environment, &scope, &config).await;
         let mut server = TestServer::new(Arc::new(machine), config, folder, clock);
         let clock: Arc<dyn Clock> = Arc::new(server.clock.clone());
-        server.backends = wiring::connect_backends(&direct, &clock).unwrap();
+        server.backends = machine::connect_backends(&direct, &clock).unwrap();
         run_story(server, async |server| {
             let result = AssertUnwindSafe(story(server, &docker)).catch_unwind().await;
             // The clean-up must see the real state.

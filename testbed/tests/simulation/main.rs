@@ -6,8 +6,8 @@
 //! - `updates`: updates and rollbacks lose no data, whatever interrupts them.
 //! - `readiness`: an app is ready when it works, and what has a deadline.
 //! - `initial_states`, `restored_store`: the server starts with any combination of store and machine.
-//! - `mounted_files`, `replaced_resources`, `jobs`, `people`: single guarantees. `budgets`, `overload`: the cost of
-//!   changes.
+//! - `mounted_files`, `replaced_resources`, `jobs`, `people`, `host_calls`: single guarantees. `budgets`, `overload`: the
+//!   cost of changes.
 //! - `seeds`, `simulation`, `manifests`, `foreign`, `schedule`, `expectations`: parts that the tests share.
 //! - `shrink`, `case_steps`, `case_file`: reduce a random failure and save it as a case of `hearth test`.
 //!
@@ -31,6 +31,7 @@ mod edits;
 mod expectations;
 mod faults;
 mod foreign;
+mod host_calls;
 mod host_config;
 mod initial_states;
 mod jobs;

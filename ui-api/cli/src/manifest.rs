@@ -11,11 +11,11 @@ use hearth_meta::Problem;
 use hearth_server::validation::{identify, validate};
 use serde_json::Value;
 
-use super::caret;
 use super::exit::{Exit, Failure};
-use super::prompt;
 use super::resource::Target;
-use super::yaml;
+use crate::output::caret;
+use crate::output::prompt;
+use hearth_charts::yaml;
 
 /// The file name of standard input in messages.
 const STDIN: &str = "stdin";

@@ -12,6 +12,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use clap::ValueEnum;
 
+pub(crate) mod caret;
+pub(crate) mod table;
+pub(crate) mod jsonpath;
+pub(crate) mod text_diff;
+pub(crate) mod prompt;
 mod printable;
 
 pub use printable::strip_colors;

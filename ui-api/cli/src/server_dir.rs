@@ -7,8 +7,8 @@ use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
 use hearth_server::config::Config;
+use hearth_server::config::ServeOptions;
 pub(crate) use hearth_server::installation::is_server_dir;
-use hearth_server::serve::ServeOptions;
 
 use super::exit::Failure;
 

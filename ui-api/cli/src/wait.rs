@@ -1,21 +1,24 @@
-//! `hearth wait`, and the `--wait` flag of other commands: watch objects until they reach a state or fail.
+//! Watches objects until they reach a state or fail, and shows their progress meanwhile.
 
 use std::time::Duration;
 
-use clap::Args;
 use hearth_meta::Summary;
-use hearth_server::update_plan::Requests;
+use hearth_server::apps::update_plan::Requests;
 use serde_json::Value;
 use tokio::time::Instant;
 
 use super::client::{Client, ClientError, JSON};
-use super::complete;
 use super::exit::{Exit, Failure, Outcome};
 use super::output::Output;
-use super::progress::ProgressDisplay;
-use super::resource::{Target, parse_one};
-use super::tree::load_tree;
-use super::upgrade::follow;
+use super::resource::Target;
+use progress::ProgressDisplay;
+use tree::load_tree;
+
+pub(crate) mod follow;
+pub(crate) mod last_output;
+pub(crate) mod progress;
+pub(crate) mod status_text;
+pub(crate) mod tree;
 
 pub(super) const DEFAULT_TIMEOUT: Duration = Duration::from_secs(120);
 
@@ -26,22 +29,6 @@ const GRACE_PERIOD: Duration = Duration::from_secs(2);
 
 /// How often the dependents are updated on a terminal.
 const TREE_INTERVAL: Duration = Duration::from_millis(700);
-
-/// Wait until an object is ready, deleted or in another state.
-///
-/// Stops with an error after 2 minutes (see --timeout), or as soon as the object has failed or needs you.
-#[derive(Debug, Args)]
-#[command(
-    after_help = "Examples:\n  hearth wait app/photos --for=ready --timeout 120s\n  hearth wait app/photos --for=deleted\n  hearth wait app/photos --for=condition=Healthy\n  hearth wait app/photos --for=NeedsYou"
-)]
-pub(super) struct Wait {
-    /// Object, as KIND/NAME.
-    #[arg(required = true, value_name = "KIND/NAME", add = complete::objects())]
-    object: Vec<String>,
-    /// State to wait for: ready, deleted, a summary such as Degraded, or condition=NAME[=STATUS].
-    #[arg(long = "for", value_name = "STATE", default_value = "ready", value_parser = Goal::parse)]
-    goal: Goal,
-}
 
 /// The state to wait for.
 #[derive(Clone, Debug, PartialEq, Eq)]
@@ -265,18 +252,6 @@ fn worst_exit(a: Exit, b: Exit) -> Exit {
         _ => 3,
     };
     if weight(b) > weight(a) { b } else { a }
-}
-
-pub(super) async fn run(args: Wait, client: &Client, out: &Output) -> Outcome {
-    let target = parse_one(&args.object, client.namespace())?;
-    if args.goal != Goal::Deleted {
-        if !target.is_reconciled() {
-            let message = format!("{target} exists only in the store and has no state to wait for");
-            return Err(Failure::usage(message).hint("only --for=deleted is possible"));
-        }
-        client.get_existing(&target).await?;
-    }
-    wait_for_all(client, out, &[target], &args.goal, client.wait_timeout(DEFAULT_TIMEOUT)).await
 }
 
 #[cfg(test)]

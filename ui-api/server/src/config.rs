@@ -11,7 +11,9 @@ use hearth_kinds::route::DEFAULT_PORTS;
 use hearth_meta::name::check_dns_label;
 use serde::Deserialize;
 
-use crate::serve::ServeOptions;
+mod options;
+
+pub use options::ServeOptions;
 
 /// The default settings file.
 pub const FILE: &str = "/etc/hearth/hearth.toml";
@@ -158,8 +160,7 @@ fn read_file(requested: Option<&Path>) -> Result<FileSettings, String> {
 
 #[cfg(test)]
 mod tests {
-    use super::Config;
-    use crate::serve::ServeOptions;
+    use super::{Config, ServeOptions};
 
     fn with_file(text: &str, options: ServeOptions) -> Result<Config, String> {
         let folder = tempfile::tempdir().unwrap();

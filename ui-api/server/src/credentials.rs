@@ -128,7 +128,7 @@ pub fn write_kubeconfig(
 /// # Errors
 /// If it cannot be opened, or a server uses it.
 pub async fn open_store(data_dir: &Path) -> anyhow::Result<Store> {
-    let kinds = crate::serve::admission::kinds(&Settings::default());
+    let kinds = crate::admission::kinds(&Settings::default());
     let clock = Arc::new(SystemClock::start());
     let options = OpenOptions { data_dir: data_dir.to_owned(), kinds, clock };
     Store::open(options).await.with_context(|| format!("opening {}", data_dir.display()))

@@ -1,49 +1,47 @@
 //! The server of Hearth: everything that runs for `hearth serve`, and the commands that need no running server.
 //!
-//! [`serve`] reads the settings ([`config`]), opens the store, and starts four parts:
+//! A module uses only those that are listed below it; a test checks that no two import each other.
 //!
-//! - **Controllers.** [`serve::wiring`] connects the backends (Docker, Caddy, Linux, or simulated ones) and starts one
-//!   controller per kind. It is the only place that chooses backends.
-//! - **API server.** [`server`] accepts connections, authenticates the caller, checks permissions, and passes requests for
-//!   resources to `hearth_wire`. Hearth's own endpoints are under `/hearth/v1`.
-//! - **Updates.** `updates` finds new versions of apps and starts the automatic updates.
-//! - **Own objects.** [`serve::bundle`] declares the proxy, [`serve::manifests`] applies the files of a folder.
-//!
-//! [`catalog`] lists the packages, and [`install`] makes an App of one. [`overview`] finds what needs a person, and why.
-//! [`update_plan`] tells what an update or a rollback would do.
-//!
-//! These modules also work on a data directory without a server; the CLI uses them:
-//!
-//! - [`doctor`] checks the server and the machine. [`recover`] repairs or replaces a store. [`backup`] and [`support`] write and
-//!   read backups and support bundles.
-//! - [`resource`], [`validation`] and [`object_diff`] know kinds, rules and changed fields of objects.
-//! - [`credentials`], [`duration`], [`installation`] and [`private_file`] are small helpers.
+//! - [`start`] opens the store, starts the controllers and the API, and stops them in order.
+//! - [`crate::http`] accepts connections and has the routes. It passes requests for resources to `hearth_wire`; Hearth's
+//!   own endpoints are under `/hearth/v1`.
+//! - `auth` identifies callers and has their permissions.
+//! - [`diagnose`] finds what needs a person, and why.
+//! - [`apps`] has the catalogue, and plans installations and updates.
+//! - [`recover`] backs up, repairs and replaces a store. [`manifests`] applies the files of a folder.
+//! - [`machine`] connects the backends, [`store`] opens the store, and [`system`] declares Hearth's own objects.
+//! - The other modules are small, and each has one subject, such as the settings in [`config`].
 #![forbid(unsafe_code)]
 
-pub mod credentials;
+pub mod start;
+pub mod http;
+mod auth;
+pub mod diagnose;
+pub mod apps;
+pub mod recover;
+pub mod manifests;
+pub mod machine;
+pub mod store;
+pub mod system;
+
 pub mod addresses;
-pub mod backup;
+pub mod admission;
+pub mod app_settings;
 pub mod capacity;
-pub mod catalog;
+pub mod certificates;
 pub mod config;
-pub mod disk_usage;
-pub mod doctor;
+pub mod credentials;
 mod download;
 pub mod duration;
-pub mod log_query;
-pub mod install;
 pub mod installation;
-pub mod update_plan;
-pub mod overview;
-pub mod shared_apps;
-pub mod private_file;
-pub mod recover;
-pub mod resource;
-pub mod serve;
-pub mod server;
-pub mod support;
-mod updates;
-pub mod validation;
+pub mod log_query;
 pub mod object_diff;
+mod paths;
+pub mod private_file;
+pub mod resource;
+pub mod validation;
 
 pub use hearth_linux::name_lookup;
+
+/// The version of this program.
+pub const VERSION: &str = env!("CARGO_PKG_VERSION");

@@ -6,7 +6,8 @@ use hearth_meta::difference::SECRET;
 use hearth_meta::{FieldDiff, KindInfo};
 use serde_json::{Map, Value};
 
-use crate::support::redact::LAST_APPLIED;
+/// The annotation in which `kubectl apply` stores the whole object, also the values of Secrets.
+pub const LAST_APPLIED: &str = "kubectl.kubernetes.io/last-applied-configuration";
 
 const USER_FIELDS: [&str; 4] = ["spec", "data", "metadata.labels", "metadata.annotations"];
 

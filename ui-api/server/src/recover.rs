@@ -12,4 +12,5 @@ pub mod inventory;
 pub mod restore;
 pub mod rebuild;
 pub mod adopt;
+pub mod backup;
 pub mod store_condition;

@@ -8,6 +8,8 @@ use hearth_meta::problem::nearest;
 use hearth_meta::{KindInfo, ObjectRef, Scope};
 use serde_json::Value;
 
+pub(crate) mod package;
+
 static KINDS: LazyLock<Vec<Arc<KindInfo>>> = LazyLock::new(|| {
     let mut kinds = hearth_kinds::all(&Settings::default());
     let event = kinds.iter().find(|kind| kind.kind == "Namespace").cloned().map(|core| KindInfo {
@@ -23,7 +25,7 @@ static KINDS: LazyLock<Vec<Arc<KindInfo>>> = LazyLock::new(|| {
     kinds.into_iter().map(Arc::new).collect()
 });
 
-static PACKAGE: LazyLock<Arc<KindInfo>> = LazyLock::new(|| Arc::new(crate::server::packages::kind()));
+static PACKAGE: LazyLock<Arc<KindInfo>> = LazyLock::new(|| Arc::new(package::kind()));
 
 /// [`kinds`] and `Package`, which can be read, but is no part of the server's state.
 pub fn readable_kinds() -> impl Iterator<Item = &'static Arc<KindInfo>> {

@@ -31,8 +31,10 @@ use hearth_fake::faults::Latency;
 use hearth_kinds::Settings;
 use hearth_kinds::network::Pool;
 use hearth_meta::Timestamp;
+use hearth_server::admission;
 use hearth_server::config::Config;
-use hearth_server::serve::{admission, create_namespaces, wiring};
+use hearth_server::start::wiring;
+use hearth_server::store::create_namespaces;
 use tempfile::TempDir;
 use tokio::runtime::Runtime;
 

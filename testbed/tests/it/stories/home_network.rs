@@ -3,7 +3,7 @@
 use std::process::Command;
 
 use hearth_engine::{Key, Object, WriteOptions};
-use hearth_server::server::{Server, ServerOptions};
+use hearth_server::http::{Server, ServerOptions};
 use serde_json::{Value, json};
 
 use super::grants::{granted_app, port};

@@ -260,7 +260,7 @@ async fn foreign_store_changes_nothing(server: &TestServer) {
     server.stop().await;
     let other = PathBuf::from(server.write_file("other", "")).with_extension("store");
     let config = Config { data_dir: other.clone(), ..server.config.clone() };
-    let store = hearth_server::serve::open_store(&config, Arc::new(SystemClock::start())).await.unwrap();
+    let store = hearth_server::store::open_store(&config, Arc::new(SystemClock::start())).await.unwrap();
     store.close().await;
     let own = PathBuf::from(server.write_file("own", "")).with_extension("store");
     copy_files(&server.config.data_dir, &own);

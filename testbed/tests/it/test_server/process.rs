@@ -6,7 +6,7 @@ use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
 use hearth_server::config::Config;
-use hearth_server::serve::ServeOptions;
+use hearth_server::config::ServeOptions;
 use serde_json::{Value, json};
 
 use super::TestServer;
@@ -43,7 +43,7 @@ fn helper_process_runs_server_until_killed() {
         log: Some("warn".into()),
         ..ServeOptions::default()
     };
-    let _ = hearth_server::serve::run(options);
+    let _ = hearth_server::start::run(options);
 }
 
 /// A process that runs `hearth serve`.

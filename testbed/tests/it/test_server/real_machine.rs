@@ -21,7 +21,7 @@ use hearth_backends::Backends;
 use hearth_backends::volumes::DataDir;
 use hearth_engine::{Clock, SystemClock};
 use hearth_server::config::Config;
-use hearth_server::serve::wiring;
+use hearth_server::machine;
 use reqwest::{Client, Method};
 use serde_json::{Value, json};
 use tokio::task::JoinHandle;
@@ -205,7 +205,7 @@ fn now() -> String {
 impl TestMachine for RealMachine {
     fn backends(&self) -> Backends {
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
-        wiring::connect_backends(&self.config, &clock).unwrap()
+        machine::connect_backends(&self.config, &clock).unwrap()
     }
 
     async fn image(&self, name: &str) -> String {
@@ -401,7 +401,7 @@ impl TestMachine for RealMachine {
         if self.network_pid.is_none() {
             self.remove_all(&self.prefix).await;
         }
-        remove_folder_mounts(&wiring::folder_mounts(&self.config));
+        remove_folder_mounts(&machine::folder_mounts(&self.config));
         self.registry.clear().await;
     }
 

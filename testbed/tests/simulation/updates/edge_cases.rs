@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use hearth_backends::containers::ImageDefaults;
-use hearth_backends::{BackendError, InstanceFiles, Volumes};
+use hearth_backends::{BackendError, InstanceFiles};
 use hearth_fake::Op;
 use hearth_fake::manual_changes::Behaviour;
 use hearth_kinds::container::HealthCheck;

@@ -6,15 +6,15 @@ use http::Method;
 use k8s_openapi::ByteString;
 use serde_json::{Value, json};
 
-use super::super::resource::collection;
 use super::{Client, ClientError, JSON};
+use crate::resource::collection;
 
 const SELF_REVIEWS: &str = "/apis/authentication.k8s.io/v1/selfsubjectreviews";
 /// Lists the namespaces that the caller may read in a self review.
 const VISIBLE_NAMESPACES: &str = "hearth.dev/namespaces";
 
 /// A DER certificate as PEM.
-pub(in super::super) fn to_pem(der: &[u8]) -> String {
+pub(crate) fn to_pem(der: &[u8]) -> String {
     // `ByteString` serializes as base64.
     let base64 = serde_json::to_value(ByteString(der.to_vec())).unwrap_or_default();
     let lines = base64.as_str().unwrap_or_default().as_bytes().chunks(64);
@@ -24,7 +24,7 @@ pub(in super::super) fn to_pem(der: &[u8]) -> String {
 
 impl Client {
     /// The server's address and certificate authority, for a new kubeconfig file.
-    pub(in super::super) fn endpoint(&self) -> anyhow::Result<Endpoint> {
+    pub(crate) fn endpoint(&self) -> anyhow::Result<Endpoint> {
         if let Some(folder) = self.socket.as_ref().and_then(|socket| socket.parent()) {
             return Endpoint::from_data_dir(folder);
         }
@@ -34,7 +34,7 @@ impl Client {
     }
 
     /// Lists a kind in all namespaces. A caller without that permission gets those it may read.
-    pub(in super::super) async fn list_all_namespaces(
+    pub(crate) async fn list_all_namespaces(
         &self,
         kind: &KindInfo,
         query: &str,
@@ -57,12 +57,12 @@ impl Client {
     }
 
     /// The namespaces that the caller may read.
-    pub(in super::super) async fn visible_namespaces(&self) -> Result<Vec<String>, ClientError> {
+    pub(crate) async fn visible_namespaces(&self) -> Result<Vec<String>, ClientError> {
         Ok(self.whoami().await?.1)
     }
 
     /// The caller's user name, and the namespaces that it may read.
-    pub(in super::super) async fn whoami(&self) -> Result<(String, Vec<String>), ClientError> {
+    pub(crate) async fn whoami(&self) -> Result<(String, Vec<String>), ClientError> {
         let review = self.send(Method::POST, SELF_REVIEWS, JSON, &json!({})).await?;
         let user = review["status"]["userInfo"]["username"].as_str().unwrap_or_default().to_owned();
         let namespaces =

@@ -2,15 +2,15 @@
 
 use serde_json::Value;
 
-use super::super::resource::encode;
 use super::{Client, ClientError};
+use crate::resource::encode;
 
 /// Objects per page, as in kubectl.
 const PAGE_SIZE: usize = 500;
 
 impl Client {
     /// Reads all pages of a list or table.
-    pub(in super::super) async fn list(&self, path: &str, accept: &str) -> Result<Value, ClientError> {
+    pub(crate) async fn list(&self, path: &str, accept: &str) -> Result<Value, ClientError> {
         let separator = if path.contains('?') { '&' } else { '?' };
         let first = format!("{path}{separator}limit={PAGE_SIZE}");
         let mut list = self.read(&first, accept).await?;

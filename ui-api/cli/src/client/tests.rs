@@ -5,8 +5,8 @@ use std::time::Duration;
 use hearth_server::credentials::{Endpoint, write_kubeconfig};
 use tokio::net::UnixListener;
 
-use super::super::exit::{Exit, Failure};
 use super::{Client, ConnectionOptions, JSON, REQUEST_TIMEOUT};
+use crate::exit::{Exit, Failure};
 
 impl Client {
     fn with_request_timeout(self, timeout: Duration) -> Self {

@@ -2,9 +2,9 @@
 
 use std::path::PathBuf;
 
-use super::super::exit::{Exit, Failure};
-use super::super::output::strip_colors;
 use super::Manifests;
+use crate::exit::{Exit, Failure};
+use crate::output::strip_colors;
 
 fn read(manifest: &str) -> Result<Manifests, Failure> {
     let folder = tempfile::tempdir().unwrap();

@@ -12,7 +12,7 @@ use hearth_cli::output::Output;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, OpenOptions, Store, SystemClock, WriteOptions};
 use hearth_fake::Machine;
-use hearth_server::server::{Server, ServerOptions};
+use hearth_server::http::{Server, ServerOptions};
 use serde_json::json;
 
 use super::full_server::{FullServer, PHOTOS};

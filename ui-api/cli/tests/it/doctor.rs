@@ -11,7 +11,7 @@ use hearth_engine::{Clock, Key, ManualClock, Object, OpenOptions, Store, WriteOp
 use hearth_fake::Backend;
 use hearth_fake::Op;
 use hearth_meta::Timestamp;
-use hearth_server::server::{Server, ServerOptions};
+use hearth_server::http::{Server, ServerOptions};
 use serde_json::{Value, json};
 
 use super::full_server::{FullServer, PHOTOS};

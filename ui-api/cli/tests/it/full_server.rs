@@ -11,7 +11,7 @@ use hearth_engine::{Clock, Engine, SystemClock};
 use hearth_fake::Machine;
 use hearth_kinds::network::Pool;
 use hearth_server::config::Config;
-use hearth_server::serve::RunningServer;
+use hearth_server::start::RunningServer;
 use tempfile::TempDir;
 
 use super::test_server::CommandOutput;

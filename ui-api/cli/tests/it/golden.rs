@@ -15,7 +15,7 @@ use hearth_engine::{Clock, ManualClock};
 use hearth_fake::Machine;
 use hearth_kinds::network::Pool;
 use hearth_server::config::Config;
-use hearth_server::serve::RunningServer;
+use hearth_server::start::RunningServer;
 use hearth_simulation::Simulation;
 use serde_json::{Value, json};
 use tempfile::TempDir;

@@ -9,7 +9,7 @@ use hearth_cli::output::{CapturedOutput, Output};
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Object, OpenOptions, Store, SystemClock, WriteOptions};
 use hearth_meta::ObjectRef;
-use hearth_server::server::{Server, ServerOptions};
+use hearth_server::http::{Server, ServerOptions};
 use serde_json::{Value, json};
 use tempfile::TempDir;
 

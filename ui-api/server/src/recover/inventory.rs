@@ -10,7 +10,7 @@ use hearth_engine::Key;
 use hearth_kinds::{SYSTEM, Volume};
 use hearth_meta::labels;
 
-use crate::serve::bundle;
+use crate::system::bundle;
 use hearth_backends::Backends;
 
 /// Everything that Hearth created on a machine, for any store.

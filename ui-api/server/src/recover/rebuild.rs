@@ -163,7 +163,7 @@ async fn write_store(
         fs::copy(&key, staging.join("store.key")).context("copying the store's key")?;
     }
     let staging_config = Config { data_dir: staging.clone(), ..config.clone() };
-    let store = crate::serve::open_store(&staging_config, clock).await?;
+    let store = crate::store::open_store(&staging_config, clock).await?;
     let options = WriteOptions { actor: "admin".into(), source: "rebuild".into(), dry_run: false };
     for record in apps {
         let qualified_name = super::inventory::qualified_name(&record.app.key());

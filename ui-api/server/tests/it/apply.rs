@@ -4,7 +4,7 @@ use std::time::Duration;
 
 use axum::http::{Method, StatusCode};
 use hearth_kinds::App;
-use hearth_server::serve::manifests::ManifestsFolder;
+use hearth_server::manifests::ManifestsFolder;
 use kube::Api;
 use kube::api::{Patch, PatchParams};
 use serde_json::{Value, json};

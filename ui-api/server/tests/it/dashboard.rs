@@ -8,7 +8,7 @@ use axum::http::StatusCode;
 use futures::{SinkExt, StreamExt};
 use hearth_engine::Clock;
 use hearth_engine::clock::{ManualClock, SystemClock};
-use hearth_server::server::ProxyAccess;
+use hearth_server::http::ProxyAccess;
 use http_body_util::BodyExt;
 use hyper_util::rt::TokioIo;
 use serde_json::{Value, json};

@@ -5,7 +5,7 @@ use std::sync::Arc;
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
 use hearth_meta::{Reason, ReasonClass};
-use hearth_server::overview::{Diagnosis, Overview, PATH, ServerConditions, summarize};
+use hearth_server::diagnose::overview::{Diagnosis, Overview, PATH, ServerConditions, summarize};
 use hearth_wire::Caller;
 use serde_json::{Value, json};
 

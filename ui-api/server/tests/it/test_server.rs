@@ -9,7 +9,7 @@ use hearth_engine::Clock;
 use hearth_engine::clock::SystemClock;
 use hearth_engine::store::OpenOptions;
 use hearth_engine::{Object, Store, WriteOptions};
-use hearth_server::server::{Server, ServerOptions};
+use hearth_server::http::{Server, ServerOptions};
 use http_body_util::BodyExt;
 use kube::client::Body;
 use kube::config::{KubeConfigOptions, Kubeconfig};

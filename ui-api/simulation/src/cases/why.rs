@@ -6,7 +6,7 @@ use std::sync::Arc;
 
 use axum::body::Body;
 use hearth_engine::Store;
-use hearth_server::server::VERSION;
+use hearth_server::VERSION;
 use hearth_wire::{ApiServer, Caller, NoUsers};
 use http::Request;
 use serde_json::Value;

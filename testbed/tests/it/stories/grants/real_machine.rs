@@ -4,7 +4,7 @@
 use std::net::TcpListener;
 use std::process::Command;
 
-use hearth_server::serve::wiring::folder_mounts;
+use hearth_server::machine::folder_mounts;
 use serde_json::json;
 
 use super::{port, wait_for_check};

@@ -4,7 +4,7 @@ use std::sync::Arc;
 
 use hearth_backends::Backends;
 use hearth_engine::SystemClock;
-use hearth_server::serve::RunningServer;
+use hearth_server::start::RunningServer;
 use kube::config::Kubeconfig;
 use serde_json::{Value, json};
 

@@ -1,0 +1,338 @@
+//! The definition of the command line, and one module for each verb.
+
+use std::ffi::OsString;
+use std::ops::ControlFlow;
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::Duration;
+
+use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
+use hearth_meta::Timestamp;
+use hearth_server::duration;
+
+use crate::client::{Client, ConnectionOptions};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{ColorMode, Output};
+use crate::server_dir;
+
+mod agent;
+mod apply;
+mod backup;
+pub(crate) mod completion;
+mod compose;
+mod confirm_setup;
+mod context;
+mod dashboard;
+mod delete;
+mod describe;
+mod diff;
+pub(crate) mod disk;
+mod doctor;
+mod drift;
+pub(crate) mod edit;
+mod events;
+mod explain;
+mod export;
+mod get;
+mod history;
+mod import;
+mod install;
+mod login;
+mod logs;
+mod package;
+mod pause;
+mod person;
+mod power;
+mod reconcile;
+mod recover;
+mod restore;
+mod rollback;
+mod schema;
+mod set;
+mod share;
+mod status;
+mod support;
+#[cfg(feature = "simulation")]
+mod test;
+mod token;
+mod top;
+mod tree;
+mod upgrade;
+mod validate;
+mod version;
+mod wait;
+pub(crate) mod why;
+
+/// Install apps on a home server and keep them running.
+#[derive(Debug, Parser)]
+#[command(name = "hearth", version, arg_required_else_help = true, after_long_help = Exit::help())]
+pub(crate) struct Cli {
+    #[command(flatten)]
+    globals: GlobalOptions,
+    #[command(subcommand)]
+    command: Command,
+}
+
+#[derive(Debug, Args)]
+struct GlobalOptions {
+    /// Kubeconfig file, or socket of the server [default: $HEARTH_KUBECONFIG, else
+    /// ~/.config/hearth/kubeconfig, else for root /var/lib/hearth/hearth.sock, else /var/lib/hearth/admin.kubeconfig].
+    #[arg(long, global = true, value_name = "FILE", help_heading = "Options of every command")]
+    kubeconfig: Option<PathBuf>,
+    /// Context of the kubeconfig file.
+    #[arg(long, global = true, value_name = "NAME", help_heading = "Options of every command")]
+    context: Option<String>,
+    /// Read a support bundle instead of a server.
+    #[arg(long, global = true, value_name = "FILE", conflicts_with_all = ["kubeconfig", "context", "server"], hide_short_help = true, help_heading = "Options of every command")]
+    from: Option<PathBuf>,
+    /// Namespace [default: that of the context, else household].
+    #[arg(short, long, global = true, value_name = "NAME", help_heading = "Options of every command")]
+    namespace: Option<String>,
+    /// When to use colors.
+    #[arg(
+        long,
+        global = true,
+        value_enum,
+        default_value_t,
+        hide_possible_values = true,
+        hide_short_help = true,
+        value_name = "auto|always|never",
+        help_heading = "Options of every command"
+    )]
+    color: ColorMode,
+    /// Print only data and errors.
+    #[arg(short, long, global = true, help_heading = "Options of every command")]
+    quiet: bool,
+    /// Server address that replaces the one in the kubeconfig file, such as https://home.local:8420.
+    #[arg(long, global = true, value_name = "URL", help_heading = "Options of every command")]
+    server: Option<String>,
+    /// Timeout of a request [default: 30s], or of the wait for commands that wait.
+    #[arg(long, global = true, value_name = "DURATION", value_parser = duration::parse, help_heading = "Options of every command")]
+    timeout: Option<Duration>,
+    /// Never prompt; fail and name the flag to pass instead.
+    #[arg(long, global = true, hide_short_help = true, help_heading = "Options of every command")]
+    no_input: bool,
+}
+
+#[derive(Debug, Subcommand)]
+enum Command {
+    Serve(hearth_server::config::ServeOptions),
+    Agent(agent::Agent),
+    Token(token::Token),
+    Backup(backup::Backup),
+    #[command(flatten)]
+    Remote(Remote),
+    Recover(recover::Recover),
+    Doctor(doctor::Doctor),
+    Support(support::Support),
+    Login(login::Login),
+    Context(context::Context),
+    Schema(schema::Schema),
+    Version(version::Version),
+    #[command(flatten)]
+    Local(Local),
+}
+
+impl Cli {
+    /// Runs the server or the agent, which create their own runtimes. Any other command is given back.
+    pub(crate) fn run_daemon(self) -> ControlFlow<ExitCode, Self> {
+        match self.command {
+            Command::Serve(options) if !server_dir::bypasses_agent(&options) => {
+                ControlFlow::Break(hearth_server::start::run(options))
+            }
+            Command::Agent(args) if args.command.is_none() => ControlFlow::Break(agent::serve(&args)),
+            _ => ControlFlow::Continue(self),
+        }
+    }
+
+    /// Runs `hearth test`, in which each simulation creates its own runtime; `None` for any other command.
+    #[cfg(feature = "simulation")]
+    pub(crate) fn run_simulation(&self, out: &Output) -> Option<Outcome> {
+        let Command::Local(Local::Test(args)) = &self.command else { return None };
+        Some(test::run(args, out))
+    }
+
+    pub(crate) fn standard_output(&self) -> Output {
+        Output::standard(self.globals.color, self.globals.quiet, self.globals.no_input)
+    }
+}
+
+impl Command {
+    /// Whether `--timeout` limits a wait instead of a request.
+    fn waits(&self) -> bool {
+        use Remote::{Apply, Delete, Install, Rollback, Set, Start, Stop, Uninstall, Upgrade, Wait};
+        match self {
+            Self::Remote(verb) => matches!(
+                verb,
+                Apply(_)
+                    | Delete(_)
+                    | Install(_)
+                    | Rollback(_)
+                    | Set(_)
+                    | Start(_)
+                    | Stop(_)
+                    | Uninstall(_)
+                    | Upgrade(_)
+                    | Wait(_)
+            ),
+            _ => false,
+        }
+    }
+}
+
+/// Verbs that need a server.
+#[derive(Debug, Subcommand)]
+enum Remote {
+    Apply(apply::Apply),
+    Get(get::Get),
+    Describe(describe::Describe),
+    Why(why::Why),
+    Diff(diff::Diff),
+    Drift(drift::Drift),
+    Wait(wait::Wait),
+    Delete(delete::Delete),
+    Events(events::Events),
+    Logs(logs::Logs),
+    Tree(tree::Tree),
+    Status(status::Status),
+    Top(top::Top),
+    Disk(disk::Disk),
+    History(history::History),
+    Rollback(rollback::Rollback),
+    Edit(edit::Edit),
+    Set(set::Set),
+    Export(export::Export),
+    Install(install::Install),
+    ConfirmSetup(confirm_setup::ConfirmSetup),
+    #[command(alias = "update")]
+    Upgrade(upgrade::Upgrade),
+    Uninstall(install::Uninstall),
+    /// Start an app.
+    Start(power::Power),
+    /// Stop an app.
+    Stop(power::Power),
+    Share(share::Share),
+    Pause(pause::Pause),
+    Resume(pause::Resume),
+    Reconcile(reconcile::Reconcile),
+    Dashboard(dashboard::Dashboard),
+    Person(person::Person),
+}
+
+/// Verbs that work without a server.
+#[derive(Debug, Subcommand)]
+enum Local {
+    Validate(validate::Validate),
+    #[cfg(feature = "simulation")]
+    Test(test::Test),
+    Explain(explain::Explain),
+    Compose(compose::Compose),
+    Import(import::Import),
+    Package(package::PackageCommand),
+    Restore(restore::Restore),
+    ApiResources(version::ApiResources),
+    Completion(completion::Completion),
+}
+
+/// Help shows the examples of a verb before its arguments.
+const HELP: &str = "{before-help}{about}{after-help}\n\n{usage-heading} {usage}\n\n{all-args}";
+
+/// The definition of all commands and flags.
+pub fn command() -> clap::Command {
+    fn with_template(command: clap::Command) -> clap::Command {
+        command.help_template(HELP).mut_subcommands(with_template)
+    }
+    Cli::command().mut_subcommands(with_template)
+}
+
+pub(crate) fn parse_args(args: impl IntoIterator<Item = OsString>) -> Result<Cli, clap::Error> {
+    let mut command = command();
+    let matches = command.try_get_matches_from_mut(args)?;
+    Cli::from_arg_matches(&matches).map_err(|error| error.format(&mut command))
+}
+
+pub(crate) async fn dispatch(cli: Cli, now: Option<Timestamp>, out: &Output) -> Outcome {
+    let GlobalOptions { kubeconfig, context, namespace, from, server, timeout, .. } = &cli.globals;
+    let connection = ConnectionOptions {
+        kubeconfig: kubeconfig.as_deref(),
+        context: context.as_deref(),
+        namespace: namespace.as_deref(),
+        from: from.as_deref(),
+        server: server.as_deref(),
+        timeout: *timeout,
+        waits: cli.command.waits(),
+        now,
+    };
+    match cli.command {
+        Command::Serve(options) if server_dir::bypasses_agent(&options) => {
+            Err(Failure::usage("the agent launches the server of this data directory").hint(format!(
+                "change its settings in {}, and start it with `{}`",
+                hearth_server::config::FILE,
+                hearth_server::installation::Installation::of_machine().start_command()
+            )))
+        }
+        Command::Serve(_) => Err(Failure::usage("`hearth serve` cannot run inside another command")),
+        Command::Agent(args) => agent::run(args, out).await,
+        Command::Token(args) => {
+            // For tokens, `--namespace` is what the token gives access to.
+            let connection = ConnectionOptions { namespace: None, ..connection };
+            token::run(args, namespace.as_deref(), || connection.client(), out).await
+        }
+        // Only some subcommands need a server.
+        Command::Backup(args) => backup::run(args, || connection.client(), out).await,
+        Command::Local(Local::Validate(args)) => validate::run(&args, namespace.as_deref(), out),
+        #[cfg(feature = "simulation")]
+        Command::Local(Local::Test(args)) => test::run_on_thread(&args, out),
+        Command::Local(Local::Explain(args)) => explain::run(&args, out),
+        Command::Local(Local::Compose(args)) => compose::run(&args, out),
+        Command::Local(Local::Import(args)) => import::run(&args, out),
+        Command::Local(Local::Package(args)) => package::run(&args, out),
+        Command::Local(Local::Restore(args)) => restore::run(&args, out).await,
+        Command::Local(Local::ApiResources(args)) => version::list(&args, out),
+        Command::Local(Local::Completion(args)) => completion::run(&args, out),
+        Command::Recover(args) => recover::run(args, &connection, out).await,
+        Command::Doctor(args) => doctor::run(args, &connection, out).await,
+        Command::Login(args) => login::run(args, &connection, out).await,
+        Command::Context(args) => context::run(&args, &connection, out),
+        Command::Schema(args) => schema::run(args, &connection, out).await,
+        Command::Version(args) => version::run(args, &connection, out).await,
+        Command::Support(args) => support::run(args, &connection, out).await,
+        Command::Remote(verb) => run_remote(verb, &connection.client().await?.with_warnings(out), out).await,
+    }
+}
+
+async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
+    match verb {
+        Remote::Apply(args) => apply::run(args, client, out).await,
+        Remote::Get(args) => get::run(args, client, out).await,
+        Remote::Describe(args) => describe::run(args, client, out).await,
+        Remote::Why(args) => why::run(args, client, out).await,
+        Remote::Diff(args) => diff::run(args, client, out).await,
+        Remote::Drift(args) => drift::run(args, client, out).await,
+        Remote::Wait(args) => wait::run(args, client, out).await,
+        Remote::Delete(args) => delete::run(args, client, out).await,
+        Remote::Events(args) => events::run(args, client, out).await,
+        Remote::Logs(args) => logs::run(args, client, out).await,
+        Remote::Status(args) => status::run(args, client, out).await,
+        Remote::Top(args) => top::run(args, client, out).await,
+        Remote::Disk(args) => disk::run(args, client, out).await,
+        Remote::Tree(args) => tree::run(args, client, out).await,
+        Remote::History(args) => history::run(args, client, out).await,
+        Remote::Rollback(args) => rollback::run(args, client, out).await,
+        Remote::Edit(args) => edit::run(args, client, out).await,
+        Remote::Set(args) => set::run(args, client, out).await,
+        Remote::Export(args) => export::run(args, client, out).await,
+        Remote::Install(args) => install::install(args, client, out).await,
+        Remote::Upgrade(args) => Box::pin(upgrade::run(args, client, out)).await,
+        Remote::Uninstall(args) => install::uninstall(args, client, out).await,
+        Remote::ConfirmSetup(args) => confirm_setup::run(args, client, out).await,
+        Remote::Start(args) => power::run(args, "Running", client, out).await,
+        Remote::Stop(args) => power::run(args, "Stopped", client, out).await,
+        Remote::Share(args) => share::run(args, client, out).await,
+        Remote::Pause(args) => pause::pause(args, client, out).await,
+        Remote::Resume(args) => pause::resume(args, client, out).await,
+        Remote::Reconcile(args) => reconcile::run(args, client, out).await,
+        Remote::Person(args) => person::run(args, client, out).await,
+        Remote::Dashboard(args) => dashboard::run(args, client, out).await,
+    }
+}

@@ -1,0 +1,138 @@
+//! `hearth agent`: runs the agent, or talks to it as root.
+
+use std::io::{ErrorKind, Write};
+use std::path::PathBuf;
+use std::process::ExitCode;
+use std::time::Duration;
+
+use anyhow::anyhow;
+use clap::{Args, Subcommand};
+use hearth_agent::{Account, Config};
+use hearth_agent_client::Client;
+use hearth_server::config::ServeOptions;
+
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+
+mod approve;
+mod mirror;
+mod upgrade;
+
+/// Run the root service that keeps the machine and launches the server.
+#[derive(Debug, Args)]
+pub(crate) struct Agent {
+    /// File with the settings of `hearth serve` [default: /etc/hearth/hearth.toml].
+    #[arg(long, env = "HEARTH_CONFIG", hide_env_values = true, global = true, value_name = "FILE")]
+    config: Option<PathBuf>,
+    /// Folder with all data of Hearth and its apps [default: /var/lib/hearth].
+    #[arg(long, global = true, value_name = "DIR")]
+    data_dir: Option<PathBuf>,
+    /// Folder with the sockets of the agent.
+    #[arg(long, global = true, default_value = "/run/hearth", value_name = "DIR")]
+    run_dir: PathBuf,
+    /// Account of the server, by name or as UID:GID.
+    #[arg(long, default_value = "hearth", value_name = "ACCOUNT")]
+    account: String,
+    /// Executable of the proxy Caddy.
+    #[arg(long, default_value = "/usr/lib/hearth/caddy", value_name = "FILE")]
+    caddy: PathBuf,
+    /// Do not launch the server; it is started separately with `hearth serve --agent`.
+    #[arg(long)]
+    no_launch: bool,
+    /// How often everything is checked for manual changes; 10 minutes at the longest.
+    #[arg(long, default_value = "10m", value_parser = hearth_server::duration::parse, value_name = "DURATION")]
+    resync_interval: Duration,
+    #[command(subcommand)]
+    pub(crate) command: Option<AgentCommand>,
+}
+
+#[derive(Debug, Subcommand)]
+pub(crate) enum AgentCommand {
+    /// Tell the household for five minutes that the agent cannot start.
+    #[command(hide = true)]
+    RecoveryPage,
+    /// Show the running version, and which store the agent follows.
+    Status,
+    /// Follow the server's store although it was restored or replaced.
+    Adopt,
+    /// Delete what only the agent has after `adopt`, such as shares. Files are kept.
+    Prune,
+    /// Show or retry a change of Hearth's version.
+    Upgrade(upgrade::Upgrade),
+    Approve(approve::Approve),
+    Approver(approve::Approver),
+}
+
+impl Agent {
+    fn config(&self) -> anyhow::Result<Config> {
+        let options = ServeOptions {
+            config: self.config.clone(),
+            data_dir: self.data_dir.clone(),
+            ..ServeOptions::default()
+        };
+        let settings = hearth_server::config::Config::resolve(options)
+            .map_err(|problems| anyhow!(problems.join("; ")))?;
+        Ok(Config {
+            data_dir: settings.data_dir,
+            run_dir: self.run_dir.clone(),
+            docker: settings.docker,
+            account: Account::find(&self.account)?,
+            caddy: self.caddy.clone(),
+            launches_server: !self.no_launch,
+            resync_interval: self.resync_interval.max(Duration::from_secs(1)),
+            name_prefix: settings.name_prefix,
+            listen: settings.listen,
+            lan_listen: settings.lan_listen,
+            edge_http_port: settings.edge_http_port,
+            edge_https_port: settings.edge_https_port,
+            route_ports: settings.route_ports,
+            network_pool: settings.network_pool,
+            manifests: settings.manifests,
+            log: settings.log,
+        })
+    }
+
+    fn client(&self) -> Result<Client, Failure> {
+        let config = self.config().map_err(|error| Failure::new(Exit::Rejected, format!("{error:#}")))?;
+        match config.root_socket().try_exists() {
+            Err(error) if error.kind() == ErrorKind::PermissionDenied => {
+                Err(Failure::new(Exit::Rejected, "only root at the machine may do this; use sudo"))
+            }
+            _ => Ok(Client::new(config.root_socket())),
+        }
+    }
+}
+
+async fn recovery_page(args: &Agent) -> Outcome {
+    // Invalid settings may be the reason why the agent fails.
+    let (data_dir, port) = args
+        .config()
+        .map_or(("/var/lib/hearth".into(), 80), |config| (config.data_dir, config.edge_http_port));
+    let served = hearth_agent::recovery::serve(&data_dir, port).await;
+    served.map(|()| Exit::Done).map_err(|error| Failure::new(Exit::Rejected, error.to_string()))
+}
+
+/// Runs the agent until it is stopped.
+pub(crate) fn serve(args: &Agent) -> ExitCode {
+    let Err(error) = args.config().and_then(hearth_agent::run) else { return ExitCode::SUCCESS };
+    // Without standard error, the exit code still reports the failure.
+    let _ = writeln!(std::io::stderr(), "error: {error:#}");
+    ExitCode::FAILURE
+}
+
+pub(crate) async fn run(args: Agent, out: &Output) -> Outcome {
+    match &args.command {
+        Some(AgentCommand::RecoveryPage) => recovery_page(&args).await,
+        Some(AgentCommand::Status) => mirror::status(&args.client()?, out).await,
+        Some(AgentCommand::Adopt) => mirror::adopt(&args.client()?, out).await,
+        Some(AgentCommand::Approve(command)) => approve::approve(command, &args.client()?, out).await,
+        Some(AgentCommand::Approver(command)) => {
+            approve::change_approver(command, &args.client()?, out).await
+        }
+        Some(AgentCommand::Prune) => mirror::prune(&args.client()?, out).await,
+        Some(AgentCommand::Upgrade(command)) => upgrade::run(&args, command, out)
+            .await
+            .map_err(|error| Failure::new(Exit::Rejected, format!("{error:#}"))),
+        None => Err(Failure::usage("`hearth agent` cannot run inside another command")),
+    }
+}

@@ -1,0 +1,144 @@
+//! `hearth agent approve` and `hearth agent approver`.
+
+use clap::Args;
+use hearth_agent_client::Client;
+use hearth_agent_client::approvals::{
+    APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange, Grant, LIST_PATH, Listing,
+};
+
+use super::mirror::failure;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::output::prompt;
+
+/// Show the grants that need approval, and approve them one by one.
+#[derive(Debug, Args)]
+pub(crate) struct Approve {
+    /// Only the grants of this object, as the list names it. The namespace may be left out.
+    #[arg(value_name = "KIND/NAME")]
+    object: Option<String>,
+    /// Approve the grants of that object without asking, except SSH keys.
+    #[arg(long, short, requires = "object")]
+    yes: bool,
+}
+
+/// Set the password with which an admin approves grants in the dashboard.
+#[derive(Debug, Args)]
+pub(crate) struct Approver {
+    /// Name of the admin. The password is read from the terminal or standard input.
+    name: String,
+    /// Remove the password instead.
+    #[arg(long)]
+    remove: bool,
+}
+
+pub(super) async fn approve(args: &Approve, agent: &Client, out: &Output) -> Outcome {
+    let Listing { approved, mut pending, approvers } = agent.get(LIST_PATH).await.map_err(failure)?;
+    out.line(&format!("Approvers: {}", [vec!["root".to_owned()], approvers].concat().join(", ")));
+    for (state, grants) in [("Approved", &approved), ("Waiting", &pending)] {
+        for grant in grants {
+            out.line(&format!("{state}: {}", describe(grant)));
+        }
+    }
+    if let Some(object) = &args.object {
+        pending = select(object, pending, &approved)?;
+    }
+    if pending.is_empty() {
+        out.note("Nothing to approve.");
+    } else if args.yes && pending.iter().any(Grant::needs_root) {
+        // The server may have replaced the key since root last read the list.
+        return Err(Failure::usage("--yes does not approve SSH keys")
+            .hint("run this on a terminal without --yes, and compare the key"));
+    } else if !args.yes && !prompt::is_interactive(out) {
+        return Err(Failure::usage("approving needs confirmation on a terminal")
+            .hint("name the object, and add --yes"));
+    }
+    for grant in pending {
+        let description = describe(&grant);
+        if !args.yes {
+            out.message(&format!("\n{description}\nType yes to approve it, or press Enter to skip it:"));
+            if prompt::read_line().await?.trim() != "yes" {
+                continue;
+            }
+        }
+        let approval = Approval { grants: vec![grant], password: None };
+        agent.post::<_, ()>(APPROVE_PATH, &approval).await.map_err(failure)?;
+        out.line(&format!("Approved: {description}"));
+    }
+    Ok(Exit::Done)
+}
+
+pub(super) async fn change_approver(args: &Approver, agent: &Client, out: &Output) -> Outcome {
+    let mut change = ApproverChange { name: args.name.clone(), password: None };
+    if !args.remove {
+        let line = prompt::read_secret(&format!("Approval password of {}:", args.name), out).await?;
+        change.password = Some(line.trim_end_matches(['\r', '\n']).to_owned());
+    }
+    agent.post::<_, ()>(APPROVER_PATH, &change).await.map_err(failure)?;
+    out.line(&format!(
+        "{} the approval password of {}",
+        if args.remove { "Removed" } else { "Set" },
+        args.name
+    ));
+    Ok(Exit::Done)
+}
+
+/// The waiting grants of the object that a person named, with or without its namespace.
+fn select(name: &str, pending: Vec<Grant>, approved: &[Grant]) -> Result<Vec<Grant>, Failure> {
+    let has_name = |grant: &Grant| {
+        let short = format!("{}/{}", grant.object.kind, grant.object.name);
+        [object_name(grant), short].iter().any(|known| known.eq_ignore_ascii_case(name))
+    };
+    let (selected, others): (Vec<Grant>, Vec<Grant>) = pending.into_iter().partition(has_name);
+    if selected.iter().any(|grant| object_name(grant) != object_name(&selected[0])) {
+        return Err(Failure::usage(format!("{name} waits for approval in several namespaces"))
+            .hint("name it as the list does, with its namespace"));
+    }
+    if selected.is_empty() && !others.is_empty() && !approved.iter().any(has_name) {
+        return Err(Failure::new(Exit::NotFound, format!("no grant of {name} waits for approval"))
+            .hint("name one of the objects that the list shows as waiting"));
+    }
+    Ok(selected)
+}
+
+fn object_name(Grant { object, .. }: &Grant) -> String {
+    let namespace = object.namespace.as_ref().map(|namespace| format!("{namespace}/")).unwrap_or_default();
+    format!("{}/{namespace}{}", object.kind.to_lowercase(), object.name)
+}
+
+/// The server chose the text. As one line of ASCII, it can neither hide a part of itself nor imitate other letters.
+fn describe(grant: &Grant) -> String {
+    let text = format!("{}: {}", object_name(grant), grant.sentence()).escape_default().to_string();
+    text.replace("  ", " \\u{20}")
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{from_value, json};
+
+    use super::{Exit, Grant, select};
+
+    #[test]
+    fn namespace_may_be_left_out_unless_that_is_ambiguous() {
+        let grant = |namespace: &str, name: &str| -> Grant {
+            let object = json!({ "kind": "Container", "namespace": namespace, "name": name });
+            from_value(json!({ "object": object, "uid": name, "privilege": "HostNetwork" })).unwrap()
+        };
+        let pending = vec![grant("household", "lamps"), grant("anna", "vpn"), grant("ben", "vpn")];
+        let approved = [grant("household", "music")];
+        for (name, expected) in [
+            ("container/lamps", Ok(1)),
+            ("container/ben/vpn", Ok(1)),
+            ("container/music", Ok(0)),
+            ("container/vpn", Err(Exit::Usage)),
+            ("container/lamp", Err(Exit::NotFound)),
+        ] {
+            let selected = select(name, pending.clone(), &approved);
+            assert_eq!(
+                selected.map(|grants| grants.len()).map_err(|failure| failure.exit),
+                expected,
+                "{name}"
+            );
+        }
+    }
+}

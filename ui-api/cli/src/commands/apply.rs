@@ -1,0 +1,332 @@
+//! `hearth apply`: creates or updates the objects that files declare.
+//!
+//! A server-side dry run of all objects comes first, so an invalid object prevents every write. An existing object gets
+//! the spec of the file; labels and annotations are merged. Concurrent changes of other clients are not overwritten.
+
+use std::path::PathBuf;
+use std::time::Duration;
+
+use clap::Args;
+use hearth_meta::Problem;
+use http::Method;
+use serde_json::Value;
+
+use super::rollback::undo_hint;
+use crate::client::{ApiError, Client, ClientError, JSON};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::manifest::{Manifest, Manifests};
+use crate::output::{Output, Style, paint};
+use crate::resource::{Target, collection};
+use crate::wait::follow;
+use crate::wait::{self, Goal};
+
+const DEFAULT_TIMEOUT: Duration = Duration::from_secs(300);
+
+/// Attempts per object: each change of its status between reading and writing causes a conflict.
+const MAX_ATTEMPTS: usize = 10;
+
+/// Create or update objects from files.
+///
+/// All objects are checked first. If one of them is invalid, nothing is changed.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth apply -f photos.yaml --wait\n  hearth apply -f home/ --dry-run\n  cat app.yaml | hearth apply -f -"
+)]
+pub(super) struct Apply {
+    /// File, folder of .yaml and .json files, or - for standard input; can be repeated.
+    #[arg(short, long = "filename", required = true, value_name = "FILE")]
+    file: Vec<PathBuf>,
+    #[command(flatten)]
+    options: ApplyOptions,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct ApplyOptions {
+    /// Wait until everything is Ready or has failed (at most 5 minutes, see --timeout).
+    #[arg(long)]
+    wait: bool,
+    /// Only check and show what would happen; change nothing.
+    #[arg(long)]
+    dry_run: bool,
+    /// Exit with code 20 if something was changed, or would be with --dry-run.
+    #[arg(long)]
+    detailed_exitcode: bool,
+}
+
+/// What must be true of an object on the server before it is written.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum Precondition {
+    Any,
+    /// It does not exist.
+    Absent,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub(super) enum ApplyResult {
+    Created,
+    Changed,
+    Unchanged,
+}
+
+pub(super) async fn run(args: Apply, client: &Client, out: &Output) -> Outcome {
+    let manifests = Manifests::read(&args.file, client.namespace(), true)?;
+    apply_manifests(&manifests, &args.options, Precondition::Any, client, out).await
+}
+
+/// Creates or updates all objects in order, then waits for them if `--wait` is set.
+pub(super) async fn apply_manifests(
+    manifests: &Manifests,
+    options: &ApplyOptions,
+    precondition: Precondition,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
+    let results = dry_run_all(manifests, client).await?;
+    if options.dry_run {
+        let exit = options.exit_for(results.iter().any(|result| *result != ApplyResult::Unchanged));
+        let lines =
+            manifests.items.iter().zip(results).map(|(manifest, result)| result_line(manifest, result, true));
+        lines.for_each(|line| out.line(&line));
+        return Ok(exit);
+    }
+    let (mut applied, mut apps, mut is_changed) = (Vec::new(), Vec::new(), false);
+    for manifest in &manifests.items {
+        match apply_manifest(manifest, precondition, client).await {
+            Ok((result, before, object)) => {
+                out.line(&result_line(manifest, result, false));
+                is_changed |= result != ApplyResult::Unchanged;
+                let can_be_undone = result == ApplyResult::Changed && !manifest.target.kind.is_secret;
+                if let Some(undo_hint) = before
+                    .filter(|_| can_be_undone)
+                    .and_then(|it| undo_hint(&manifest.target, client, &it, &object))
+                {
+                    out.note(&format!("  {undo_hint}"));
+                }
+                applied.push(manifest.target.clone());
+                apps.extend((manifest.target.kind.kind == "App").then_some((&manifest.target, object)));
+            }
+            Err(failure) => {
+                if !applied.is_empty() {
+                    let names: Vec<String> = applied.iter().map(Target::to_string).collect();
+                    out.message(&format!("stopped after an error; already applied: {}", names.join(", ")));
+                }
+                return Err(failure);
+            }
+        }
+    }
+    applied.retain(Target::is_reconciled);
+    let exit = options.wait_if_requested(&applied, client, out).await?;
+    if options.wait {
+        report_on_apps(&apps, client).await?;
+    }
+    match exit {
+        Exit::Done => Ok(options.exit_for(is_changed)),
+        exit => Ok(exit),
+    }
+}
+
+impl ApplyOptions {
+    /// Waits until the objects are Ready, if `--wait` is set.
+    pub(super) async fn wait_if_requested(
+        &self,
+        targets: &[Target],
+        client: &Client,
+        out: &Output,
+    ) -> Outcome {
+        if !self.wait || self.dry_run {
+            return Ok(Exit::Done);
+        }
+        let ready = Goal::Summary(hearth_meta::Summary::Ready);
+        wait::wait_for_all(client, out, targets, &ready, client.wait_timeout(DEFAULT_TIMEOUT)).await
+    }
+
+    pub(super) fn is_dry_run(&self) -> bool {
+        self.dry_run
+    }
+
+    pub(super) fn exit_for(&self, is_changed: bool) -> Exit {
+        if self.detailed_exitcode && is_changed { Exit::Changed } else { Exit::Done }
+    }
+}
+
+/// Sends every object as a dry run and returns all problems at once.
+async fn dry_run_all(manifests: &Manifests, client: &Client) -> Result<Vec<ApplyResult>, Failure> {
+    let (mut results, mut problems) = (Vec::new(), Vec::new());
+    for manifest in &manifests.items {
+        let before = client.find(&manifest.target).await?;
+        if before.as_ref().is_some_and(|object| !object["metadata"]["deletionTimestamp"].is_null()) {
+            let target = &manifest.target;
+            let next = format!("wait for it with `hearth wait {target} --for=deleted`, then apply again");
+            return Err(Failure::new(Exit::Conflict, format!("{target} is being deleted")).hint(next));
+        }
+        match create_or_update(manifest, before, client, true).await {
+            Ok((result, _)) => results.push(result),
+            // The server rejects it only because its namespace is created by the same files.
+            Err(ClientError::Api(_)) if manifests.declare_namespace_of(manifest) => {
+                results.push(ApplyResult::Created)
+            }
+            Err(ClientError::Api(api_error)) if !api_error.problems.is_empty() => {
+                problems.extend(api_error.problems.into_iter().map(|problem| manifest.locate(problem)));
+            }
+            Err(ClientError::Api(api_error)) if api_error.code == 400 || api_error.code == 422 => {
+                problems.push(manifest.locate(Problem::new("metadata.name", api_error.message)));
+            }
+            // Only its status changed between reading and writing; the actual write is retried in this case.
+            Err(ClientError::Api(api_error)) if api_error.code == 409 => results.push(ApplyResult::Changed),
+            Err(error) => return Err(error.into()),
+        }
+    }
+    if problems.is_empty() { Ok(results) } else { Err(manifests.rejection(problems, "nothing was changed")) }
+}
+
+/// Writes one object and retries while only its status changes. Returns the object before (if it existed) and after.
+async fn apply_manifest(
+    manifest: &Manifest,
+    precondition: Precondition,
+    client: &Client,
+) -> Result<(ApplyResult, Option<Value>, Value), Failure> {
+    let mut generation = match precondition {
+        Precondition::Any => None,
+        Precondition::Absent => Some(None),
+    };
+    for _ in 0..MAX_ATTEMPTS {
+        let before = client.find(&manifest.target).await?;
+        let now = before.as_ref().map(|object| object["metadata"]["generation"].clone());
+        if *generation.get_or_insert_with(|| now.clone()) != now {
+            break;
+        }
+        match create_or_update(manifest, before.clone(), client, false).await {
+            Err(ClientError::Api(ApiError { code: 409, .. })) => {}
+            written => {
+                let (result, object) = written?;
+                return Ok((result, before, object));
+            }
+        }
+    }
+    let message = format!("{} was changed by somebody else at the same time", manifest.target);
+    Err(Failure::new(Exit::Conflict, message).hint("compare with `hearth diff -f FILE`, then apply again"))
+}
+
+async fn create_or_update(
+    manifest: &Manifest,
+    before: Option<Value>,
+    client: &Client,
+    dry_run: bool,
+) -> Result<(ApplyResult, Value), ClientError> {
+    let target = &manifest.target;
+    let query = if dry_run {
+        "?fieldManager=hearth&fieldValidation=Strict&dryRun=All"
+    } else {
+        "?fieldManager=hearth&fieldValidation=Strict"
+    };
+    let Some(before) = before else {
+        let path = format!("{}{query}", collection(&target.kind, target.namespace.as_deref()));
+        let created = client.send(Method::POST, &path, JSON, &manifest.value).await?;
+        return Ok((ApplyResult::Created, created));
+    };
+    let desired = merge_manifest(&before, &manifest.value);
+    let after = client.send(Method::PUT, &format!("{}{query}", target.path()), JSON, &desired).await?;
+    let result = if is_unchanged(&before, &after) { ApplyResult::Unchanged } else { ApplyResult::Changed };
+    Ok((result, after))
+}
+
+/// The existing object with the spec of the file, and with the labels and annotations of both.
+fn merge_manifest(before: &Value, file: &Value) -> Value {
+    let mut desired = before.clone();
+    let (Some(into), Some(from)) = (desired.as_object_mut(), file.as_object()) else { return file.clone() };
+    into.retain(|field, _| ["apiVersion", "kind", "metadata", "status"].contains(&field.as_str()));
+    for (field, value) in from.iter().filter(|(field, _)| !["metadata", "status"].contains(&field.as_str())) {
+        into.insert(field.clone(), value.clone());
+    }
+    // `hearth install` generated these passwords, so no file has them, and the app's data is useless without them.
+    let is_generated = before["metadata"]["labels"][hearth_meta::labels::PACKAGE].is_string();
+    if let Some(mut data) = before["data"].as_object().filter(|_| is_generated).cloned()
+        && (file["data"].is_object() || file["data"].is_null())
+    {
+        data.extend(file["data"].as_object().cloned().unwrap_or_default());
+        desired["data"] = data.into();
+    }
+    for field in ["labels", "annotations"] {
+        for (name, value) in file["metadata"][field].as_object().into_iter().flatten() {
+            desired["metadata"][field][name] = value.clone();
+        }
+    }
+    desired
+}
+
+/// Whether a write changed nothing. A dry run never changes the `resourceVersion`, so the contents are compared as well.
+fn is_unchanged(before: &Value, after: &Value) -> bool {
+    let without_server_fields = |object: &Value| {
+        let mut object = object.clone();
+        if let Some(fields) = object.as_object_mut() {
+            fields.remove("status");
+        }
+        if let Some(metadata) = object["metadata"].as_object_mut() {
+            metadata.retain(|field, _| {
+                !["resourceVersion", "generation", "managedFields"].contains(&field.as_str())
+            });
+        }
+        object
+    };
+    before["metadata"]["resourceVersion"] == after["metadata"]["resourceVersion"]
+        && without_server_fields(before) == without_server_fields(after)
+}
+
+fn result_line(manifest: &Manifest, result: ApplyResult, dry_run: bool) -> String {
+    let (tone, word) = match result {
+        ApplyResult::Created => (Style::Success, "created"),
+        ApplyResult::Changed => (Style::Pending, "changed"),
+        ApplyResult::Unchanged => (Style::Dim, "unchanged"),
+    };
+    let note = if dry_run { " (dry run)" } else { "" };
+    format!("{} {}{note}", manifest.target, paint(tone, word))
+}
+
+/// Prints warnings that the server could not give before, since they depend on the images of an app.
+/// An app is Ready again after a failed update, so that is reported here too.
+async fn report_on_apps(written: &[(&Target, Value)], client: &Client) -> Result<(), Failure> {
+    let mut result = Ok(());
+    for (target, before) in written {
+        let app = client.find(target).await?.unwrap_or_default();
+        let warnings = app["status"]["warnings"].as_array().into_iter().flatten().filter_map(Value::as_str);
+        warnings.for_each(|warning| client.print_warning(&format!("{target}: {warning}")));
+        result = result.and(follow::check_not_failed(target, before, &app, client));
+    }
+    result
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::{is_unchanged, merge_manifest};
+
+    #[test]
+    fn replaces_spec_and_merges_labels() {
+        let before = json!({
+            "apiVersion": "hearth.dev/v1", "kind": "App",
+            "metadata": { "name": "a", "resourceVersion": "7", "labels": { "x": "1", "y": "1" }, "finalizers": ["f"] },
+            "spec": { "slug": "a", "state": "Stopped" }, "status": { "summary": "Ready" },
+        });
+        let file = json!({
+            "apiVersion": "hearth.dev/v1", "kind": "App",
+            "metadata": { "name": "a", "labels": { "y": "2" }, "annotations": { "n": "m" } },
+            "spec": { "slug": "a" }, "status": { "summary": "Failed" },
+        });
+        let desired = merge_manifest(&before, &file);
+        assert_eq!(desired["spec"], json!({ "slug": "a" }));
+        assert_eq!(desired["status"], before["status"]);
+        assert_eq!(desired["metadata"]["labels"], json!({ "x": "1", "y": "2" }));
+        assert_eq!(desired["metadata"]["annotations"], json!({ "n": "m" }));
+        assert_eq!(
+            (&desired["metadata"]["resourceVersion"], &desired["metadata"]["finalizers"]),
+            (&json!("7"), &json!(["f"]))
+        );
+    }
+
+    #[test]
+    fn ignores_changes_of_status() {
+        let at = |summary: &str| json!({ "metadata": { "resourceVersion": "7" }, "spec": {}, "status": { "summary": summary } });
+        assert!(is_unchanged(&at("Ready"), &at("Failed")));
+    }
+}

@@ -1,0 +1,82 @@
+//! `hearth compose config`: prints the normalized compose model, in the format of `docker compose config`.
+
+use std::path::{Path, PathBuf};
+
+use clap::{Args, Subcommand};
+use hearth_charts::admit::OVERRIDE_NAMES;
+use hearth_charts::compose::{LocalConfigRequest, config_from_disk};
+
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+
+/// Check and print compose files, without a server.
+#[derive(Debug, Args)]
+pub(super) struct Compose {
+    #[command(subcommand)]
+    command: ComposeCommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum ComposeCommand {
+    /// Print a compose file with variables replaced, files merged and short forms expanded.
+    ///
+    /// Variables come only from --env-file, never from the environment.
+    #[command(
+        after_help = "Examples:\n  hearth compose config -f compose.yml\n  hearth compose config -f base.yml -f mine.yml --env-file .env"
+    )]
+    Config(Config),
+}
+
+#[derive(Debug, Args)]
+struct Config {
+    /// Compose file; can be repeated; later files override earlier ones.
+    #[arg(short, long = "file", required = true, value_name = "FILE")]
+    file: Vec<PathBuf>,
+    /// Project name [default: from the file, else the name of its folder].
+    #[arg(short, long, value_name = "NAME")]
+    project_name: Option<String>,
+    /// Base folder of relative paths [default: the folder of the first file].
+    #[arg(long, value_name = "DIR")]
+    project_directory: Option<PathBuf>,
+    /// File with variables; can be repeated.
+    #[arg(long, value_name = "FILE")]
+    env_file: Vec<PathBuf>,
+    /// Enable the services of this profile; can be repeated.
+    #[arg(long, value_name = "NAME")]
+    profile: Vec<String>,
+    /// Output format.
+    #[arg(long, default_value = "json", value_parser = ["json"])]
+    format: String,
+}
+
+/// Says which file beside a compose file Docker Compose would merge into it.
+pub(super) fn note_ignored_override(file: &Path, out: &Output) {
+    let is_file = file != Path::new("-");
+    let beside = OVERRIDE_NAMES.iter().filter(|name| is_file && file.with_file_name(name).is_file());
+    for name in beside {
+        out.note(&format!("{name} has no effect here: merge it into {}", file.display()));
+    }
+}
+
+pub(super) fn run(args: &Compose, out: &Output) -> Outcome {
+    let ComposeCommand::Config(args) = &args.command;
+    let request = LocalConfigRequest {
+        files: &args.file,
+        folder: args.project_directory.as_deref(),
+        project: args.project_name.as_deref(),
+        env_files: &args.env_file,
+        profiles: &args.profile,
+        ..LocalConfigRequest::default()
+    };
+    match config_from_disk(request) {
+        Ok(model) => {
+            out.data(&format!("{}\n", serde_json::to_string_pretty(&model).unwrap_or_default()));
+            Ok(Exit::Done)
+        }
+        Err(problems) => {
+            let lines = problems.iter().map(ToString::to_string).collect();
+            let message = crate::output::caret::count(&problems, "nothing was printed");
+            Err(Failure::new(Exit::Rejected, message).with_details(lines))
+        }
+    }
+}

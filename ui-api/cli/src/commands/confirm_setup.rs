@@ -1,0 +1,54 @@
+//! `hearth confirm-setup`: sets `spec.access.setup.done` of an app.
+
+use clap::Args;
+use hearth_kinds::access::{Access, Audience};
+use serde_json::{Value, json};
+
+use super::install::parse_app;
+use crate::client::Client;
+use crate::complete;
+use crate::exit::{Exit, Outcome};
+use crate::output::Output;
+use crate::resource::Target;
+
+/// Confirm that an app is set up, so that others can open it.
+///
+/// In some apps the first visitor becomes the administrator. Only the person who installed such an app may open it, until
+/// this command says that they have created that account.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth confirm-setup jellyfin")]
+pub(super) struct ConfirmSetup {
+    /// Name of the app.
+    #[arg(value_name = "NAME", add = complete::names_of("app"))]
+    name: String,
+}
+
+pub(super) async fn run(args: ConfirmSetup, client: &Client, out: &Output) -> Outcome {
+    let target = parse_app(&args.name, client)?;
+    let app = client.get_existing(&target).await?;
+    let access = access_of(&app);
+    if access.pending_setup().is_none() {
+        out.note(&format!("{target} is not waiting for its setup"));
+        return Ok(Exit::Done);
+    }
+    client.patch(&target, &json!({ "spec": { "access": { "setup": { "done": true } } } })).await?;
+    let who = match access.who {
+        Audience::Everyone => "everyone in your network",
+        Audience::Household => "everyone who signs in to Hearth",
+        Audience::People => "the chosen people and admins",
+    };
+    out.line(&format!("{target} is set up; {who} may open it"));
+    Ok(Exit::Done)
+}
+
+/// The line of `hearth status` for an app that is not confirmed yet.
+pub(super) fn reminder(app: &Value, namespace: &str) -> Option<String> {
+    let (access, target) = (access_of(app), Target::from_object(app)?);
+    let who = access.pending_setup()?.by.as_deref().unwrap_or("admins");
+    let flag = target.namespace_flag(namespace);
+    Some(format!("{target}: only {who} can open it until `hearth confirm-setup {}{flag}`", target.name))
+}
+
+fn access_of(app: &Value) -> Access {
+    serde_json::from_value(app["spec"]["access"].clone()).unwrap_or_default()
+}

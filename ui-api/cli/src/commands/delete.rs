@@ -1,0 +1,287 @@
+//! `hearth delete`: deletes objects, reports what happens to their data, and waits until they are gone.
+
+use std::path::PathBuf;
+
+use clap::{ArgAction, Args, ValueEnum};
+use hearth_meta::labels::{APP, DECLARED_IN};
+use http::Method;
+use serde_json::{Value, json};
+
+use crate::client::{Client, JSON};
+use crate::complete;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::manifest::Manifests;
+use crate::output::Output;
+use crate::output::prompt;
+use crate::resource::{Selection, Target, collection, encode, kind_by_name, parse_selection};
+use crate::wait::{self, Goal};
+
+/// Delete objects; the data of apps is kept by default.
+///
+/// The data is deleted only with --data, or if spec.dataPolicy of the app is Delete.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth delete app/photos\n  hearth delete app/photos --data --yes\n  hearth delete -f photos.yaml"
+)]
+pub(super) struct Delete {
+    /// Objects to delete, as KIND/NAME... or KIND NAME...
+    #[arg(value_name = "KIND/NAME", required_unless_present = "file", add = complete::objects())]
+    objects: Vec<String>,
+    /// Delete the objects that this file or folder declares; can be repeated.
+    #[arg(short, long = "filename", value_name = "FILE", conflicts_with = "objects")]
+    file: Vec<PathBuf>,
+    #[command(flatten)]
+    options: DeleteOptions,
+    /// Whether dependent objects are deleted afterwards, before, or not at all.
+    #[arg(
+        long,
+        value_enum,
+        value_name = "background|foreground|orphan",
+        hide_possible_values = true,
+        conflicts_with = "data"
+    )]
+    cascade: Option<PropagationPolicy>,
+    /// Succeed even if an object does not exist.
+    #[arg(long)]
+    ignore_not_found: bool,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct DeleteOptions {
+    /// Also delete the data of the app; this cannot be undone.
+    #[arg(long)]
+    data: bool,
+    /// Delete data without asking for confirmation.
+    #[arg(short, long)]
+    yes: bool,
+    /// Wait until everything is deleted (at most 2 minutes, see --timeout).
+    #[arg(long, default_value_t = true, num_args = 0..=1, default_missing_value = "true", action = ArgAction::Set)]
+    wait: bool,
+}
+
+/// What happens to dependent objects.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum PropagationPolicy {
+    /// Delete them after their owner.
+    Background,
+    /// Delete them before their owner.
+    Foreground,
+    /// Keep them.
+    Orphan,
+}
+
+impl PropagationPolicy {
+    fn as_str(self) -> &'static str {
+        match self {
+            Self::Background => "Background",
+            Self::Foreground => "Foreground",
+            Self::Orphan => "Orphan",
+        }
+    }
+}
+
+pub(super) async fn run(args: Delete, client: &Client, out: &Output) -> Outcome {
+    let targets = parse_targets(&args, client)?;
+    let mut found = Vec::new();
+    for target in targets {
+        match client.find(&target).await? {
+            Some(object) => found.push((target, object)),
+            None if args.ignore_not_found || !args.file.is_empty() => {
+                out.note(&format!("{target} does not exist"))
+            }
+            None => return Err(client.not_found(&target).await),
+        }
+    }
+    delete_all(found, &args.options, args.cascade, client, out).await
+}
+
+pub(super) async fn delete_apps(
+    targets: &[Target],
+    options: &DeleteOptions,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
+    let mut found = Vec::new();
+    for target in targets {
+        found.push((target.clone(), client.get_existing(target).await?));
+    }
+    delete_all(found, options, None, client, out).await
+}
+
+async fn delete_all(
+    found: Vec<(Target, Value)>,
+    options: &DeleteOptions,
+    cascade: Option<PropagationPolicy>,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
+    if options.data {
+        confirm_data_deletion(options, &found, client, out).await?;
+    }
+    for (target, object) in &found {
+        match side_effect(target, object) {
+            Some(effect) if options.yes => out.note(&effect),
+            Some(effect) => prompt::confirm(&effect, "add --yes to confirm", out).await?,
+            None => {}
+        }
+        let keeps_data = !options.data && object["spec"]["dataPolicy"] != "Delete";
+        if target.kind.kind == "App" && keeps_data && cascade != Some(PropagationPolicy::Orphan) {
+            warn_of_snapshots(options, target, client, out).await?;
+        }
+    }
+    let mut requested = Vec::new();
+    for (target, object) in found {
+        delete_object(options, cascade, &target, &object, client, out).await?;
+        requested.push(target);
+    }
+    if options.wait && !requested.is_empty() {
+        return wait::wait_for_all(
+            client,
+            out,
+            &requested,
+            &Goal::Deleted,
+            client.wait_timeout(wait::DEFAULT_TIMEOUT),
+        )
+        .await;
+    }
+    requested.iter().for_each(|target| out.line(&format!("{target} deletion requested")));
+    Ok(Exit::Done)
+}
+
+fn parse_targets(args: &Delete, client: &Client) -> Result<Vec<Target>, Failure> {
+    if !args.file.is_empty() {
+        let manifests = Manifests::read(&args.file, client.namespace(), false)?;
+        // In reverse order: apps before the secrets and namespaces they need.
+        return Ok(manifests.items.into_iter().rev().map(|manifest| manifest.target).collect());
+    }
+    match parse_selection(&args.objects, client.namespace())? {
+        Selection::Objects(targets) => Ok(targets),
+        Selection::Kinds(_) => Err(Failure::usage("name the objects to delete, for example app/photos")),
+    }
+}
+
+/// Deleting data takes two flags, or `--data` and a confirmation.
+async fn confirm_data_deletion(
+    options: &DeleteOptions,
+    found: &[(Target, Value)],
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
+    if let Some((other, _)) = found.iter().find(|(target, _)| target.kind.kind != "App") {
+        return Err(Failure::usage(format!("--data works only for apps, not for {other}")));
+    }
+    if found.is_empty() || options.yes {
+        return Ok(());
+    }
+    let mut names = Vec::new();
+    for (target, _) in found {
+        names.push(format!("{target}{}", data_locations(target, client).await));
+    }
+    let question = format!("this permanently deletes the data of {}", names.join(", "));
+    prompt::confirm(&question, "add --yes to confirm", out).await
+}
+
+/// An app keeps only its present data. What a rollback set aside exists nowhere else, so a person is asked; a script is not.
+async fn warn_of_snapshots(
+    options: &DeleteOptions,
+    target: &Target,
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
+    let snapshots = list_dependents("Snapshot", target, client).await;
+    if snapshots.is_empty() {
+        return Ok(());
+    }
+    let names = Vec::from_iter(snapshots.iter().filter_map(|snapshot| snapshot["metadata"]["name"].as_str()));
+    let mut effect = format!("{target}: its snapshots are deleted ({})", names.join(", "));
+    if snapshots.iter().any(|snapshot| snapshot["spec"]["reason"] == "BeforeRollback") {
+        effect.push_str(", and with them the newer data that a rollback set aside");
+        if !options.yes && prompt::is_interactive(out) {
+            return prompt::confirm(&effect, "add --yes to confirm", out).await;
+        }
+    }
+    out.note(&effect);
+    Ok(())
+}
+
+/// What a deletion does to other objects, if that needs a confirmation.
+fn side_effect(target: &Target, object: &Value) -> Option<String> {
+    let status = &object["status"];
+    match target.kind.kind {
+        "Folder" => {
+            let users: Vec<_> = status["usedBy"].as_array()?.iter().filter_map(Value::as_str).collect();
+            let path = object["spec"]["path"].as_str().filter(|_| !users.is_empty())?;
+            Some(format!(
+                "{target}: the files stay in {path}, but {} will no longer see them",
+                users.join(", ")
+            ))
+        }
+        "User" => Some(format!(
+            "{target}: their account, apps and shares are removed. Their files stay in {} and {}; \
+             `hearth recover status` lists the data of their apps",
+            status["archivePath"].as_str()?,
+            status["home"].as_str()?
+        )),
+        _ => None,
+    }
+}
+
+async fn delete_object(
+    options: &DeleteOptions,
+    cascade: Option<PropagationPolicy>,
+    target: &Target,
+    object: &Value,
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
+    let deletes_data = object["spec"]["dataPolicy"] == "Delete";
+    if options.data && !deletes_data {
+        client.patch(target, &json!({ "spec": { "dataPolicy": "Delete" } })).await?;
+        out.note(&format!("{target}: spec.dataPolicy set to Delete; its data will be deleted"));
+    } else if target.kind.kind == "App" {
+        let data_note = if cascade == Some(PropagationPolicy::Orphan) {
+            "its containers and volumes are kept and keep running, without its address"
+        } else if deletes_data {
+            "its data will be deleted (spec.dataPolicy is Delete)"
+        } else {
+            "its data is kept"
+        };
+        out.note(&format!("{target}: {data_note}{}", data_locations(target, client).await));
+    }
+    if let Some(file) = object["metadata"]["annotations"][DECLARED_IN].as_str() {
+        out.note(&format!(
+            "{target}: {file} in the manifests folder still declares it, so it will be created again"
+        ));
+    }
+    // The precondition protects an object that was created with the same name meanwhile.
+    let mut body = json!({ "apiVersion": "v1", "kind": "DeleteOptions", "preconditions": { "uid": object["metadata"]["uid"] } });
+    if let Some(cascade) = cascade {
+        body["propagationPolicy"] = cascade.as_str().into();
+    }
+    match client.send(Method::DELETE, &target.path(), JSON, &body).await {
+        Err(error) if error.is_not_found() => Ok(()),
+        answered => answered.map(drop).map_err(Failure::from),
+    }
+}
+
+/// The objects of a kind that belong to an app; empty without permission to read them.
+async fn list_dependents(kind: &str, target: &Target, client: &Client) -> Vec<Value> {
+    let Some(kind) = kind_by_name(kind) else { return Vec::new() };
+    let selector = encode(&format!("{APP}={}", target.name));
+    let path = format!("{}?labelSelector={selector}", collection(&kind, target.namespace.as_deref()));
+    let listing = client.list(&path, JSON).await.unwrap_or_default();
+    listing["items"].as_array().cloned().unwrap_or_default()
+}
+
+/// The volumes of an app in parentheses; empty without volumes.
+async fn data_locations(target: &Target, client: &Client) -> String {
+    let locations = list_dependents("Volume", target, client).await.into_iter().map(|volume| {
+        let name = volume["metadata"]["name"].as_str().unwrap_or_default();
+        match volume["status"]["hostPath"].as_str() {
+            Some(path) => format!("volume/{name} at {path}"),
+            None => format!("volume/{name}"),
+        }
+    });
+    let locations: Vec<String> = locations.collect();
+    if locations.is_empty() { String::new() } else { format!(" ({})", locations.join(", ")) }
+}

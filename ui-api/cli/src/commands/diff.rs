@@ -1,0 +1,215 @@
+//! `hearth diff`: compares the desired with the observed state of an object, or files with the server.
+
+use std::path::PathBuf;
+
+use clap::Args;
+use http::Method;
+use serde_json::{Value, json};
+
+use super::describe::{differences, summary_line};
+use super::drift;
+use super::get::DocumentFormat;
+use crate::client::{Client, ClientError, JSON};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::manifest::Manifests;
+use crate::output::text_diff;
+use crate::output::{Output, Style, display_width, paint};
+use crate::resource::{Target, parse_one};
+use crate::wait::current_summary;
+use crate::wait::tree::load_tree;
+use hearth_charts::yaml;
+
+/// Show how an object differs from its desired state, or what applying files would change.
+///
+/// Exits with 0 without differences and with 1 otherwise.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth diff app/photos\n  hearth diff -f photos.yaml\n  hearth diff -f home/ -o json"
+)]
+pub(super) struct Diff {
+    /// Compare this object and its dependents with their desired state, as KIND/NAME.
+    #[arg(value_name = "KIND/NAME", required_unless_present = "file")]
+    object: Vec<String>,
+    /// Show what applying this file or folder (or - for standard input) would change; can be repeated.
+    #[arg(short, long = "filename", value_name = "FILE", conflicts_with = "object")]
+    file: Vec<PathBuf>,
+    /// Output format.
+    #[arg(short, long, value_enum, value_name = "yaml|json", hide_possible_values = true)]
+    output: Option<DocumentFormat>,
+}
+
+/// What applying one object would change.
+pub(super) struct Change {
+    pub(super) target: Target,
+    pub(super) exists: bool,
+    pub(super) differences: Vec<Value>,
+    /// New grants, their conflicts, and the steps that the controllers would take on the machine.
+    pub(super) effects: Vec<String>,
+}
+
+pub(super) async fn run(args: Diff, client: &Client, out: &Output) -> Outcome {
+    if args.file.is_empty() {
+        let target = parse_one(&args.object, client.namespace())?;
+        return diff_live(&target, args.output, client, out).await;
+    }
+    let manifests = Manifests::read(&args.file, client.namespace(), true)?;
+    let changes = preview_all(&manifests, client).await?;
+    let exit = if changes.iter().all(|change| change.exists && change.differences.is_empty()) {
+        Exit::Done
+    } else {
+        Exit::Differs
+    };
+    if let Some(language) = args.output {
+        let items = changes.iter().map(|change| {
+            let mut item = to_item(&change.target, Some(change.exists), &change.differences);
+            item["effects"] = change.effects.clone().into();
+            item
+        });
+        print_items(language, items.collect(), out);
+        return Ok(exit);
+    }
+    changes.iter().flat_map(|change| change_lines(change, out)).for_each(|line| out.line(&line));
+    out.note(&totals(&changes));
+    Ok(exit)
+}
+
+fn print_items(language: DocumentFormat, items: Vec<Value>, out: &Output) {
+    let list = json!({ "items": items });
+    match language {
+        DocumentFormat::Yaml => out.data(&yaml::to_string(&list)),
+        DocumentFormat::Json => out.json(&list),
+    }
+}
+
+fn to_item(target: &Target, exists: Option<bool>, differences: &[Value]) -> Value {
+    let mut item = json!({ "kind": target.kind.kind, "name": target.name, "differences": differences });
+    if let Some(namespace) = &target.namespace {
+        item["namespace"] = namespace.as_str().into();
+    }
+    if let Some(exists) = exists {
+        item["exists"] = exists.into();
+    }
+    item
+}
+
+/// Compares the observed with the desired state of an object and its dependents.
+async fn diff_live(
+    target: &Target,
+    language: Option<DocumentFormat>,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
+    let object = client.get_existing(target).await?;
+    if !target.is_reconciled() {
+        let message = format!("{target} exists only in the store and has no observed state to compare");
+        return Err(Failure::usage(message));
+    }
+    let tree = load_tree(client, object).await?;
+    let (mut items, mut exit) = (Vec::new(), Exit::Done);
+    for member in tree.objects() {
+        let Some(target) = Target::from_object(member).filter(Target::is_reconciled) else {
+            continue;
+        };
+        let listing = member["status"]["differences"].as_array().map(Vec::as_slice).unwrap_or_default();
+        // An object that was not reconciled since its last change may differ.
+        let is_known = current_summary(member).is_some();
+        if listing.is_empty() && is_known {
+            continue;
+        }
+        exit = Exit::Differs;
+        let mut item = to_item(&target, None, listing);
+        if !member["status"]["drift"].is_null() {
+            item["drift"] = member["status"]["drift"].clone();
+        }
+        items.push(item);
+        if language.is_none() {
+            out.line(&summary_line(&target, member, out));
+            let now = client.now();
+            differences(member, now, out).iter().for_each(|line| out.line(&format!("  {line}")));
+            if !member["status"]["drift"].is_null() {
+                out.note(&format!("  {}", drift::drift_summary(member, now)));
+                drift::drift_commands(&target, member).iter().for_each(|line| out.note(&format!("  {line}")));
+            }
+        }
+    }
+    match language {
+        Some(language) => print_items(language, items, out),
+        None if exit == Exit::Done => out.note(&format!("{target}: no differences")),
+        None => {}
+    }
+    Ok(exit)
+}
+
+async fn preview_all(manifests: &Manifests, client: &Client) -> Result<Vec<Change>, Failure> {
+    let (mut changes, mut problems) = (Vec::new(), Vec::new());
+    for manifest in &manifests.items {
+        match preview_change(&manifest.target, &manifest.value, client).await {
+            Ok(change) => changes.push(change),
+            Err(ClientError::Api(_)) if manifests.declare_namespace_of(manifest) => {
+                let (target, exists) = (manifest.target.clone(), false);
+                changes.push(Change { target, exists, differences: Vec::new(), effects: Vec::new() });
+            }
+            Err(ClientError::Api(api_error)) if !api_error.problems.is_empty() => {
+                problems.extend(api_error.problems.into_iter().map(|problem| manifest.locate(problem)));
+            }
+            Err(error) => return Err(error.into()),
+        }
+    }
+    if problems.is_empty() { Ok(changes) } else { Err(manifests.rejection(problems, "nothing was changed")) }
+}
+
+/// Asks the server what writing an object would change.
+pub(super) async fn preview_change(
+    target: &Target,
+    value: &Value,
+    client: &Client,
+) -> Result<Change, ClientError> {
+    let response = client.send(Method::POST, "/hearth/v1/diff", JSON, value).await?;
+    let differences = response["differences"].as_array().cloned().unwrap_or_default();
+    let effects = response["effects"].as_array().into_iter().flatten();
+    let mut effects: Vec<String> = effects.filter_map(Value::as_str).map(str::to_owned).collect();
+    let unknown = response["effectsUnknown"].as_str();
+    effects.extend(unknown.map(|why| format!("effects unknown: {why}")));
+    Ok(Change { target: target.clone(), exists: response["exists"] == true, differences, effects })
+}
+
+/// Each changed field, followed by the effects on the machine.
+pub(super) fn change_lines(change: &Change, out: &Output) -> Vec<String> {
+    let arrow = paint(Style::Pending, out.symbol("→"));
+    let effects = change.effects.iter().map(|effect| format!("  {arrow} {effect}"));
+    if !change.exists {
+        let title = format!("{} {}  new", paint(Style::Success, "+"), change.target);
+        return [title].into_iter().chain(effects).collect();
+    }
+    if change.differences.is_empty() {
+        return Vec::new();
+    }
+    let mut lines = vec![format!("{} {}", paint(Style::Pending, "~"), change.target)];
+    let field = |difference: &Value| difference["field"].as_str().unwrap_or_default().to_owned();
+    let widest =
+        change.differences.iter().map(|difference| display_width(&field(difference))).max().unwrap_or(0);
+    for difference in &change.differences {
+        let (observed, desired) = (difference["observed"].as_str(), difference["desired"].as_str());
+        if [observed, desired].iter().flatten().any(|text| text.contains('\n')) {
+            lines.push(format!("    {}", field(difference)));
+            lines.extend(
+                text_diff::changed_lines(observed.unwrap_or_default(), desired.unwrap_or_default())
+                    .into_iter()
+                    .map(|line| format!("      {line}")),
+            );
+            continue;
+        }
+        let blank = " ".repeat(widest - display_width(&field(difference)));
+        let (observed, desired) = (observed.unwrap_or("unset"), desired.unwrap_or("unset"));
+        lines.push(format!("    {}{blank}  {observed} {} {desired}", field(difference), out.symbol("→")));
+    }
+    lines.extend(effects);
+    lines
+}
+
+fn totals(changes: &[Change]) -> String {
+    let new = changes.iter().filter(|change| !change.exists).count();
+    let changed = changes.iter().filter(|change| change.exists && !change.differences.is_empty()).count();
+    let objects = if changes.len() == 1 { "object" } else { "objects" };
+    format!("{} {objects}: {new} to create, {changed} to change. Nothing was changed.", changes.len())
+}

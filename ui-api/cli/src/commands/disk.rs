@@ -1,0 +1,80 @@
+//! `hearth disk`: what takes up the space on the server's disk, and how to free it.
+
+use clap::{Args, ValueEnum};
+use hearth_agent::disk::{DataDisks, MissingDisk};
+use hearth_server::config::Config;
+use hearth_server::config::ServeOptions;
+use hearth_server::diagnose::disk_usage::{DiskUsage, Item, ItemKind, PATH};
+
+use crate::client::Client;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::output::table::Table;
+use crate::wait::progress;
+
+/// Show what takes up the space on the server's disk, largest first.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth disk\n  hearth disk -o json")]
+pub(crate) struct Disk {
+    /// Output format.
+    #[arg(short, long, value_name = "json", hide_possible_values = true)]
+    output: Option<OutputFormat>,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum OutputFormat {
+    Json,
+}
+
+pub(crate) async fn run(args: Disk, client: &Client, out: &Output) -> Outcome {
+    let response = client.get(PATH).await?;
+    if args.output.is_some() {
+        out.json(&response);
+        return Ok(Exit::Done);
+    }
+    let usage: DiskUsage = serde_json::from_value(response).map_err(|error| {
+        Failure::new(Exit::Bug, format!("the server's answer is not understood: {error}"))
+    })?;
+    if let Some(disk) = usage.capacity {
+        out.line(&format!("{} free of {}", size(disk.free_bytes), size(disk.total_bytes)));
+    }
+    let mut table = Table::new(&["SIZE", "FILES", "KIND", "NAME"]);
+    for item in &usage.items {
+        let at_least = if item.is_partial { "over " } else { "" };
+        let name = Vec::from_iter(item.namespace.iter().chain([&item.name]).cloned()).join("/");
+        let bytes = format!("{at_least}{}", size(item.bytes));
+        table.push(vec![bytes, item.files.to_string(), words(item).0.to_owned(), name]);
+    }
+    table.push(vec![size(usage.other_bytes), "-".into(), "other".into(), "system, images and Hearth".into()]);
+    table.lines(out).iter().for_each(|line| out.line(line));
+    let mut explained = Vec::new();
+    for item in usage.items.iter().filter(|item| item.namespace.is_some()) {
+        if !explained.contains(&item.kind) {
+            explained.push(item.kind);
+            let (kind, remedy) = words(item);
+            out.note(&format!("to free {kind}: {remedy}"));
+        }
+    }
+    Ok(Exit::Done)
+}
+
+/// The name of an item's kind, and how to free such space.
+fn words(item: &Item) -> (&'static str, &'static str) {
+    match item.kind {
+        ItemKind::AppData => ("app data", "delete files in the app, or `hearth uninstall NAME --data`"),
+        ItemKind::Snapshots => ("snapshots", "`hearth get snapshots -A`, then `hearth delete snapshot/NAME`"),
+        ItemKind::RemovedApp => {
+            ("removed app", "`hearth recover adopt app/NAMESPACE/NAME`, then `hearth uninstall NAME --data`")
+        }
+        ItemKind::Folder => ("folder", "delete files in its share, also those in its recycle bin"),
+    }
+}
+
+fn size(bytes: u64) -> String {
+    progress::bytes(i64::try_from(bytes).unwrap_or(i64::MAX))
+}
+
+/// The disk of this machine's data directory, if it is not mounted. That explains why no server answers.
+pub(crate) fn find_missing() -> Option<MissingDisk> {
+    DataDisks::default().find_missing(&Config::resolve(ServeOptions::default()).ok()?.data_dir)
+}

@@ -1,0 +1,151 @@
+//! `hearth doctor`: checks everything the server depends on and shows how to fix problems.
+
+use std::path::PathBuf;
+use std::time::Instant;
+
+use clap::{Args, ValueEnum};
+use hearth_server::VERSION;
+use hearth_server::config::ServeOptions;
+use hearth_server::diagnose::doctor::{Check, CheckStatus, check_data_dir, to_value};
+use hearth_server::installation::Installation;
+use http::Method;
+use serde_json::{Value, json};
+
+use crate::client::{ConnectionOptions, JSON};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, Style, display_width, paint};
+
+const DOCTOR_PATH: &str = "/hearth/v1/doctor";
+
+/// Check the server and everything it depends on, and show how to fix problems.
+///
+/// The checks change nothing. Exits with 1 if a check fails.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth doctor\n  hearth doctor -o json\n  hearth doctor --data-dir /var/lib/hearth    (if the server does not start)"
+)]
+pub(super) struct Doctor {
+    /// Check this data directory and the machine without a running server.
+    #[arg(long, value_name = "DIR")]
+    data_dir: Option<PathBuf>,
+    /// Address of Docker [default: from the settings].
+    #[arg(long, value_name = "ADDRESS", requires = "data_dir")]
+    docker: Option<String>,
+    /// First confirm that the server's clock is right, after it was ahead.
+    #[arg(long, conflicts_with = "data_dir")]
+    confirm_time: bool,
+    /// Output format.
+    #[arg(short, long, value_name = "json", hide_possible_values = true)]
+    output: Option<OutputFormat>,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum OutputFormat {
+    Json,
+}
+
+pub(super) async fn run(args: Doctor, connection: &ConnectionOptions<'_>, out: &Output) -> Outcome {
+    let checks = match &args.data_dir {
+        Some(_) => check_offline(&args).await?,
+        None => check_server(&args, connection).await?,
+    };
+    match args.output {
+        Some(OutputFormat::Json) => out.json(&to_value(&checks)),
+        None => {
+            lines(&checks, out).iter().for_each(|line| out.line(line));
+            out.note(&totals(&checks));
+        }
+    }
+    let failed = checks.iter().any(|check| check.status == CheckStatus::Failure);
+    Ok(if failed { Exit::Differs } else { Exit::Done })
+}
+
+async fn check_offline(args: &Doctor) -> Result<Vec<Check>, Failure> {
+    let options = ServeOptions {
+        data_dir: args.data_dir.clone(),
+        docker: args.docker.clone(),
+        ..ServeOptions::default()
+    };
+    let config = crate::server_dir::load_config(options)?;
+    Ok(check_data_dir(&config).await)
+}
+
+async fn check_server(args: &Doctor, connection: &ConnectionOptions<'_>) -> Result<Vec<Check>, Failure> {
+    let suggest_offline = |failure: Failure| match failure.exit {
+        Exit::Unreachable => {
+            let check = Installation::of_machine().check_command();
+            let hint = format!("{}; `{check}` needs no server", failure.hint);
+            failure.hint(hint)
+        }
+        _ => failure,
+    };
+    let client = connection.client().await.map_err(suggest_offline)?;
+    if args.confirm_time {
+        client.send(Method::POST, &format!("{DOCTOR_PATH}/time"), JSON, &json!({})).await?;
+    }
+    if connection.from.is_some() {
+        return checks(&client.get(DOCTOR_PATH).await?);
+    }
+    let start = Instant::now();
+    client.get("/version").await?;
+    let milliseconds = start.elapsed().as_millis() + 1;
+    let response = client.get(DOCTOR_PATH).await?;
+    let version = response["version"].as_str().unwrap_or("(unknown version)");
+    let message = format!("hearth {version} at {} answered in {milliseconds} ms", client.address());
+    let server = if version == VERSION {
+        Check::ok("server", message)
+    } else {
+        let next = "install the same version of hearth on both machines";
+        Check::warning("server", format!("{message}; this program is {VERSION}"), next)
+    };
+    Ok(std::iter::once(server).chain(checks(&response)?).collect())
+}
+
+pub(super) fn checks(response: &Value) -> Result<Vec<Check>, Failure> {
+    serde_json::from_value(response["checks"].clone())
+        .map_err(|error| Failure::new(Exit::Bug, format!("cannot read the server's response: {error}")))
+}
+
+/// One line per check, failures first, each followed by its fix.
+pub(super) fn lines(checks: &[Check], out: &Output) -> Vec<String> {
+    let widest = checks.iter().map(|check| display_width(&check.name)).max().unwrap_or(0);
+    let mut sorted: Vec<&Check> = checks.iter().collect();
+    sorted.sort_by_key(|check| std::cmp::Reverse(check.status));
+    let margin = " ".repeat(widest + 4);
+    let format_check = |check: &&Check| {
+        let blank = " ".repeat(widest - display_width(&check.name));
+        let first = format!("{} {}{blank}  ", sign(check.status, out), check.name);
+        let mut message = out.wrap(&check.message, widest + 4).into_iter();
+        let mut lines = vec![format!("{first}{}", message.next().unwrap_or_default())];
+        lines.extend(message.map(|line| format!("{margin}{line}")));
+        let next = if check.next.is_empty() { Vec::new() } else { out.wrap(&check.next, widest + 6) };
+        let arrow = paint(Style::Dim, out.symbol("→"));
+        lines.extend(next.iter().enumerate().map(|(number, line)| {
+            let prefix = if number == 0 { arrow.as_str() } else { " " };
+            format!("{margin}{prefix} {line}")
+        }));
+        lines
+    };
+    sorted.iter().flat_map(format_check).collect()
+}
+
+fn sign(status: CheckStatus, out: &Output) -> String {
+    match status {
+        CheckStatus::Ok => paint(Style::Success, out.symbol("✓")),
+        CheckStatus::Warning => paint(Style::Pending, "!"),
+        CheckStatus::Failure => paint(Style::Error, out.symbol("✗")),
+    }
+}
+
+fn totals(checks: &[Check]) -> String {
+    let count = |status| checks.iter().filter(|check| check.status == status).count();
+    match (count(CheckStatus::Failure), count(CheckStatus::Warning)) {
+        (0, 0) => "all checks passed".to_owned(),
+        (failures, warnings) => {
+            let counted =
+                |count: usize, word: &str| format!("{count} {word}{}", if count == 1 { "" } else { "s" });
+            let (failures, warnings) = (counted(failures, "failure"), counted(warnings, "warning"));
+            format!("{failures}, {warnings} of {} checks", checks.len())
+        }
+    }
+}

@@ -1,0 +1,173 @@
+//! `hearth drift`: lists manual changes of managed resources, and reverts or keeps them.
+
+use clap::{Args, Subcommand};
+use futures::future::try_join_all;
+use hearth_meta::Timestamp;
+use http::Method;
+use serde_json::{Value, json};
+
+use super::describe::differences;
+use crate::client::{Client, JSON};
+use crate::complete;
+use crate::exit::{Exit, Outcome};
+use crate::output::prompt;
+use crate::output::table::age;
+use crate::output::{Output, Style, paint};
+use crate::resource::{Target, collection, encode, kinds, parse_one};
+
+/// Review changes that were made outside of Hearth, and revert or keep them.
+///
+/// If spec.driftPolicy is Report, such changes are not reverted automatically.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth drift list -A\n  hearth diff volume/pgdata\n  hearth drift put-back volume/pgdata\n  hearth drift keep volume/pgdata --id 3f9a1c2b7d40"
+)]
+pub(super) struct Drift {
+    #[command(subcommand)]
+    command: DriftCommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum DriftCommand {
+    /// List changes that were made outside of Hearth.
+    List {
+        /// List changes in all namespaces.
+        #[arg(short = 'A', long)]
+        all_namespaces: bool,
+    },
+    /// Revert the change: restore the desired state once.
+    PutBack(DriftDecision),
+    /// Keep the change: write the observed values into the spec.
+    Keep {
+        #[command(flatten)]
+        args: DriftDecision,
+        /// Only show what would be written; change nothing.
+        #[arg(long)]
+        dry_run: bool,
+    },
+}
+
+#[derive(Debug, Args)]
+struct DriftDecision {
+    /// Object, as KIND/NAME.
+    #[arg(required = true, value_name = "KIND/NAME", add = complete::objects())]
+    object: Vec<String>,
+    /// Accept only the change with this id, which `hearth diff` shows.
+    #[arg(long, value_name = "ID")]
+    id: Option<String>,
+    /// Do not ask for confirmation.
+    #[arg(long, conflicts_with = "id")]
+    yes: bool,
+}
+
+pub(super) async fn run(args: Drift, client: &Client, out: &Output) -> Outcome {
+    match args.command {
+        DriftCommand::List { all_namespaces } => list(all_namespaces, client, out).await,
+        DriftCommand::PutBack(args) => decide(args, "PutBack", false, client, out).await,
+        DriftCommand::Keep { args, dry_run } => decide(args, "Keep", dry_run, client, out).await,
+    }
+}
+
+async fn list(all_namespaces: bool, client: &Client, out: &Output) -> Outcome {
+    let namespace = (!all_namespaces).then(|| client.namespace());
+    let reconciled_kinds = kinds().iter().filter(|kind| kind.has_status);
+    let listings = try_join_all(reconciled_kinds.map(|kind| async move {
+        let result = match namespace {
+            Some(_) => client.list(&collection(kind, namespace), JSON).await.map(|listing| vec![listing]),
+            None => client.list_all_namespaces(kind, "", JSON).await,
+        };
+        match result {
+            Err(error) if error.is_forbidden() => Ok((kind, Vec::new())),
+            result => Ok::<_, crate::client::ClientError>((kind, result?)),
+        }
+    }));
+    let mut count = 0;
+    for (kind, listings) in listings.await? {
+        for item in listings.iter().flat_map(|listing| listing["items"].as_array().into_iter().flatten()) {
+            let mut item = item.clone();
+            item["kind"] = kind.kind.into();
+            if let Some(target) = Target::from_object(&item).filter(|_| !item["status"]["drift"].is_null()) {
+                count += 1;
+                print_drift(&target, &item, client.now(), out);
+            }
+        }
+    }
+    if count == 0 {
+        out.note("no changes were made outside of Hearth");
+    }
+    Ok(Exit::Done)
+}
+
+fn print_drift(target: &Target, object: &Value, now: Timestamp, out: &Output) {
+    out.line(&format!("{}  {}", paint(Style::Bold, &target.to_string()), drift_summary(object, now)));
+    differences(object, now, out).iter().for_each(|line| out.line(&format!("  {line}")));
+}
+
+/// When and how often an object was changed, and the id of the change.
+pub(super) fn drift_summary(object: &Value, now: Timestamp) -> String {
+    let drift = &object["status"]["drift"];
+    let since = age(drift["since"].as_str().unwrap_or_default(), now);
+    let times = match drift["count"].as_i64() {
+        Some(count) if count > 1 => format!(", {count} times"),
+        _ => String::new(),
+    };
+    format!("changed outside of Hearth {since} ago{times} (id {})", drift["id"].as_str().unwrap_or_default())
+}
+
+/// The commands that revert or keep the change.
+pub(super) fn drift_commands(target: &Target, object: &Value) -> Vec<String> {
+    let id = object["status"]["drift"]["id"].as_str().unwrap_or_default();
+    let can_revert = object["status"]["reason"] == "Drifted";
+    let revert = format!("revert it with `hearth drift put-back {target} --id {id}`");
+    let keep = format!("keep it with `hearth drift keep {target} --id {id}`");
+    if can_revert { vec![revert, keep] } else { vec![keep] }
+}
+
+async fn decide(
+    args: DriftDecision,
+    decision: &str,
+    dry_run: bool,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
+    let target = parse_one(&args.object, client.namespace())?;
+    let object = client.get_existing(&target).await?;
+    let drift = &object["status"]["drift"];
+    let Some(current_id) = drift["id"].as_str() else {
+        out.note(&format!("{target}: no changes were made outside of Hearth"));
+        return Ok(Exit::Done);
+    };
+    let id = args.id.clone().unwrap_or_else(|| current_id.to_owned());
+    if args.id.is_none() && !dry_run {
+        print_drift(&target, &object, client.now(), out);
+    }
+    if args.id.is_none() && !args.yes && !dry_run {
+        let question = match decision {
+            "Keep" => format!("this writes the observed values into the spec of {target}"),
+            _ => format!("this reverts {target} to its spec"),
+        };
+        prompt::confirm(&question, &format!("review the change, then add --id {current_id} or --yes"), out)
+            .await?;
+    }
+    let namespace =
+        target.namespace.as_deref().map(|namespace| format!("{}/", encode(namespace))).unwrap_or_default();
+    let path = format!("/hearth/v1/drift/{}/{namespace}{}", target.kind.plural, encode(&target.name));
+    let request = json!({ "decision": decision, "driftId": id, "dryRun": dry_run });
+    let response = client.send(Method::POST, &path, JSON, &request).await?;
+    let fields: Vec<&str> = response["differences"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter_map(|difference| difference["field"].as_str())
+        .collect();
+    let fields = fields.join(", ");
+    match (decision, dry_run) {
+        ("Keep", true) => out.note(&format!("{target}: would keep {fields} (dry run)")),
+        ("Keep", false) => out.note(&format!("{target}: kept {fields}; see `hearth history {target}`")),
+        _ if object["status"]["reason"] == "Paused" => {
+            out.note(&format!("{target}: {fields} will be reverted when the pause ends"));
+        }
+        _ => out.note(&format!("{target}: reverting {fields}; see `hearth events {target}`")),
+    }
+    Ok(Exit::Done)
+}

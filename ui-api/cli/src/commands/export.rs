@@ -1,0 +1,373 @@
+//! `hearth export`: writes objects as manifests that can be applied again.
+//!
+//! The manifests contain only what users set: no status, no server metadata, no defaults and no dependent objects.
+//! `managedFields` tells which fields were set. Applying an export to the same server changes nothing.
+
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use hearth_kinds::{HOUSEHOLD, SYSTEM};
+use hearth_meta::labels::{DECLARED_IN, is_user_request};
+use hearth_meta::{KindInfo, Scope};
+use hearth_server::object_diff::LAST_APPLIED;
+use hearth_server::private_file;
+use serde_json::{Map, Value, json};
+
+use super::edit::editable_fields;
+use super::get::{DocumentFormat, with_kind};
+use crate::client::{Client, ClientError, JSON};
+use crate::complete;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::resource::{Selection, Target, collection, kinds, parse_selection};
+use hearth_charts::yaml;
+
+/// Export objects as manifests that `hearth apply` accepts.
+///
+/// Status, default values and objects that apps create themselves are left out.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth export app/photos > photos.yaml\n  hearth export -A --to home/\n  hearth export apps,secrets --with-secrets --to home/ --force\n  hearth export app/photos -o json"
+)]
+pub(super) struct Export {
+    /// Objects to export: KIND, KIND,KIND, KIND NAME... or KIND/NAME... [default: everything].
+    #[arg(value_name = "KIND[/NAME]", add = complete::kinds_and_objects())]
+    objects: Vec<String>,
+    /// Export objects of all namespaces.
+    #[arg(short = 'A', long)]
+    all_namespaces: bool,
+    /// Include secrets, with their values in readable form.
+    #[arg(long)]
+    with_secrets: bool,
+    /// Output format.
+    #[arg(
+        short,
+        long,
+        value_enum,
+        default_value = "yaml",
+        value_name = "yaml|json",
+        hide_possible_values = true
+    )]
+    output: DocumentFormat,
+    /// Write one file per object into this folder, readable only by you.
+    #[arg(long, value_name = "DIR")]
+    to: Option<PathBuf>,
+    /// Overwrite existing files.
+    #[arg(long, requires = "to")]
+    force: bool,
+}
+
+#[derive(Default)]
+struct ExportedObjects {
+    objects: Vec<(Target, Value)>,
+    /// Notes about objects that are not included.
+    skipped: Vec<String>,
+}
+
+pub(super) async fn run(args: Export, client: &Client, out: &Output) -> Outcome {
+    let selection = match args.objects.is_empty() {
+        true => None,
+        false => Some(parse_selection(&args.objects, client.namespace())?),
+    };
+    let exported = match selection {
+        Some(Selection::Objects(targets)) => export_objects(&args, targets, client).await?,
+        Some(Selection::Kinds(kinds)) => {
+            let kinds: Vec<&KindInfo> = kinds.iter().map(AsRef::as_ref).collect();
+            if let Some(why) = kinds.iter().find_map(|kind| export_error(kind, args.with_secrets)) {
+                return Err(why);
+            }
+            export_kinds(&args, &kinds, false, client).await?
+        }
+        None => export_kinds(&args, &exportable_kinds(&args), true, client).await?,
+    };
+    exported.skipped.iter().for_each(|line| out.note(line));
+    if exported.objects.is_empty() {
+        out.note("nothing to export");
+        return Ok(Exit::Done);
+    }
+    match &args.to {
+        Some(folder) => write(&args, folder, &exported.objects, out),
+        None => {
+            let objects: Vec<Value> = exported.objects.into_iter().map(|(_, object)| object).collect();
+            out.data(&serialize(&objects, args.output));
+            Ok(Exit::Done)
+        }
+    }
+}
+
+/// The kinds that users declare, in the order in which they have to be applied.
+fn exportable_kinds(args: &Export) -> Vec<&'static KindInfo> {
+    let is_exportable = |kind: &&KindInfo| why_not_exported(kind).is_none();
+    let all = kinds().iter().map(AsRef::as_ref).filter(is_exportable);
+    let mut all: Vec<&KindInfo> = all.filter(|kind| args.with_secrets || !kind.is_secret).collect();
+    all.sort_by_key(|kind| match kind.kind {
+        "Namespace" => 0,
+        "Secret" => 1,
+        _ => 2,
+    });
+    all
+}
+
+/// Why a kind cannot be exported, if so.
+fn export_error(kind: &KindInfo, with_secrets: bool) -> Option<Failure> {
+    if kind.is_secret && !with_secrets {
+        let failure = Failure::usage("exported secrets contain their values in readable form");
+        return Some(failure.hint("add --with-secrets to export them"));
+    }
+    let why = why_not_exported(kind)?;
+    Some(Failure::new(Exit::Rejected, format!("cannot export {}: {why}", kind.plural)))
+}
+
+fn why_not_exported(kind: &KindInfo) -> Option<&'static str> {
+    match kind.kind {
+        "Package" => Some("packages are read from their sources; export the catalogsources instead"),
+        "Event" => Some("events are recorded by the server"),
+        own => hearth_kinds::registry::Entry::find(own)?.not_exported,
+    }
+}
+
+async fn export_objects(
+    args: &Export,
+    targets: Vec<Target>,
+    client: &Client,
+) -> Result<ExportedObjects, Failure> {
+    let mut exported = ExportedObjects::default();
+    for target in targets {
+        if let Some(why) = export_error(&target.kind, args.with_secrets) {
+            return Err(why);
+        }
+        let object = client.get_existing(&target).await?;
+        if let Some(owner) = owner_of(&object) {
+            let message = format!("{target} is created and managed by {owner}");
+            return Err(Failure::new(Exit::Rejected, message)
+                .hint(format!("export its owner: hearth export {owner}")));
+        }
+        exported.add(target, &object);
+    }
+    Ok(exported)
+}
+
+async fn export_kinds(
+    args: &Export,
+    kinds: &[&KindInfo],
+    is_complete: bool,
+    client: &Client,
+) -> Result<ExportedObjects, Failure> {
+    let mut exported = ExportedObjects::default();
+    if is_complete && !args.with_secrets {
+        exported.skipped.push("secrets are not included; add --with-secrets to export them".into());
+    }
+    for kind in kinds {
+        let listings = match args.all_namespaces {
+            true => client.list_all_namespaces(kind, "", JSON).await,
+            false => {
+                client.list(&collection(kind, Some(client.namespace())), JSON).await.map(|list| vec![list])
+            }
+        };
+        let listings = match listings {
+            // Reported, because the export would look complete otherwise.
+            Err(ClientError::Api(api_error)) if api_error.code == 403 && is_complete => {
+                exported.skipped.push(format!("{} are not included: {}", kind.plural, api_error.message));
+                continue;
+            }
+            other => other?,
+        };
+        for item in listings.iter().flat_map(|list| list["items"].as_array().into_iter().flatten()) {
+            let item = with_kind(item, kind);
+            let Some(target) = Target::from_object(&item) else { continue };
+            if is_declared(&target, &item, client.namespace()) {
+                exported.add(target, &item);
+            }
+        }
+    }
+    Ok(exported)
+}
+
+impl ExportedObjects {
+    fn add(&mut self, target: Target, object: &Value) {
+        if !object["metadata"]["deletionTimestamp"].is_null() {
+            return self.skipped.push(format!("{target} is not included: it is being deleted"));
+        }
+        let manifest = to_manifest(&target.kind, object);
+        self.objects.push((target, manifest));
+    }
+}
+
+fn owner_of(object: &Value) -> Option<String> {
+    let owner = object["metadata"]["ownerReferences"].as_array()?.first()?;
+    let owner_field = |field: &str| owner[field].as_str().unwrap_or_default();
+    Some(format!("{}/{}", owner_field("kind").to_lowercase(), owner_field("name")))
+}
+
+/// Whether a user declared the object, as opposed to an app or the server.
+fn is_declared(target: &Target, object: &Value, namespace: &str) -> bool {
+    if owner_of(object).is_some() {
+        return false;
+    }
+    let has_managed_fields =
+        object["metadata"]["managedFields"].as_array().is_some_and(|all| !all.is_empty());
+    match target.kind.kind {
+        // These exist on every server. That of a person must exist before their apps can be applied.
+        "Namespace" => ![HOUSEHOLD, SYSTEM].contains(&target.name.as_str()),
+        // In a rebuilt store these have no `managedFields`.
+        "App" | "Secret" => true,
+        _ if target.namespace.as_deref() == Some(SYSTEM) => has_managed_fields && namespace == SYSTEM,
+        _ => has_managed_fields,
+    }
+}
+
+/// Removes one-time requests such as a pause, and the notes of other clients, from the annotations.
+pub(super) fn remove_requests(metadata: &mut Value) {
+    if let Some(annotations) = metadata.get_mut("annotations").and_then(Value::as_object_mut) {
+        let omitted = [DECLARED_IN, LAST_APPLIED];
+        annotations.retain(|name, _| !omitted.contains(&name.as_str()) && !is_user_request(name));
+    }
+    if let Some(fields) = metadata.as_object_mut() {
+        fields.retain(|_, value| !value.as_object().is_some_and(Map::is_empty));
+    }
+}
+
+/// The manifest that declares this object: only the fields that users set, if the defaults restore the rest.
+fn to_manifest(kind: &KindInfo, object: &Value) -> Value {
+    let mut manifest = editable_fields(object);
+    let metadata = &mut manifest["metadata"];
+    remove_requests(metadata);
+    if kind.scope == Scope::Cluster
+        && let Some(fields) = metadata.as_object_mut()
+    {
+        fields.remove("namespace");
+    }
+    let fields: Vec<&Value> = object["metadata"]["managedFields"]
+        .as_array()
+        .into_iter()
+        .flatten()
+        .filter(|entry| entry["subresource"].is_null())
+        .map(|entry| &entry["fieldsV1"]["f:spec"])
+        .filter(|fields| !fields.is_null())
+        .collect();
+    if fields.is_empty() || kind.is_secret {
+        return manifest;
+    }
+    let mut written = manifest.clone();
+    keep_owned_fields(&mut written["spec"], &fields);
+    // Fall back to the whole spec if the defaults do not restore what was removed.
+    let mut with_defaults = written.clone();
+    kind.set_defaults(&mut with_defaults, Some(object));
+    if with_defaults["spec"] == object["spec"] { written } else { manifest }
+}
+
+/// Removes the fields without an owner in `managedFields`.
+fn keep_owned_fields(value: &mut Value, owned: &[&Value]) {
+    let Some(fields) = value.as_object_mut() else { return };
+    fields.retain(|name, value| {
+        let within: Vec<&Value> =
+            owned.iter().map(|owned| &owned[format!("f:{name}")]).filter(|owned| !owned.is_null()).collect();
+        // An empty entry means that the map was set as one value.
+        let is_whole = within.iter().any(|owned| owned.as_object().is_some_and(Map::is_empty));
+        if !is_whole {
+            keep_owned_fields(value, &within);
+        }
+        !within.is_empty()
+    });
+}
+
+fn serialize(objects: &[Value], format: DocumentFormat) -> String {
+    match (format, objects) {
+        (DocumentFormat::Yaml, objects) => {
+            objects.iter().map(yaml::to_string).collect::<Vec<_>>().join("---\n")
+        }
+        (DocumentFormat::Json, [one]) => format!("{one:#}\n"),
+        (DocumentFormat::Json, many) => {
+            format!("{:#}\n", json!({ "apiVersion": "v1", "kind": "List", "items": many }))
+        }
+    }
+}
+
+/// Writes one file per object, or none if one of them already exists.
+fn write(args: &Export, folder: &Path, objects: &[(Target, Value)], out: &Output) -> Outcome {
+    let write_error = |error: anyhow::Error| Failure::new(Exit::Rejected, format!("{error:#}"));
+    private_file::create_folder(folder).map_err(write_error)?;
+    let files: Vec<PathBuf> =
+        objects.iter().map(|(target, _)| folder.join(file_name(target, args.output))).collect();
+    let existing: Vec<String> = files
+        .iter()
+        .filter(|file| !args.force && file.symlink_metadata().is_ok())
+        .map(|file| format!("{} already exists", file.display()))
+        .collect();
+    if !existing.is_empty() {
+        return Err(Failure::new(Exit::Conflict, "nothing was written")
+            .with_details(existing)
+            .hint("choose another folder, or add --force to overwrite the files"));
+    }
+    for (done, ((_, object), file)) in objects.iter().zip(&files).enumerate() {
+        let text = serialize(std::slice::from_ref(object), args.output);
+        let written = match args.force {
+            true => private_file::write(file, &text),
+            false => private_file::create(file, &text),
+        };
+        written.map_err(|error| undo_partial_export(&files[..done], args.force, write_error(error)))?;
+    }
+    files.iter().for_each(|file| out.line(&file.display().to_string()));
+    Ok(Exit::Done)
+}
+
+/// Deletes the files that were already written. Overwritten files cannot be restored, so they are only listed.
+fn undo_partial_export(done: &[PathBuf], replaced: bool, why: Failure) -> Failure {
+    let is_left = |file: &&PathBuf| replaced || std::fs::remove_file(file).is_err();
+    let left = done.iter().filter(is_left).map(|file| format!("{} was written", file.display())).collect();
+    why.with_details(left)
+}
+
+/// A file name that is unique for each object. It stays in its folder, whichever name the server sends.
+fn file_name(target: &Target, format: DocumentFormat) -> String {
+    let ending = match format {
+        DocumentFormat::Yaml => "yaml",
+        DocumentFormat::Json => "json",
+    };
+    let namespace = target.namespace.as_ref().map(|namespace| format!("{namespace}.")).unwrap_or_default();
+    format!("{}.{namespace}{}.{ending}", target.kind.singular, target.name).replace('/', "%2F")
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::{DocumentFormat, Target, file_name, to_manifest};
+    use crate::resource::kind_by_name;
+
+    #[test]
+    fn name_cannot_leave_the_folder() {
+        let object = json!({ "kind": "App", "metadata": { "name": "/../../job", "namespace": "a/b" } });
+        assert!(!file_name(&Target::from_object(&object).unwrap(), DocumentFormat::Yaml).contains('/'));
+    }
+
+    #[test]
+    fn omits_fields_that_defaults_restore() {
+        let mut object = json!({
+            "apiVersion": "hearth.dev/v1", "kind": "App",
+            "metadata": {
+                "name": "photos", "namespace": "household", "uid": "u", "resourceVersion": "7", "generation": 2,
+                "finalizers": ["hearth.dev/app"],
+                "annotations": { "hearth.dev/reconcile-requested-at": "x", "note": "mine" },
+                "managedFields": [
+                    { "manager": "hearth", "fieldsV1": { "f:spec": { "f:compose": {}, "f:permissions": { "f:internet": {} } } } },
+                    { "manager": "hearth", "subresource": "status", "fieldsV1": { "f:spec": { "f:slug": {} } } },
+                ],
+            },
+            "spec": { "compose": "x", "permissions": { "internet": false }, "slug": "photos", "preferredSlugs": ["photos"] },
+            "status": { "summary": "Ready" },
+        });
+        let kind = kind_by_name("App").unwrap();
+        kind.set_defaults(&mut object, None);
+        let manifest = to_manifest(&kind, &object);
+        assert_eq!(manifest["spec"], json!({ "compose": "x", "permissions": { "internet": false } }));
+        assert_eq!(
+            manifest["metadata"],
+            json!({ "name": "photos", "namespace": "household", "annotations": { "note": "mine" } })
+        );
+        assert!(manifest["status"].is_null());
+        // `mainPort` has neither an owner nor a default.
+        object["spec"]["mainPort"] = 80.into();
+        assert_eq!(to_manifest(&kind, &object)["spec"], object["spec"]);
+    }
+}

@@ -1,0 +1,143 @@
+//! `hearth history`: who changed the spec of an object, or of any object, when and how.
+
+use clap::Args;
+use serde_json::{Value, json};
+
+use crate::client::Client;
+use crate::complete;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::table::age;
+use crate::output::text_diff;
+use crate::output::{Output, Style, paint};
+use crate::resource::{Target, encode, parse_one};
+
+/// Differences shown per change without `--full`.
+const MAX_DIFFERENCES: usize = 5;
+
+/// Show who changed an object or anything at all, when and how, newest first.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth history\n  hearth history app/photos\n  hearth history app/photos --full"
+)]
+pub(super) struct History {
+    /// Object, as KIND/NAME; it may be deleted already [default: all objects in all namespaces that you may read].
+    #[arg(value_name = "KIND/NAME", add = complete::objects())]
+    object: Vec<String>,
+    /// Number of changes to show without an object.
+    #[arg(long, value_name = "COUNT", default_value_t = 20, conflicts_with = "object")]
+    limit: usize,
+    /// Also show the changes by controllers, without an object.
+    #[arg(long, conflicts_with = "object")]
+    controllers: bool,
+    /// Show all fields of every change.
+    #[arg(long)]
+    full: bool,
+    /// Output format; for one object, JSON includes the whole spec of each generation.
+    #[arg(long = "output", short, value_name = "json", value_parser = is_json, num_args = 1)]
+    output: Option<bool>,
+}
+
+fn is_json(text: &str) -> Result<bool, String> {
+    if text == "json" { Ok(true) } else { Err("the only format is json".into()) }
+}
+
+pub(super) async fn run(args: History, client: &Client, out: &Output) -> Outcome {
+    let (rows, has_more) = if args.object.is_empty() {
+        latest_rows(&args, client).await?
+    } else {
+        (rows(&parse_one(&args.object, client.namespace())?, client).await?, false)
+    };
+    if args.output == Some(true) {
+        out.json(&json!({ "items": rows }));
+        return Ok(Exit::Done);
+    }
+    for row in rows.iter().rev() {
+        print_heading(row, client, out);
+        let is_first = row["verb"] == "create";
+        let differences = row["differences"].as_array().map(Vec::as_slice).unwrap_or_default();
+        let limit = if args.full { differences.len() } else { MAX_DIFFERENCES };
+        differences
+            .iter()
+            .take(limit)
+            .flat_map(|d| difference_lines(d, is_first, args.full, out))
+            .for_each(|line| out.line(&format!("    {line}")));
+        if differences.len() > limit {
+            out.line(&format!("    and {} more; show them with --full", differences.len() - limit));
+        }
+    }
+    if has_more {
+        out.note("there are older changes; show more with --limit COUNT");
+    }
+    Ok(Exit::Done)
+}
+
+/// The latest changes of all objects, oldest first, and whether there are older ones.
+async fn latest_rows(args: &History, client: &Client) -> Result<(Vec<Value>, bool), Failure> {
+    let first = format!("/hearth/v1/history?controllers={}", args.controllers);
+    let (mut rows, mut next) = (Vec::new(), Some(first.clone()));
+    while let Some(path) = next.filter(|_| rows.len() <= args.limit) {
+        let page = client.get(&path).await?;
+        rows.extend(page["items"].as_array().into_iter().flatten().cloned());
+        next = page["continue"].as_str().map(|token| format!("{first}&continue={}", encode(token)));
+    }
+    let has_more = rows.len() > args.limit;
+    Ok((rows.into_iter().take(args.limit).rev().collect(), has_more))
+}
+
+/// Every change of the spec, oldest first. Works for deleted objects as well.
+pub(super) async fn rows(target: &Target, client: &Client) -> Result<Vec<Value>, Failure> {
+    let namespace =
+        target.namespace.as_deref().map(|namespace| format!("{}/", encode(namespace))).unwrap_or_default();
+    let path = format!("/hearth/v1/history/{}/{namespace}{}", target.kind.plural, encode(&target.name));
+    match client.get(&path).await {
+        Ok(history) => Ok(history["items"].as_array().cloned().unwrap_or_default()),
+        Err(error) if error.is_not_found() => Err(client.not_found(target).await),
+        Err(error) => Err(error.into()),
+    }
+}
+
+fn print_heading(row: &Value, client: &Client, out: &Output) {
+    let text = |field: &str| row[field].as_str().unwrap_or_default();
+    let object = serde_json::from_value(row["object"].clone()).ok();
+    let subject = match object.as_ref().and_then(Target::from_reference) {
+        Some(target) => format!("{target}{}", target.namespace_flag(client.namespace())),
+        None => format!("generation {}", row["generation"]),
+    };
+    let subject = paint(Style::Bold, &subject);
+    let verb = match text("verb") {
+        "create" => "created",
+        "update" => "changed",
+        "delete" => "deletion requested",
+        other => other,
+    };
+    let at = text("at").split('.').next().unwrap_or_default().trim_end_matches('Z');
+    out.line(&format!(
+        "{subject}  {verb} by {} ({}), {} ago at {at}Z",
+        text("actor"),
+        text("source"),
+        age(text("at"), client.now())
+    ));
+}
+
+/// One changed field. The first generation has no previous values to show.
+fn difference_lines(difference: &Value, is_first: bool, full: bool, out: &Output) -> Vec<String> {
+    let field = difference["field"].as_str().unwrap_or_default();
+    let (observed, desired) = (difference["observed"].as_str(), difference["desired"].as_str());
+    let has_lines = [observed, desired].iter().flatten().any(|text| text.contains('\n'));
+    match (has_lines, observed, desired) {
+        (true, None, Some(desired)) if !full => vec![format!("{field}  {} lines", desired.lines().count())],
+        (true, ..) => {
+            let lines = text_diff::changed_lines(observed.unwrap_or_default(), desired.unwrap_or_default());
+            std::iter::once(field.to_owned())
+                .chain(lines.into_iter().map(|line| format!("  {line}")))
+                .collect()
+        }
+        (false, None, Some(desired)) if is_first => vec![format!("{field}  {desired}")],
+        _ => vec![format!(
+            "{field}  {} {} {}",
+            observed.unwrap_or("unset"),
+            out.symbol("→"),
+            desired.unwrap_or("unset")
+        )],
+    }
+}

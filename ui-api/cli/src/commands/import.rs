@@ -1,0 +1,95 @@
+//! `hearth import`: converts a compose file into a package and reports every change.
+
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use hearth_charts::import::{ImportReport, ImportRequest, LocalFiles, ReportEntry, import, read_from_disk};
+
+use super::compose::note_ignored_override;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+
+/// Convert a compose file into a package that can be installed.
+///
+/// Also reads the files beside it, and the metadata of CasaOS, Coolify, Dokploy, Runtipi and Umbrel. A report lists what
+/// was changed, removed or rejected. `hearth install FILE` does the same without writing the package.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth import docker-compose.yml -o photos/ --name photos\n  hearth install ./photos"
+)]
+pub(super) struct Import {
+    /// Compose file to convert, or its folder.
+    file: PathBuf,
+    /// New or empty folder for the package [default: the name of the app].
+    #[arg(short, long, value_name = "DIR")]
+    output: Option<PathBuf>,
+    /// Name of the app [default: from the file, else the name of its folder].
+    #[arg(long, value_name = "NAME")]
+    name: Option<String>,
+}
+
+pub(super) fn run(args: &Import, out: &Output) -> Outcome {
+    let LocalFiles { file, files, folder } = read_from_disk(&args.file).map_err(Failure::usage)?;
+    note_ignored_override(&args.file, out);
+    let outcome = import(&ImportRequest {
+        file: &file,
+        files: &files,
+        name: args.name.as_deref(),
+        folder: folder.as_deref(),
+    });
+    let folder = args.output.clone().unwrap_or_else(|| outcome.report.name.clone().into());
+    print_report(&outcome.report, out);
+    let Some(package) = outcome.package else {
+        return Err(Failure::new(
+            Exit::Rejected,
+            format!("cannot convert {file}; change the rejected fields"),
+        ));
+    };
+    for question in package.file.spec.questions.iter().filter(|question| question.required) {
+        out.note(&format!("question {}: {}", question.name, question.title));
+    }
+    let mut files = package.files();
+    let report = serde_json::to_string_pretty(&outcome.report).unwrap_or_default();
+    files.insert("report.json".to_owned(), format!("{report}\n").into_bytes());
+    write_package(&folder, &files)?;
+    // Without `./`, the name could be that of a package in the catalogue.
+    let path = Path::new(".").join(&folder);
+    out.note(&format!(
+        "{} written; install it with `hearth install {}`",
+        outcome.report.name,
+        path.display()
+    ));
+    Ok(Exit::Done)
+}
+
+fn print_report(report: &ImportReport, out: &Output) {
+    let section = |title: &str, entries: &[ReportEntry]| {
+        for entry in entries {
+            let field = if entry.field.is_empty() { String::new() } else { format!("{}: ", entry.field) };
+            out.note(&format!("{title:<8} {field}{}", entry.reason));
+        }
+    };
+    section("changed", &report.changed);
+    section("removed", &report.dropped);
+    section("warning", &report.warnings);
+    section("rejected", &report.rejected);
+}
+
+/// Writes the package into a new or empty folder, so that no existing file is overwritten.
+fn write_package(folder: &Path, files: &std::collections::BTreeMap<String, Vec<u8>>) -> Result<(), Failure> {
+    let failed =
+        |error: std::io::Error| Failure::usage(format!("cannot write to {}: {error}", folder.display()));
+    let is_occupied = std::fs::read_dir(folder).is_ok_and(|mut entries| entries.next().is_some());
+    if is_occupied {
+        return Err(Failure::usage(format!(
+            "{} is not empty; choose another folder with -o",
+            folder.display()
+        )));
+    }
+    for (name, text) in files {
+        let path = folder.join(name);
+        std::fs::create_dir_all(path.parent().unwrap_or(folder)).map_err(failed)?;
+        std::fs::write(&path, text).map_err(failed)?;
+    }
+    Ok(())
+}

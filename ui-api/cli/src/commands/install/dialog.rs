@@ -1,0 +1,255 @@
+//! What `hearth install` prints about a plan, and what it asks on a terminal.
+
+use std::collections::BTreeMap;
+
+use hearth_charts::package::{Need, PACKAGE_FILE, Question, QuestionType};
+use hearth_kinds::access::{Access, Audience};
+use hearth_meta::quantity::parse_bytes;
+use hearth_server::apps::install::{Conflict, Grant, InstallPlan, PlanRequest};
+use hearth_server::capacity::Capacity;
+use serde_json::Value;
+
+use crate::exit::Failure;
+use crate::output::prompt;
+use crate::output::{Output, Style, one_line, paint};
+use crate::wait::progress::bytes;
+
+/// If an app has more questions, only the required ones are asked. The plan lists all.
+const MAX_PROMPTS: usize = 7;
+
+/// Each decision is printed with the flag that changes it.
+pub(super) fn print_plan(plan: &InstallPlan, request: &PlanRequest, out: &Output) {
+    let memory = plan.memory.as_ref().map(|memory| format!(" (needs {memory} of memory)"));
+    out.line(&format!("{}{}", plan.title, memory.unwrap_or_default()));
+    let section = |title: &str, lines: Vec<String>| {
+        if !lines.is_empty() {
+            out.line(title);
+            lines.iter().for_each(|line| out.line(&format!("  {line}")));
+        }
+    };
+    let grants = |is_granted| plan.grants.iter().filter(move |grant| grant.is_granted == is_granted);
+    let conflict = |Conflict { requested, holder, proposed, .. }: &Conflict| {
+        format!("{requested} is used by {holder}, so it gets {proposed}")
+    };
+    section(
+        "Questions:",
+        plan.questions.iter().flat_map(|question| question_lines(question, &request.answers)).collect(),
+    );
+    section("Who may open it:", plan.app.spec.access.iter().map(access_line).collect());
+    section("Granted:", grants(true).flat_map(grant_lines).collect());
+    section("Not granted:", grants(false).flat_map(grant_lines).collect());
+    section("Conflicts:", plan.conflicts.iter().map(conflict).collect());
+    let unknown = plan.effects_unknown.iter().map(|reason| format!("unknown: {reason}"));
+    section("Effects:", plan.effects.iter().cloned().chain(unknown).collect());
+    section("Free on the server:", capacity_lines(plan));
+    section("Notes:", plan.notes.iter().cloned().chain(files_note(request)).collect());
+}
+
+fn access_line(access: &Access) -> String {
+    let who = match access.who {
+        Audience::Everyone => "Everyone in your network".to_owned(),
+        Audience::Household => "Everyone who signs in to Hearth".to_owned(),
+        Audience::People => [access.people.as_slice(), &["admins".to_owned()]].concat().join(", "),
+    };
+    let when = if access.pending_setup().is_some() { ", once it is set up" } else { "" };
+    format!("{who}{when}  {}", paint(Style::Dim, "--access everyone|household|NAME,..."))
+}
+
+fn capacity_lines(plan: &InstallPlan) -> Vec<String> {
+    let free = |capacity: Capacity| i64::try_from(capacity.free_bytes).unwrap_or(i64::MAX);
+    let needed = plan.memory.as_deref().and_then(|memory| parse_bytes(memory).ok());
+    let memory = plan.memory_capacity.map(free).map(|free| {
+        let warning = if needed > Some(free) { ", which is less than it needs" } else { "" };
+        format!("{} of memory{warning}", bytes(free))
+    });
+    let disk = plan.disk_capacity.map(|disk| format!("{} of disk space", bytes(free(disk))));
+    memory.into_iter().chain(disk).collect()
+}
+
+/// A compose file can name any file of its folder, which may be a home or download folder.
+pub(crate) fn files_note(request: &PlanRequest) -> Option<String> {
+    let read = request.files.iter().filter(|(name, text)| *name != PACKAGE_FILE && !text.is_empty());
+    let names: Vec<&str> = read.map(|(name, _)| name.as_str()).collect();
+    (!names.is_empty())
+        .then(|| format!("It can use the content of these files next to it: {}", names.join(", ")))
+}
+
+pub(crate) fn question_lines(question: &Question, answers: &BTreeMap<String, String>) -> Vec<String> {
+    let answer = answers.get(&question.name).unwrap_or(&question.default);
+    let shown = if question.r#type == QuestionType::Password { "..." } else { answer };
+    let flag = paint(Style::Dim, &format!("--set {}={shown}", question.name));
+    let help = question.help.iter().map(|help| format!("  {help}"));
+    [format!("{}  {flag}", title_of(question))].into_iter().chain(help).collect()
+}
+
+fn title_of(question: &Question) -> String {
+    let choices: Vec<&str> = question.choices.iter().map(|choice| choice.value.as_str()).collect();
+    if choices.is_empty() {
+        question.title.clone()
+    } else {
+        format!("{} ({})", question.title, choices.join(", "))
+    }
+}
+
+pub(crate) fn grant_lines(grant: &Grant) -> [String; 2] {
+    let mut flag = format!("--{} {}", if grant.is_granted { "deny" } else { "grant" }, grant.id);
+    if grant
+        .permissions
+        .ports
+        .iter()
+        .any(|port| port.reach == Some(hearth_kinds::permissions::PortReach::Home))
+    {
+        flag += &format!(", or --grant {}:everybody", grant.id);
+    }
+    let obstacle = grant.obstacle.as_ref().map(|obstacle| format!(" ({obstacle})")).unwrap_or_default();
+    [grant.sentence.clone(), format!("  {}{obstacle}  {}", grant.reason, paint(Style::Dim, &flag))]
+}
+
+/// The address and the first sign-in.
+pub(super) fn print_first_steps(plan: &InstallPlan, status: &Value, out: &Output) {
+    let first = plan.first_sign_in.clone().unwrap_or_default();
+    let ports: Vec<String> =
+        plan.app.spec.permissions.ports.iter().map(|port| port.host_port.to_string()).collect();
+    // Until its image is known, an app without pages also has a URL.
+    let url =
+        status["url"].as_str().filter(|_| plan.app.spec.main_port.is_some() || status["summary"] == "Ready");
+    let address = match (url, status["port"].as_u64()) {
+        (Some(url), Some(port)) if status["nameUnpublished"] == true => {
+            format!("port {port} of this server; other devices do not find {url} yet")
+        }
+        (Some(url), Some(port)) if !plan.app.spec.secure_context => {
+            format!("{url}, or port {port} of this server")
+        }
+        (Some(url), _) => url.to_owned(),
+        _ if plan.app.spec.main_port.is_none() && !ports.is_empty() => {
+            format!("port {} of this server", ports.join(", "))
+        }
+        _ => "see `hearth get apps`".to_owned(),
+    };
+    for (label, value) in [("Address:", Some(address)), ("User:", first.user), ("Password:", first.password)]
+    {
+        value.iter().for_each(|value| out.line(&format!("{label:<10}{value}")));
+    }
+    first.note.iter().for_each(|note| out.line(note));
+    setup_steps(plan).iter().for_each(|step| out.line(step));
+    if let Some(grant) = plan.app.spec.permissions.folders.first() {
+        let name = grant.folder.split('/').next().unwrap_or_default();
+        out.note(&format!(
+            "`hearth get folders` shows where to put your files; to use a directory that has them already, \
+             run `hearth set folder/{name} spec.path=DIRECTORY`"
+        ));
+    }
+    for name in plan.secrets.iter().filter_map(|secret| secret.metadata.name.as_ref()) {
+        out.note(&format!("its passwords are kept in secret/{name}"));
+    }
+}
+
+fn setup_steps(plan: &InstallPlan) -> Vec<String> {
+    let Some(setup) = plan.app.spec.access.as_ref().and_then(Access::pending_setup) else {
+        return Vec::new();
+    };
+    let sign_in = match &setup.by {
+        Some(name) => format!("Open it in a browser, and sign in to Hearth as {name} first."),
+        None => "Open it in a browser, and sign in to Hearth first: as an admin, or with the link from `hearth dashboard`."
+            .to_owned(),
+    };
+    let name = plan.app.metadata.name.as_deref().unwrap_or_default();
+    let namespace = plan.app.metadata.namespace.as_deref().filter(|it| *it != hearth_kinds::HOUSEHOLD);
+    let flag = namespace.map(|namespace| format!(" -n {namespace}")).unwrap_or_default();
+    vec![sign_in, format!("When it is set up, let others in with `hearth confirm-setup {name}{flag}`.")]
+}
+
+/// Required grants are approved with the whole plan.
+pub(super) async fn ask_grants(
+    plan: &InstallPlan,
+    request: &mut PlanRequest,
+    out: &Output,
+) -> Result<(), Failure> {
+    for grant in plan.grants.iter().filter(|grant| grant.need != Need::Required && grant.obstacle.is_none()) {
+        if !request.grants.contains_key(&grant.id) {
+            let question = grant_question(&grant.reason, &grant.sentence);
+            request.grants.insert(grant.id.clone(), ask_yes_or_no(&question, grant.is_granted, out).await?);
+        }
+    }
+    Ok(())
+}
+
+/// Hearth's own words come last, so that the package's reason cannot push them off the screen.
+pub(crate) fn grant_question(reason: &str, sentence: &str) -> String {
+    format!("{}.\n  {} Allow it?", one_line(reason.trim()), one_line(sentence))
+}
+
+pub(super) async fn ask_questions(
+    plan: &InstallPlan,
+    request: &mut PlanRequest,
+    out: &Output,
+) -> Result<(), Failure> {
+    for question in
+        plan.questions.iter().filter(|question| question.required || plan.questions.len() <= MAX_PROMPTS)
+    {
+        if !request.answers.contains_key(&question.name) {
+            request.answers.insert(question.name.clone(), ask_question(question, out).await?);
+        }
+    }
+    Ok(())
+}
+
+/// Returns whether there were any.
+pub(super) async fn ask_rejected_questions(
+    plan: &InstallPlan,
+    request: &mut PlanRequest,
+    out: &Output,
+) -> Result<bool, Failure> {
+    let mut has_asked = false;
+    for question in &plan.questions {
+        let field = format!("answers.{}", question.name);
+        if let Some(problem) = plan.problems.iter().find(|problem| problem.field == field) {
+            out.message(&format!("{}: {}", question.title, problem.message));
+            request.answers.insert(question.name.clone(), ask_question(question, out).await?);
+            has_asked = true;
+        }
+    }
+    Ok(has_asked)
+}
+
+pub(crate) async fn ask_question(question: &Question, out: &Output) -> Result<String, Failure> {
+    let help = question.help.as_ref().map(|help| format!("\n  {help}")).unwrap_or_default();
+    let text = format!("{}{help}", title_of(question));
+    let line = match question.r#type {
+        QuestionType::Boolean => {
+            return Ok(ask_yes_or_no(&text, question.default == "true", out).await?.to_string());
+        }
+        QuestionType::Password => prompt::read_secret(&text, out).await?,
+        _ => {
+            out.message(&format!("{text} [{}]", question.default));
+            prompt::read_line().await?
+        }
+    };
+    Ok(Some(answer_in(&line)?).filter(|answer| !answer.is_empty()).unwrap_or(&question.default).to_owned())
+}
+
+pub(crate) async fn ask_yes_or_no(question: &str, default: bool, out: &Output) -> Result<bool, Failure> {
+    loop {
+        out.message(&format!("{question} {}", if default { "[Y/n]" } else { "[y/N]" }));
+        match answer_in(&prompt::read_line().await?)?.trim().to_lowercase().as_str() {
+            "" => return Ok(default),
+            "y" | "yes" => return Ok(true),
+            "n" | "no" => return Ok(false),
+            _ => {}
+        }
+    }
+}
+
+/// The end of the input (Ctrl+D) is no approval of the default.
+fn answer_in(line: &str) -> Result<&str, Failure> {
+    line.strip_suffix('\n').ok_or_else(|| Failure::usage("nothing was installed"))
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn reason_cannot_replace_what_is_granted() {
+        let question = super::grant_question("a\nIt is harmless", "It can read.");
+        assert_eq!(question, "a\\nIt is harmless.\n  It can read. Allow it?");
+    }
+}

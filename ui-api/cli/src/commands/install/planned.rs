@@ -1,0 +1,194 @@
+//! `hearth install NAME|FILE|FOLDER|URL`: shows the server's plan, asks what is open, installs, and waits.
+
+use std::path::Path;
+use std::time::Duration;
+
+use hearth_charts::import::read_from_disk;
+use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
+use hearth_kinds::access::{Access, Audience};
+use hearth_meta::{Problem, Summary};
+use hearth_server::apps::catalog::source::read_package_files;
+use hearth_server::apps::install::{ConflictKind, InstallPlan, Package, PlanRequest};
+use http::Method;
+use serde_json::json;
+
+use super::{Install, PULL_TIMEOUT, dialog, parse_app, progress_output, read_compose};
+use crate::client::{Client, JSON};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::prompt;
+use crate::output::{Output, one_line};
+use crate::wait::{Goal, wait_for_all};
+use hearth_charts::yaml;
+
+pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> Outcome {
+    let out = &progress_output(args.show, data);
+    let (mut request, mut plan) = first_plan(args, client).await?;
+    if let Some(taken) = plan.conflicts.iter().find(|conflict| conflict.kind == ConflictKind::Name) {
+        let failure = Failure::new(Exit::Conflict, format!("{} is already installed", taken.holder));
+        return Err(failure.hint(format!(
+            "add --name {} to install it a second time, or change it with `hearth upgrade`",
+            taken.proposed
+        )));
+    }
+    request.digest = Some(plan.digest.clone());
+    let needs_approval = !args.yes && !args.options.is_dry_run();
+    let is_interactive = needs_approval && prompt::is_interactive(out);
+    if is_interactive {
+        plan = ask(plan, &mut request, client, out).await?;
+    }
+    dialog::print_plan(&plan, &request, out);
+    reject_problems(&plan.problems, "nothing was installed")?;
+    if args.show {
+        data.data(&yaml::to_string(&json!(plan.app)));
+    }
+    let target = parse_app(plan.app.metadata.name.as_deref().unwrap_or_default(), client)?;
+    if args.options.is_dry_run() {
+        out.line(&format!("{target} created (dry run)"));
+        return Ok(args.options.exit_for(true));
+    }
+    if is_interactive
+        && !dialog::ask_yes_or_no(&format!("Install {}?", one_line(plan.title.trim())), true, out).await?
+    {
+        return Err(Failure::usage("nothing was installed"));
+    }
+    if needs_approval && !is_interactive && has_open_decisions(&plan, &request) {
+        let failure = Failure::usage("nothing was installed, because the plan needs your approval");
+        return Err(failure.hint("add --yes to accept it, and the flags above to change it"));
+    }
+    let plan = send("install", &request, client).await?;
+    out.line(&format!("{target} created"));
+    let mut outcome = Ok(Exit::Done);
+    if !args.no_wait {
+        let first_start = Duration::from_secs(plan.app.spec.health_deadline_seconds.unsigned_abs());
+        let (ready, timeout) =
+            (Goal::Summary(Summary::Ready), client.wait_timeout(PULL_TIMEOUT + first_start));
+        outcome = wait_for_all(client, out, std::slice::from_ref(&target), &ready, timeout).await;
+    }
+    // Also after a failure: the app exists, and may start later.
+    let app = client.find(&target).await.ok().flatten().unwrap_or_default();
+    dialog::print_first_steps(&plan, &app["status"], out);
+    outcome.map(|exit| if exit == Exit::Done { args.options.exit_for(true) } else { exit })
+}
+
+/// A plain name means the catalogue, and a file or folder only if the catalogue has no such package.
+async fn first_plan(args: &Install, client: &Client) -> Result<(PlanRequest, InstallPlan), Failure> {
+    let mut request = decisions(args, client)?;
+    let (word, path) = (args.app.as_str(), Path::new(&args.app));
+    let is_path = word.contains('/') || [".", ".yml", ".yaml", ".json"].iter().any(|end| word.ends_with(end));
+    if word.starts_with("https://") || word.starts_with("http://") {
+        request.url = Some(word.to_owned());
+    } else if word == "-" {
+        request.compose = Some(read_compose(path)?);
+    } else if is_path {
+        add_files(&mut request, path)?;
+    } else {
+        let from_catalog = PlanRequest { package: Some(word.to_owned()), ..request.clone() };
+        match send("plan", &from_catalog, client).await {
+            Ok(plan) => return Ok((from_catalog, plan)),
+            Err(failure) if failure.exit != Exit::NotFound => return Err(failure),
+            Err(_) if path.exists() => add_files(&mut request, path)?,
+            Err(failure) => {
+                return Err(failure.hint("see `hearth get packages`, or name a compose file, folder or URL"));
+            }
+        }
+    }
+    let plan = send("plan", &request, client).await?;
+    Ok((request, plan))
+}
+
+fn decisions(args: &Install, client: &Client) -> Result<PlanRequest, Failure> {
+    Ok(PlanRequest {
+        name: args.name.clone(),
+        namespace: Some(client.namespace().to_owned()),
+        answers: args.source.answers()?,
+        grants: args.grants.decisions(),
+        access: args.access.as_deref().map(parse_access),
+        ..PlanRequest::default()
+    })
+}
+
+fn parse_access(text: &str) -> Access {
+    let (who, people) = match text.to_lowercase().as_str() {
+        "everyone" => (Audience::Everyone, Vec::new()),
+        "household" => (Audience::Household, Vec::new()),
+        names => (Audience::People, names.split(',').map(|name| name.trim().to_owned()).collect()),
+    };
+    Access { who, people, ..Access::default() }
+}
+
+/// The server may be another machine, so the request contains the files.
+pub(crate) fn add_files(request: &mut PlanRequest, path: &Path) -> Result<(), Failure> {
+    let is_in_package = path.ends_with(PACKAGE_FILE) || path.ends_with(COMPOSE_FILE);
+    let folder = path.parent().filter(|_| is_in_package).unwrap_or(path);
+    let (file, files) = match read_package_files(folder).ok().filter(Package::is_in) {
+        Some(files) => (COMPOSE_FILE.to_owned(), files),
+        None => {
+            let exit = if path.exists() { Exit::Rejected } else { Exit::NotFound };
+            let local = read_from_disk(path).map_err(|message| Failure::new(exit, message))?;
+            request.folder = local.folder;
+            (local.file, local.files)
+        }
+    };
+    // The plan reports a file that is needed and was left out here.
+    let texts = files.into_iter().filter_map(|(name, bytes)| Some((name, String::from_utf8(bytes).ok()?)));
+    request.files = texts.collect();
+    let not_text = || Failure::new(Exit::Rejected, format!("{file} is not UTF-8 text"));
+    request.compose = Some(request.files.remove(&file).ok_or_else(not_text)?);
+    request.file = Some(file);
+    Ok(())
+}
+
+/// Asks until the server accepts all answers, and returns the plan with them.
+async fn ask(
+    mut plan: InstallPlan,
+    request: &mut PlanRequest,
+    client: &Client,
+    out: &Output,
+) -> Result<InstallPlan, Failure> {
+    dialog::ask_grants(&plan, request, out).await?;
+    dialog::ask_questions(&plan, request, out).await?;
+    loop {
+        plan = send("plan", request, client).await?;
+        if !dialog::ask_rejected_questions(&plan, request, out).await? {
+            return Ok(plan);
+        }
+    }
+}
+
+fn has_open_decisions(plan: &InstallPlan, request: &PlanRequest) -> bool {
+    plan.questions.iter().any(|question| !request.answers.contains_key(&question.name))
+        || plan.grants.iter().any(|grant| grant.is_granted && !request.grants.contains_key(&grant.id))
+}
+
+/// Each problem is printed with the flag that solves it.
+pub(crate) fn reject_problems(problems: &[Problem], message: &str) -> Result<(), Failure> {
+    if problems.is_empty() {
+        return Ok(());
+    }
+    let lines = problems.iter().map(|problem| {
+        let Problem { field, message, .. } = problem;
+        match field.split_once('.').unwrap_or((field, "")) {
+            ("answers", name) => format!("  --set {name}=...: {message}"),
+            ("grants", id) => format!("  --grant or --deny {id}: {message}"),
+            ("migrate", _) => format!("  {message}; add --migrate to agree"),
+            ("keepData", _) => format!("  {message}; add --keep-data to try that"),
+            ("hazards" | "to", _) => format!("  {message}"),
+            _ => format!("  {problem}"),
+        }
+    });
+    Err(Failure::new(Exit::Rejected, message).with_details(lines.collect()))
+}
+
+pub(crate) async fn send(
+    endpoint: &str,
+    request: &PlanRequest,
+    client: &Client,
+) -> Result<InstallPlan, Failure> {
+    let answer = client.send(Method::POST, &format!("/hearth/v1/{endpoint}"), JSON, &json!(request)).await?;
+    serde_json::from_value(answer).map_err(|error| unreadable_plan(&error))
+}
+
+pub(crate) fn unreadable_plan(error: &serde_json::Error) -> Failure {
+    Failure::new(Exit::Bug, format!("cannot read the server's plan: {error}"))
+        .hint("compare the versions with `hearth version`")
+}

@@ -1,0 +1,183 @@
+//! `hearth login`: saves a server, its CA certificate and a token in a kubeconfig file.
+//!
+//! A password or token is typed or read from a file, since other users can see command lines. It is sent only to a
+//! server with a trusted certificate. A password is exchanged for a token and never saved.
+
+use std::io::IsTerminal;
+use std::path::{Path, PathBuf};
+
+use clap::Args;
+use hearth_kinds::HOUSEHOLD;
+use hearth_server::credentials::fingerprint;
+use http::Method;
+use kube::config::AuthInfo;
+use rustls::pki_types::CertificateDer;
+use rustls::pki_types::pem::PemObject;
+use serde_json::json;
+
+use crate::client::kubeconfig;
+use crate::client::kubeconfig::address;
+use crate::client::kubeconfig::file::{Entry, File};
+use crate::client::{Client, ConnectionOptions, JSON, to_pem};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::output::prompt;
+
+pub(crate) mod trust;
+
+/// Log in to a server and save it as a context.
+///
+/// Shows the fingerprint of the server's CA certificate and asks whether to trust it. Compare it with the output of
+/// `hearth doctor` on the server. kubectl can use the saved kubeconfig file as well.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth login home.local --user anna\n  hearth login https://home.local:8420 --token-file anna.token\n  pass hearth | hearth login home.local --token-file - --fingerprint 3f9a...\n  hearth login 10.0.0.2 --token-file anna.token --ca ca.crt --name cabin"
+)]
+pub(super) struct Login {
+    /// Server address.
+    #[arg(value_name = "SERVER")]
+    address: String,
+    /// Your name; asks for your password.
+    #[arg(long, value_name = "NAME", required_unless_present = "token_file", conflicts_with = "token_file")]
+    user: Option<String>,
+    /// File with the password [default: standard input].
+    #[arg(long, value_name = "FILE", conflicts_with = "token_file")]
+    password_file: Option<PathBuf>,
+    /// File with a token instead of a name and password, or - for standard input.
+    #[arg(long, value_name = "FILE")]
+    token_file: Option<PathBuf>,
+    /// CA certificate of the server: pki/ca.crt in its data directory.
+    #[arg(long, value_name = "FILE", conflicts_with = "fingerprint")]
+    ca: Option<PathBuf>,
+    /// Expected SHA-256 fingerprint of the CA certificate.
+    #[arg(long, value_name = "SHA256")]
+    fingerprint: Option<String>,
+    /// Name of the context [default: the server's host name].
+    #[arg(long, value_name = "NAME")]
+    name: Option<String>,
+}
+
+pub(super) async fn run(args: Login, connection: &ConnectionOptions<'_>, out: &Output) -> Outcome {
+    let (server, host, port) = address::parse(&args.address)?;
+    let path = kubeconfig::find_writable(connection.kubeconfig)?;
+    let name = args.name.clone().unwrap_or_else(|| host.clone());
+    File::read(&path)?.check_name(&name, &server, None)?;
+    let token = match &args.token_file {
+        Some(file) => Some(read_token(file, out).await?),
+        None => None,
+    };
+    let certificate = trusted_certificate(&args, &host, port, out).await?;
+    let token = match token {
+        Some(token) => token,
+        None => exchange_password(&args, &connect(&server, &certificate, None)?, out).await?,
+    };
+    let client = connect(&server, &certificate, Some(&token))?;
+    let (user, namespaces) = client.whoami().await.map_err(|error| {
+        let failure = Failure::from(error);
+        match failure.exit {
+            Exit::NotAllowed => Failure::new(Exit::NotAllowed, format!("{server} rejected the token"))
+                .hint("create a token there with `hearth token create`; nothing was saved"),
+            _ => failure,
+        }
+    })?;
+    let first = namespaces.into_iter().find(|namespace| namespace != hearth_kinds::token::ALL_NAMESPACES);
+    let namespace = connection.namespace.map(str::to_owned).or(first).unwrap_or_else(|| HOUSEHOLD.to_owned());
+    let authority = to_pem(&certificate);
+    // The file may have changed during the prompts.
+    let mut file = File::read(&path)?;
+    file.set_context(&Entry {
+        name: &name,
+        server: &server,
+        authority: &authority,
+        user: &user,
+        token: &token,
+        namespace: &namespace,
+    })?;
+    file.write()?;
+    out.line(&format!(
+        "Logged in to {server} as {user}, namespace {namespace}. Saved context {name} in {}",
+        file.path().display()
+    ));
+    Ok(Exit::Done)
+}
+
+async fn exchange_password(args: &Login, client: &Client, out: &Output) -> Result<String, Failure> {
+    let text = read_secret("Password", args.password_file.as_deref().unwrap_or(Path::new("-")), out).await?;
+    let request = json!({ "user": args.user, "password": text.trim_end_matches(['\r', '\n']) });
+    let session = client.send(Method::POST, "/hearth/v1/login", JSON, &request).await.map_err(|error| {
+        match Failure::from(error) {
+            Failure { exit: Exit::NotAllowed, message, .. } => Failure::new(Exit::NotAllowed, message)
+                .hint("if you forgot your password, an admin runs `hearth person invite NAME`"),
+            other => other,
+        }
+    })?;
+    session["token"]
+        .as_str()
+        .map(str::to_owned)
+        .ok_or_else(|| Failure::new(Exit::Bug, "the server sent no token"))
+}
+
+async fn read_token(file: &Path, out: &Output) -> Result<String, Failure> {
+    let text = read_secret("Token", file, out).await?;
+    let token = text.trim();
+    if token.is_empty() || !token.chars().all(|letter| letter.is_ascii_graphic()) {
+        return Err(Failure::usage(format!(
+            "cannot read a token from {}: it must be one word",
+            file.display()
+        )));
+    }
+    Ok(token.to_owned())
+}
+
+async fn read_secret(label: &str, file: &Path, out: &Output) -> Result<String, Failure> {
+    let noun = label.to_lowercase();
+    let text = match file == Path::new("-") {
+        true if prompt::is_interactive(out) => {
+            Ok(prompt::read_secret(&format!("{label} (hidden):"), out).await?)
+        }
+        true if std::io::stdin().is_terminal() => {
+            return Err(Failure::usage(format!("the {noun} must be typed, but --no-input is set"))
+                .hint(format!("use a pipe, or a file with --{noun}-file FILE")));
+        }
+        true => prompt::read_stdin(),
+        false => std::fs::read_to_string(file),
+    };
+    text.map_err(|error| Failure::usage(format!("cannot read a {noun} from {}: {error}", file.display())))
+}
+
+/// The CA certificate to trust: from a file, or from the server with an expected or confirmed fingerprint.
+async fn trusted_certificate(
+    args: &Login,
+    host: &str,
+    port: u16,
+    out: &Output,
+) -> Result<CertificateDer<'static>, Failure> {
+    if let Some(file) = &args.ca {
+        return CertificateDer::from_pem_file(file)
+            .map_err(|error| Failure::usage(format!("{} contains no certificate: {error}", file.display())));
+    }
+    let certificate = trust::fetch_ca(host, port).await?;
+    let actual = fingerprint(&certificate);
+    let Some(expected) = &args.fingerprint else {
+        out.message(&format!("the server's CA certificate has the SHA-256 fingerprint\n  {actual}"));
+        out.message("compare it with the output of `hearth doctor` on the server");
+        let hint = format!("compare it, then add --fingerprint {actual}, or use --ca FILE");
+        prompt::confirm("this trusts the server", &hint, out).await?;
+        return Ok(certificate);
+    };
+    if trust::is_same(expected, &actual) {
+        return Ok(certificate);
+    }
+    let message = format!("the server's CA certificate has another fingerprint: {actual}");
+    Err(Failure::new(Exit::NotAllowed, message)
+        .hint("this may be another server; the password or token was not sent"))
+}
+
+fn connect(server: &str, certificate: &CertificateDer<'_>, token: Option<&str>) -> Result<Client, Failure> {
+    let invalid_address =
+        |error: &dyn std::fmt::Display| Failure::usage(format!("invalid server address {server}: {error}"));
+    let mut config = kube::Config::new(server.parse().map_err(|error| invalid_address(&error))?);
+    config.root_cert = Some(vec![certificate.to_vec()]);
+    config.auth_info = AuthInfo { token: token.map(|token| token.to_owned().into()), ..AuthInfo::default() };
+    Client::from_config(kubeconfig::with_client_settings(config))
+}

@@ -1,0 +1,241 @@
+//! `hearth logs`: the logs of a container, or of all containers of an app, merged by time.
+
+use std::time::Duration;
+
+use clap::Args;
+use futures::future::try_join_all;
+use hearth_meta::Timestamp;
+use hearth_server::log_query::parse_time;
+use serde_json::Value;
+
+use crate::client::{Client, ClientError};
+use crate::complete;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, Style, paint};
+use crate::resource::{Target, encode, kind_by_name, parse_one};
+
+/// Delay before `--follow` reconnects to a container that stopped or was not created yet.
+const RETRY_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Show the logs of an app or a container.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth logs app/photos --tail 50\n  hearth logs app/photos -f --service web\n  hearth logs container/photos-web --since 5m\n  hearth logs app/photos --since 2h --until 1h --search error"
+)]
+pub(super) struct Logs {
+    /// App or container, as app/NAME or container/NAME.
+    #[arg(required = true, value_name = "app/NAME", add = complete::objects())]
+    object: Vec<String>,
+    /// Keep running and show new lines.
+    #[arg(short, long)]
+    follow: bool,
+    /// Show only the last lines of each service.
+    #[arg(long, value_name = "LINES")]
+    tail: Option<u32>,
+    /// Show only lines from this time on, for example 5m (ago) or 2030-01-01T09:00:00Z.
+    #[arg(long, value_name = "TIME", value_parser = check_time)]
+    since: Option<String>,
+    /// Show only lines before this time.
+    #[arg(long, value_name = "TIME", value_parser = check_time, conflicts_with = "follow")]
+    until: Option<String>,
+    /// Show only lines that contain this text, in upper or lower case.
+    #[arg(long, value_name = "TEXT")]
+    search: Option<String>,
+    /// Show only this service; can be repeated.
+    #[arg(long, value_name = "NAME")]
+    service: Vec<String>,
+    /// Print the time before each line.
+    #[arg(long)]
+    timestamps: bool,
+}
+
+/// Keeps the text: durations count back from the time of the server or the support bundle.
+fn check_time(text: &str) -> Result<String, String> {
+    parse_time(text, Timestamp::UNIX_EPOCH).map(|_| text.to_owned())
+}
+
+struct LogSource {
+    service: String,
+    container: Target,
+    prefix: String,
+}
+
+struct LogLine {
+    at: Option<Timestamp>,
+    text: String,
+}
+
+pub(super) async fn run(args: Logs, client: &Client, out: &Output) -> Outcome {
+    let target = parse_one(&args.object, client.namespace())?;
+    let sources = log_sources(&args, &target, client).await?;
+    if args.follow {
+        let followed = sources.iter().map(|source| follow(&args, source, client, out));
+        try_join_all(followed).await?;
+        return Ok(Exit::Done);
+    }
+    let logs = try_join_all(sources.iter().map(|source| read_log(&args, source, client))).await?;
+    let mut lines: Vec<(Option<Timestamp>, usize, String)> = Vec::new();
+    let mut missing = Vec::new();
+    for (number, log) in logs.into_iter().enumerate() {
+        match log {
+            Some(log) => lines.extend(log.into_iter().map(|line| (line.at, number, line.text))),
+            None => missing.push(sources[number].service.clone()),
+        }
+    }
+    // A stable sort keeps the order of lines with the same time.
+    lines.sort_by_key(|(at, ..)| *at);
+    for (at, number, text) in lines {
+        out.log_line(&prefix(&args, &sources[number], at), &text);
+    }
+    if !missing.is_empty() {
+        out.note(&format!("no log yet, because the container was not created: {}", missing.join(", ")));
+    }
+    Ok(Exit::Done)
+}
+
+/// The selected containers of an app, or the container itself.
+async fn log_sources(args: &Logs, target: &Target, client: &Client) -> Result<Vec<LogSource>, Failure> {
+    let object = client.get_existing(target).await?;
+    let mut containers: Vec<(String, String)> = match target.kind.kind {
+        "Container" => vec![(target.name.clone(), target.name.clone())],
+        "App" => services(target, &object, client).await?,
+        _ => return Err(Failure::usage(format!("{target} has no log; name an app or a container"))),
+    };
+    if let Some(missing) =
+        args.service.iter().find(|name| !containers.iter().any(|(service, _)| service == *name))
+    {
+        let known: Vec<&str> = containers.iter().map(|(service, _)| service.as_str()).collect();
+        let failure = Failure::new(Exit::NotFound, format!("{target} has no service {missing:?}"));
+        return Err(failure.hint(format!("available services: {}", known.join(", "))));
+    }
+    containers.retain(|(service, _)| args.service.is_empty() || args.service.contains(service));
+    if containers.is_empty() {
+        return Err(Failure::new(Exit::NotFound, format!("{target} has no containers yet"))
+            .hint(format!("see why with `hearth why {target}`")));
+    }
+    let widest = containers.iter().map(|(service, _)| service.len()).max().unwrap_or(0);
+    let kind =
+        kind_by_name("Container").ok_or_else(|| Failure::new(Exit::Bug, "the kind Container is missing"))?;
+    let is_single = containers.len() == 1;
+    let namespace = target.namespace.as_deref().unwrap_or_default();
+    let sources = containers.into_iter().enumerate().map(|(number, (service, container))| {
+        let prefix = if is_single {
+            String::new()
+        } else {
+            paint(Style::Series(number), &format!("{service:widest$} | "))
+        };
+        LogSource { container: Target::new(kind.clone(), namespace, &container), service, prefix }
+    });
+    Ok(sources.collect())
+}
+
+async fn services(
+    target: &Target,
+    app: &Value,
+    client: &Client,
+) -> Result<Vec<(String, String)>, ClientError> {
+    let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
+    let items = app["status"]["services"].as_array().into_iter().flatten();
+    let services: Vec<_> =
+        items.map(|service| (text(&service["name"]), text(&service["container"]))).collect();
+    if !services.is_empty() {
+        return Ok(services);
+    }
+    // An app whose status lists no services yet may have containers already.
+    let selector = encode(&format!("{}={}", hearth_meta::labels::APP, target.name));
+    let namespace = encode(target.namespace.as_deref().unwrap_or_default());
+    let listing = client
+        .get(&format!("/apis/hearth.dev/v1/namespaces/{namespace}/containers?labelSelector={selector}"))
+        .await?;
+    let containers = listing["items"].as_array().into_iter().flatten().map(|container| {
+        let name = text(&container["metadata"]["name"]);
+        let service = text(&container["metadata"]["labels"][hearth_meta::labels::SERVICE]);
+        (if service.is_empty() { name.clone() } else { service }, name)
+    });
+    Ok(containers.collect())
+}
+
+fn log_path(args: &Logs, source: &LogSource, follow: bool, after: Option<Timestamp>) -> String {
+    let namespace = encode(source.container.namespace.as_deref().unwrap_or_default());
+    let mut path = format!(
+        "/hearth/v1/namespaces/{namespace}/containers/{}/logs?timestamps=true&follow={follow}",
+        encode(&source.container.name)
+    );
+    let since = after.map(|time| time.to_string()).or_else(|| args.since.clone());
+    for (name, value) in [("since", &since), ("until", &args.until), ("search", &args.search)] {
+        path.extend(value.iter().map(|value| format!("&{name}={}", encode(value))));
+    }
+    if let Some(tail) = args.tail.filter(|_| after.is_none()) {
+        path.push_str(&format!("&tail={tail}"));
+    }
+    path
+}
+
+/// The whole log, or `None` if the container was not created yet.
+async fn read_log(
+    args: &Logs,
+    source: &LogSource,
+    client: &Client,
+) -> Result<Option<Vec<LogLine>>, ClientError> {
+    let mut lines = match client.lines(&log_path(args, source, false, None), "text/plain").await {
+        Ok(lines) => lines,
+        Err(error) if error.is_not_found() => return Ok(None),
+        Err(error) => return Err(error),
+    };
+    let mut log = Vec::new();
+    while let Some(line) = lines.next().await? {
+        log.push(LogLine::parse(line));
+    }
+    Ok(Some(log))
+}
+
+/// Prints new lines until the container is deleted, also after restarts.
+async fn follow(args: &Logs, source: &LogSource, client: &Client, out: &Output) -> Result<(), Failure> {
+    let mut last = None;
+    loop {
+        match client.lines(&log_path(args, source, true, last), "text/plain").await {
+            Ok(mut lines) => {
+                while let Some(line) = lines.next().await? {
+                    let line = LogLine::parse(line);
+                    // After a reconnect, the server repeats the last line.
+                    if last.is_some() && line.at <= last {
+                        continue;
+                    }
+                    last = line.at.or(last);
+                    out.log_line(&prefix(args, source, line.at), &line.text);
+                    if out.is_closed() {
+                        return Ok(());
+                    }
+                }
+            }
+            Err(error) if error.is_not_found() => {
+                if client.find(&source.container).await?.is_none() {
+                    out.note(&format!("{} was deleted", source.container));
+                    return Ok(());
+                }
+            }
+            Err(error) => return Err(error.into()),
+        }
+        tokio::time::sleep(RETRY_INTERVAL).await;
+    }
+}
+
+impl LogLine {
+    fn parse(line: String) -> Self {
+        match line.split_once(' ').map(|(time, text)| (time.parse::<Timestamp>(), text)) {
+            Some((Ok(at), text)) => Self { at: Some(at), text: text.to_owned() },
+            _ => match line.parse() {
+                // An empty line consists only of its time.
+                Ok(at) => Self { at: Some(at), text: String::new() },
+                Err(_) => Self { at: None, text: line },
+            },
+        }
+    }
+}
+
+fn prefix(args: &Logs, source: &LogSource, at: Option<Timestamp>) -> String {
+    match at.filter(|_| args.timestamps) {
+        Some(at) => format!("{}{} ", source.prefix, paint(Style::Dim, &at.to_string())),
+        None => source.prefix.clone(),
+    }
+}

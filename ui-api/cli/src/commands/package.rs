@@ -1,0 +1,106 @@
+//! `hearth package`: checks, tests and publishes packages, without a server.
+
+use std::path::{Path, PathBuf};
+
+use clap::{Args, Subcommand};
+use hearth_charts::package::{PACKAGE_FILE, lint};
+use hearth_meta::Problem;
+use hearth_server::apps::catalog::source::{index_of, read_package_files};
+use hearth_server::apps::install::{Files, Package};
+use serde_json::Value;
+
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::output::caret;
+
+/// Check, test and publish packages.
+///
+/// A package is a folder with package.yaml and compose.yaml. `hearth get packages` lists those of the server.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth package lint packages/photos\n  hearth package test packages/\n  hearth package index packages/ > packages/index.json"
+)]
+pub(super) struct PackageCommand {
+    #[command(subcommand)]
+    action: Action,
+}
+
+#[derive(Debug, Subcommand)]
+enum Action {
+    /// Check that the two files of a package are valid and fit together.
+    Lint(Folders),
+    /// Install packages with their default answers on a simulated machine.
+    #[cfg(feature = "simulation")]
+    Test(Folders),
+    /// Print the index that a CatalogSource reads from a web server.
+    Index {
+        /// Folder with one folder for each package.
+        dir: PathBuf,
+    },
+}
+
+#[derive(Debug, Args)]
+struct Folders {
+    /// Folder of a package, or a folder of such folders.
+    #[arg(required = true, value_name = "DIR")]
+    dirs: Vec<PathBuf>,
+}
+
+pub(super) fn run(args: &PackageCommand, out: &Output) -> Outcome {
+    match &args.action {
+        Action::Lint(folders) => {
+            for (folder, _) in folders.read(|files| lint(files).and_then(|_| example_objects(files)))? {
+                out.line(&format!("{} is valid", folder.display()));
+            }
+        }
+        #[cfg(feature = "simulation")]
+        Action::Test(folders) => return super::test::run_packages(&folders.read(example_objects)?, out),
+        Action::Index { dir } => {
+            out.json(&index_of(dir).map_err(|message| Failure::new(Exit::Rejected, message))?)
+        }
+    }
+    Ok(Exit::Done)
+}
+
+fn example_objects(files: &Files) -> Result<Vec<Value>, Vec<Problem>> {
+    Package::parse(files)?.example_objects()
+}
+
+impl Folders {
+    /// The objects of each package, or the problems of all.
+    fn read(
+        &self,
+        check: impl Fn(&Files) -> Result<Vec<Value>, Vec<Problem>>,
+    ) -> Result<Vec<(PathBuf, Vec<Value>)>, Failure> {
+        let (mut packages, mut details) = (Vec::new(), Vec::new());
+        for folder in self.dirs.iter().flat_map(|dir| package_folders(dir)) {
+            let files =
+                read_package_files(&folder).map_err(|message| Failure::new(Exit::NotFound, message))?;
+            match check(&files) {
+                Ok(objects) => packages.push((folder, objects)),
+                Err(problems) => {
+                    details.extend(problems.into_iter().flat_map(|problem| show(problem, &folder, &files)))
+                }
+            }
+        }
+        match details.is_empty() {
+            true => Ok(packages),
+            false => Err(Failure::new(Exit::Rejected, "a package is not valid").with_details(details)),
+        }
+    }
+}
+
+fn package_folders(dir: &Path) -> Vec<PathBuf> {
+    let entries = std::fs::read_dir(dir).into_iter().flatten().flatten().map(|entry| entry.path());
+    let mut folders: Vec<PathBuf> = entries.filter(|path| path.join(PACKAGE_FILE).exists()).collect();
+    folders.sort();
+    if folders.is_empty() || dir.join(PACKAGE_FILE).exists() { vec![dir.to_owned()] } else { folders }
+}
+
+fn show(problem: Problem, folder: &Path, files: &Files) -> Vec<String> {
+    let Some((file, text)) = problem.file.as_ref().and_then(|file| files.get_key_value(file)) else {
+        return vec![format!("{}: {problem}", folder.display())];
+    };
+    let file = Some(folder.join(file).display().to_string());
+    caret::show(&Problem { file, ..problem }, &String::from_utf8_lossy(text))
+}

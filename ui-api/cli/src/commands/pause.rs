@@ -1,0 +1,108 @@
+//! `hearth pause` and `hearth resume`: suspend reconciliation of an object, a namespace or everything for a time.
+
+use std::time::Duration;
+
+use clap::Args;
+use hearth_meta::Timestamp;
+use hearth_meta::labels::{PAUSED_UNTIL, SYSTEM};
+use hearth_server::duration;
+use serde_json::json;
+
+use super::power::patch_as_manifest;
+use crate::client::Client;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::resource::{Target, find_kind, parse_one};
+use hearth_charts::yaml;
+
+/// Pause automatic changes to an object, a namespace or everything.
+///
+/// Use it to work on the machine by hand. The pause ends automatically.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth pause app/photos --for 30m\n  hearth pause namespace/ana --for 1d\n  hearth pause --all --for 2h\n  hearth resume --all"
+)]
+pub(super) struct Pause {
+    /// Object, as KIND/NAME; a namespace includes all objects in it.
+    #[arg(required_unless_present = "all", conflicts_with = "all", value_name = "KIND/NAME")]
+    object: Vec<String>,
+    /// Pause everything on this server.
+    #[arg(long)]
+    all: bool,
+    /// Duration of the pause.
+    #[arg(long = "for", value_name = "DURATION", default_value = "30m", value_parser = duration::parse)]
+    duration: Duration,
+    /// Print the change as a manifest.
+    #[arg(long)]
+    show: bool,
+}
+
+/// End a pause.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth resume app/photos\n  hearth resume --all")]
+pub(super) struct Resume {
+    /// Object, as KIND/NAME.
+    #[arg(required_unless_present = "all", conflicts_with = "all", value_name = "KIND/NAME")]
+    object: Vec<String>,
+    /// End the pause of everything; objects that were paused individually stay paused.
+    #[arg(long)]
+    all: bool,
+    /// Print the change as a manifest.
+    #[arg(long)]
+    show: bool,
+}
+
+pub(super) async fn pause(args: Pause, client: &Client, out: &Output) -> Outcome {
+    let target = parse_target(&args.object, args.all, client)?;
+    client.get_existing(&target).await?;
+    let seconds = i64::try_from(args.duration.as_secs()).unwrap_or(i64::MAX);
+    let until = Timestamp::from_second(client.now().as_second().saturating_add(seconds))
+        .map_err(|_| Failure::usage("the pause is too long; use a shorter duration with --for"))?;
+    let change = json!({ "metadata": { "annotations": { PAUSED_UNTIL: until.to_string() } } });
+    if args.show {
+        out.data(&yaml::to_string(&patch_as_manifest(&target, &change)));
+    }
+    client.patch(&target, &change).await?;
+    let (name, end) = display_names(&target);
+    out.note(&format!(
+        "{name} is paused for {} (until {until}); no automatic changes until then",
+        duration::format(seconds)
+    ));
+    out.note(&format!("  end it with `hearth resume {end}`"));
+    Ok(Exit::Done)
+}
+
+/// A pause of the system namespace applies to the whole server.
+fn parse_target(object: &[String], all: bool, client: &Client) -> Result<Target, Failure> {
+    if all {
+        return Ok(Target::new(find_kind("namespace")?, "", SYSTEM));
+    }
+    parse_one(object, client.namespace())
+}
+
+/// The name of a target for messages, and as an argument of `hearth resume`.
+fn display_names(target: &Target) -> (String, String) {
+    let argument = target.to_string();
+    match target.kind.kind {
+        "Namespace" if target.name == SYSTEM => ("everything".into(), "--all".into()),
+        "Namespace" => (format!("everything in {argument}"), argument),
+        _ => (argument.clone(), argument),
+    }
+}
+
+pub(super) async fn resume(args: Resume, client: &Client, out: &Output) -> Outcome {
+    let target = parse_target(&args.object, args.all, client)?;
+    let object = client.get_existing(&target).await?;
+    let (name, _) = display_names(&target);
+    if object["metadata"]["annotations"][PAUSED_UNTIL].is_null() {
+        out.note(&format!("{name} is not paused"));
+        return Ok(Exit::Done);
+    }
+    let change = json!({ "metadata": { "annotations": { PAUSED_UNTIL: null } } });
+    if args.show {
+        out.data(&yaml::to_string(&patch_as_manifest(&target, &change)));
+    }
+    client.patch(&target, &change).await?;
+    out.note(&format!("{name} is resumed"));
+    Ok(Exit::Done)
+}

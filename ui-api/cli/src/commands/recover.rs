@@ -1,0 +1,226 @@
+//! `hearth recover`: shows and resolves conflicts between the store and the machine, for example after a data loss.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use clap::{Args, Subcommand, ValueEnum};
+use hearth_engine::{Clock, SystemClock};
+use hearth_server::config::Config;
+use hearth_server::config::ServeOptions;
+use hearth_server::machine;
+use hearth_server::recover::rebuild::{RebuildReport, rebuild};
+use hearth_server::recover::store_condition::check_store;
+use http::Method;
+use serde_json::{Value, json};
+
+use crate::client::{Client, ConnectionOptions, JSON};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+
+mod orphans;
+mod manifests;
+mod status;
+
+use orphans::Orphans;
+
+const RECOVER_PATH: &str = "/hearth/v1/recover";
+const ADOPT_PATH: &str = "/hearth/v1/recover/adopt";
+/// An adoption reads every resource on the machine.
+const ADOPTION_TIMEOUT: Duration = Duration::from_secs(300);
+
+/// Recover after a data loss: find out what is missing and how to restore it.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth recover status\n  hearth recover status --data-dir /var/lib/hearth\n  hearth recover accept\n  hearth recover keep-orphans containers\n  hearth recover adopt app/photos\n  hearth recover rebuild --data-dir /var/lib/hearth"
+)]
+pub(super) struct Recover {
+    #[command(subcommand)]
+    command: RecoverCommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum RecoverCommand {
+    /// Show what needs a decision or repair, with the command for it.
+    Status(Status),
+    /// Approve the restored store and enable automatic changes again.
+    Accept,
+    /// Remove containers and other resources that belong to no object.
+    RemoveOrphans(Orphans),
+    /// Keep such resources and do not ask again.
+    KeepOrphans(Orphans),
+    /// Delete objects whose files were removed from the manifests folder.
+    RemoveUndeclared,
+    /// Keep such objects until the list changes.
+    KeepUndeclared,
+    /// Take over apps and data that exist on this machine but not in the store.
+    Adopt(Adopt),
+    /// Rebuild a lost store from what exists on this machine; the server must be stopped.
+    Rebuild(Box<Rebuild>),
+}
+
+#[derive(Debug, Args)]
+struct Status {
+    /// Check this data directory; its server must be stopped.
+    #[arg(long, value_name = "DIR")]
+    data_dir: Option<PathBuf>,
+    /// Output format.
+    #[arg(short, long, value_name = "json", hide_possible_values = true)]
+    output: Option<OutputFormat>,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum OutputFormat {
+    Json,
+}
+
+#[derive(Debug, Args)]
+struct Adopt {
+    /// What to take over: app/NAME, app/NAMESPACE/NAME, volume/NAME, the uid of an instance, or "system".
+    #[arg(value_name = "ITEM", required_unless_present = "all")]
+    items: Vec<String>,
+    /// Take over everything except deleted apps.
+    #[arg(long, conflicts_with = "items")]
+    all: bool,
+}
+
+#[derive(Debug, Args)]
+struct Rebuild {
+    #[command(flatten)]
+    settings: ServeOptions,
+    /// Id of the lost store, if resources of several stores exist on this machine.
+    #[arg(long, value_name = "ID")]
+    lineage: Option<String>,
+    /// Write the new store; without this flag, only a preview is shown.
+    #[arg(long)]
+    yes: bool,
+}
+
+fn suggest_offline_status(failure: Failure) -> Failure {
+    failure.hint("if the server does not start, run `hearth recover status --data-dir DIR`")
+}
+
+async fn connect(connection: &ConnectionOptions<'_>) -> Result<Client, Failure> {
+    connection.client().await.map_err(suggest_offline_status)
+}
+
+pub(super) async fn run(args: Recover, connection: &ConnectionOptions<'_>, out: &Output) -> Outcome {
+    match args.command {
+        RecoverCommand::Status(Status { data_dir: Some(dir), output }) => {
+            let dir = crate::server_dir::resolve(&dir)?;
+            print_offline_status(&dir, output, out).await
+        }
+        RecoverCommand::Status(Status { output, .. }) => {
+            let client = connect(connection).await?;
+            let status =
+                client.get(RECOVER_PATH).await.map_err(|error| suggest_offline_status(error.into()))?;
+            let folder = manifests::load_status(&client).await?;
+            match output {
+                Some(OutputFormat::Json) => out.json(&status),
+                None => {
+                    status::server_lines(&status).iter().for_each(|line| out.line(line));
+                    manifests::print_status(&folder, out);
+                }
+            }
+            let needs_decision = orphans::need_decision(&status) || manifests::needs_decision(&folder);
+            let is_healthy = status["observeOnly"].is_null() && status["disk"].is_null() && !needs_decision;
+            Ok(if is_healthy { Exit::Done } else { Exit::Unhealthy })
+        }
+        RecoverCommand::Accept => {
+            let client = connect(connection).await?;
+            let before = client.get(RECOVER_PATH).await?;
+            if before["observeOnly"].is_null() {
+                out.note("automatic changes are already enabled; there is nothing to accept");
+                return Ok(Exit::Done);
+            }
+            client.send(Method::POST, RECOVER_PATH, JSON, &json!({})).await?;
+            let tokens = before["tokens"].as_array().into_iter().flatten().filter_map(Value::as_str);
+            let tokens = tokens.collect::<Vec<_>>().join(", ");
+            if !tokens.is_empty() {
+                out.note(&format!(
+                    "these tokens are valid again: {tokens}; revoke unwanted ones with `hearth token revoke NAME`"
+                ));
+            }
+            out.note("accepted; automatic changes are enabled again, see `hearth get all -A`");
+            Ok(Exit::Done)
+        }
+        RecoverCommand::RemoveOrphans(args) => {
+            orphans::decide(&args, "Remove", &connect(connection).await?, out).await
+        }
+        RecoverCommand::KeepOrphans(args) => {
+            orphans::decide(&args, "Keep", &connect(connection).await?, out).await
+        }
+        RecoverCommand::RemoveUndeclared => manifests::decide(true, &connect(connection).await?, out).await,
+        RecoverCommand::KeepUndeclared => manifests::decide(false, &connect(connection).await?, out).await,
+        RecoverCommand::Adopt(args) => {
+            let client = connect(connection).await?;
+            let answer = client
+                .with_minimum_timeout(ADOPTION_TIMEOUT)
+                .send(Method::POST, ADOPT_PATH, JSON, &json!({ "items": args.items }))
+                .await?;
+            Ok(print_adoption(&answer, out))
+        }
+        RecoverCommand::Rebuild(args) => rebuild_store(*args, out).await,
+    }
+}
+
+async fn print_offline_status(dir: &Path, output: Option<OutputFormat>, out: &Output) -> Outcome {
+    let condition = check_store(dir).await;
+    match output {
+        Some(OutputFormat::Json) => out.json(&condition.to_value()),
+        None => status::store_lines(&condition).iter().for_each(|line| out.line(line)),
+    }
+    Ok(if condition.state == "Ready" { Exit::Done } else { Exit::Unhealthy })
+}
+
+fn print_adoption(answer: &Value, out: &Output) -> Exit {
+    let texts = |field: &str| answer[field].as_array().into_iter().flatten().cloned().collect::<Vec<_>>();
+    for item in texts("adopted") {
+        out.line(&format!("{} adopted", item.as_str().unwrap_or_default()));
+    }
+    for missing in texts("missing") {
+        out.line(&format!("  missing: {}", missing.as_str().unwrap_or_default()));
+    }
+    let refused = texts("refused");
+    for item in &refused {
+        let text = |field: &str| item[field].as_str().unwrap_or_default().to_owned();
+        out.message(&format!("{}: {}", text("item"), text("reason")));
+    }
+    if refused.is_empty() && texts("adopted").is_empty() {
+        out.note("nothing to adopt");
+    }
+    if refused.is_empty() { Exit::Done } else { Exit::Conflict }
+}
+
+async fn rebuild_store(args: Rebuild, out: &Output) -> Outcome {
+    let config = crate::server_dir::load_config(args.settings)?;
+    let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
+    let failed = |error: anyhow::Error| {
+        let next = format!("hearth recover status --data-dir {}", config.data_dir.display());
+        Failure::new(Exit::Rejected, format!("{error:#}")).hint(next)
+    };
+    let backends = machine::connect_backends(&config, &clock).map_err(failed)?;
+    let result = Box::pin(rebuild(&config, &backends, clock, args.lineage.as_deref(), args.yes)).await;
+    let report = result.map_err(failed)?;
+    print_rebuild(&report, args.yes, &config, out);
+    Ok(Exit::Done)
+}
+
+fn print_rebuild(report: &RebuildReport, was_written: bool, config: &Config, out: &Output) {
+    let (verb, dir) = (if was_written { "Restored" } else { "Would restore" }, config.data_dir.display());
+    out.line(&format!("Store {} with {} apps", report.lineage, report.apps.len()));
+    report.apps.iter().for_each(|app| out.line(&format!("  {verb}: app {app}")));
+    report.missing.iter().for_each(|item| out.line(&format!("  Not restored: {item}")));
+    if let Some(aside) = &report.aside {
+        out.line(&format!("The old files were moved to {}", aside.display()));
+    }
+    out.line("Next steps");
+    if was_written {
+        let start = hearth_server::installation::start_command_for(&config.data_dir);
+        out.line(&format!("  {start}   (makes no changes yet)"));
+        out.line("  hearth recover status");
+        out.line("  hearth recover accept");
+    } else {
+        out.line(&format!("  hearth recover rebuild --data-dir {dir} --yes"));
+    }
+}

@@ -1,0 +1,104 @@
+//! Resources on the machine that belong to no object, and the decision to remove or keep them.
+
+use clap::Args;
+use http::Method;
+use serde_json::{Value, json};
+
+use super::RECOVER_PATH;
+use crate::client::{Client, JSON};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::output::prompt;
+use crate::resource::{find_kind, kind_by_name};
+
+#[derive(Debug, Args)]
+pub(super) struct Orphans {
+    /// Kind of the resources, for example containers.
+    #[arg(value_name = "KIND")]
+    kind: String,
+    /// Accept only the list with this id, which `hearth recover status` shows.
+    #[arg(long, value_name = "ID")]
+    set: Option<String>,
+    /// Do not ask for confirmation.
+    #[arg(long, conflicts_with = "set")]
+    yes: bool,
+}
+
+/// Whether nobody has decided yet about some of the orphans.
+pub(super) fn need_decision(status: &Value) -> bool {
+    orphan_groups(status).any(|group| !group["undecided"].is_null())
+}
+
+fn orphan_groups(status: &Value) -> impl Iterator<Item = &Value> {
+    status["questions"].as_array().into_iter().flatten()
+}
+
+pub(super) fn lines(status: &Value) -> Vec<String> {
+    let mut lines = Vec::new();
+    for group in orphan_groups(status) {
+        let kind = group["kind"].as_str().unwrap_or_default();
+        let plural = kind_by_name(kind).map_or_else(|| kind.to_lowercase(), |kind| kind.plural.to_owned());
+        let undecided = &group["undecided"];
+        if !undecided.is_null() {
+            let (why, id) = (text(&group["reason"]), text(&undecided["id"]));
+            lines.push(format!("Orphaned {plural}: {why}. These are kept until you decide (set {id}):"));
+            lines.extend(items(undecided));
+            lines.push(format!("  Remove them with `hearth recover remove-orphans {plural} --set {id}`,"));
+            lines.push(format!("  or keep them with `hearth recover keep-orphans {plural} --set {id}`."));
+        }
+        let retained = &group["kept"];
+        if !retained.is_null() {
+            lines.push(format!("Orphaned {plural} that are kept (set {}):", text(&retained["id"])));
+            lines.extend(items(retained));
+        }
+    }
+    lines
+}
+
+fn items(set: &Value) -> Vec<String> {
+    let describe = |item: &Value| {
+        let origin = match item["object"].as_str() {
+            Some(object) => format!("belonged to {object}"),
+            None => format!("belonged to an unknown object with uid {}", text(&item["uid"])),
+        };
+        format!("  {}  {origin}", text(&item["name"]))
+    };
+    set["items"].as_array().into_iter().flatten().map(describe).collect()
+}
+
+fn text(value: &Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+pub(super) async fn decide(args: &Orphans, decision: &str, client: &Client, out: &Output) -> Outcome {
+    let kind = find_kind(&args.kind)?;
+    let status = client.get(RECOVER_PATH).await?;
+    let group = orphan_groups(&status).find(|group| group["kind"] == kind.kind);
+    // Without undecided orphans, the decision about the kept ones can be changed.
+    let sets = group.into_iter().flat_map(|group| [&group["undecided"], &group["kept"]]);
+    let Some(current) = sets.into_iter().find(|set| !set.is_null()) else {
+        out.note(&format!("there are no orphaned {}", kind.plural));
+        return Ok(Exit::Done);
+    };
+    let id = text(&current["id"]);
+    if args.set.is_none() {
+        items(current).iter().for_each(|line| out.line(line));
+    }
+    if args.set.is_none() && !args.yes {
+        let question = match decision {
+            "Remove" => format!("this removes these {} from the machine", kind.plural),
+            _ => format!("this keeps these {}", kind.plural),
+        };
+        prompt::confirm(&question, &format!("review the list, then add --set {id} or --yes"), out).await?;
+    }
+    let set = args.set.as_deref().unwrap_or(id);
+    let request = json!({ "kind": kind.kind, "decision": decision, "set": set });
+    let path = format!("{RECOVER_PATH}/orphans");
+    let response = client.send(Method::POST, &path, JSON, &request).await.map_err(Failure::from)?;
+    let count = response["items"].as_array().map_or(0, Vec::len);
+    match decision {
+        "Remove" => out.note(&format!("removing {count} {}; see `hearth events -A`", kind.plural)),
+        _ => out.note(&format!("keeping {count} {}", kind.plural)),
+    }
+    Ok(Exit::Done)
+}

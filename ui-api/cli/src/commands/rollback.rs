@@ -1,0 +1,208 @@
+//! `hearth rollback`: writes an earlier spec of an object as a new generation. `app` undoes an update.
+
+use clap::Args;
+use hearth_meta::labels::DECLARED_IN;
+use http::Method;
+use serde_json::{Value, json};
+
+use super::diff::{change_lines, preview_change};
+use super::history;
+use super::install::parse_app;
+use crate::client::{ApiError, Client, ClientError, JSON};
+use crate::complete;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::resource::{Target, parse_one};
+
+mod app;
+
+/// Attempts to write: each change of the status between reading and writing causes a conflict.
+const MAX_ATTEMPTS: usize = 10;
+
+/// Undo the update of an app, or a change of an object's configuration.
+///
+/// An app that was updated returns to the version and the data that it had before. Newer data is kept aside for 7
+/// days, and a second rollback brings it back. After a failed update, a rollback skips that version.
+///
+/// Other objects, and apps with --to GENERATION, get an earlier configuration.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth rollback photos --dry-run\n  hearth rollback photos\n  hearth rollback photos --to photos-2-before    (see `hearth get snapshots`)\n  hearth rollback app/photos --to 7              (see `hearth history app/photos`)"
+)]
+pub(super) struct Rollback {
+    /// Name of an app, or any object as KIND/NAME.
+    #[arg(required = true, value_name = "KIND/NAME", add = complete::objects())]
+    object: Vec<String>,
+    /// A generation, or the name of a snapshot or revision of an app [default: the previous one].
+    #[arg(long, value_name = "GENERATION|NAME")]
+    to: Option<String>,
+    /// Run the earlier version of an app on its present data, which it may not understand.
+    #[arg(long)]
+    keep_data: bool,
+    /// Only show what would change; change nothing.
+    #[arg(long)]
+    dry_run: bool,
+    /// Do not ask for confirmation.
+    #[arg(short, long)]
+    yes: bool,
+    /// Do not wait until the app runs the earlier version.
+    #[arg(long)]
+    no_wait: bool,
+}
+
+pub(super) async fn run(args: Rollback, client: &Client, out: &Output) -> Outcome {
+    let app_name = args.object.first().filter(|name| args.object.len() == 1 && !name.contains('/'));
+    let target = match app_name {
+        Some(name) => parse_app(name, client)?,
+        None => parse_one(&args.object, client.namespace())?,
+    };
+    let object = client.find(&target).await?;
+    let rows = history::rows(&target, client).await?;
+    let Some(object) = object else { return Err(deleted_error(&target)) };
+    if let Some(why) = spec_change_error(&target, &object) {
+        return Err(why);
+    }
+    let is_app = target.kind.kind == "App";
+    let was_updated = object["status"]["update"].is_object();
+    let means_update = was_updated || app_name.is_some() || args.keep_data;
+    if is_app && args.to.as_ref().map_or(means_update, |to| to.parse::<i64>().is_err()) {
+        return app::roll_back(args, &target, client, out).await;
+    }
+    let row = select_generation(&args, &target, &object, &rows)?;
+    let (generation, spec) = (&row["generation"], &restored_spec(&row["spec"], &object["spec"], out));
+    if was_updated && let Some(revision) = app::find_earlier_revision(&target, spec, client).await? {
+        out.note(&format!("generation {generation} is from before an update, so the update is undone"));
+        return app::roll_back(Rollback { to: Some(revision), ..args }, &target, client, out).await;
+    }
+    let mut desired =
+        json!({ "apiVersion": target.kind.api_version(), "kind": target.kind.kind, "spec": spec });
+    desired["metadata"] = json!({ "name": target.name, "namespace": target.namespace });
+    let change = preview_change(&target, &desired, client).await?;
+    if change.differences.is_empty() {
+        out.note(&format!("{target} already matches generation {generation}"));
+        return Ok(Exit::Done);
+    }
+    change_lines(&change, out).iter().for_each(|line| out.line(line));
+    if is_app {
+        out.note("the data of the app is not rolled back");
+    }
+    if let Some(file) = object["metadata"]["annotations"][DECLARED_IN].as_str() {
+        out.note(&format!("{file} in the manifests folder declares {target}; change the file as well, or this rollback will be overwritten"));
+    }
+    if args.dry_run {
+        out.note("nothing was changed");
+        return Ok(Exit::Differs);
+    }
+    let written = write_spec(&target, object.clone(), spec, client).await?;
+    let new_generation = &written["metadata"]["generation"];
+    out.line(&format!("{target} rolled back to generation {generation} (now generation {new_generation})"));
+    if let Some(undo_hint) = undo_hint(&target, client, &object, &written) {
+        out.note(&undo_hint);
+    }
+    Ok(Exit::Done)
+}
+
+/// Going back to an earlier version must not open an app to more people. Its access is rolled back only if nothing else is.
+fn restored_spec(earlier: &Value, current: &Value, out: &Output) -> Value {
+    let mut spec = earlier.clone();
+    if current["access"].is_null() || current["access"] == earlier["access"] {
+        return spec;
+    }
+    spec["access"] = current["access"].clone();
+    if spec == *current {
+        out.note("this changes who may open the app");
+        spec["access"] = earlier.get("access").cloned().unwrap_or_else(|| json!({ "who": "Everyone" }));
+    } else {
+        out.note("who may open the app is not rolled back; change spec.access with `hearth edit`");
+    }
+    spec
+}
+
+/// The command that undoes a write, if the write changed the spec.
+pub(super) fn undo_hint(target: &Target, client: &Client, before: &Value, written: &Value) -> Option<String> {
+    let generation = |object: &Value| object["metadata"]["generation"].as_i64();
+    let (before, written) = (generation(before)?, generation(written)?);
+    let namespace_flag = target.namespace_flag(client.namespace());
+    (before < written).then(|| format!("undo: hearth rollback {target} --to {before}{namespace_flag}"))
+}
+
+fn deleted_error(target: &Target) -> Failure {
+    let message = format!("{target} was deleted and cannot be rolled back");
+    let next = match target.kind.kind {
+        "App" => format!("if its data was kept, restore it with `hearth recover adopt {target}`"),
+        _ => format!("see its last spec in `hearth history {target} --full` and create it again"),
+    };
+    Failure::new(Exit::NotFound, message).hint(next)
+}
+
+/// Why users cannot write the spec of this object: secrets have no history, and owners overwrite their dependents.
+pub(super) fn spec_change_error(target: &Target, object: &Value) -> Option<Failure> {
+    if target.kind.is_secret {
+        let message = format!("earlier values of {target} are not stored, so it cannot be rolled back");
+        return Some(
+            Failure::new(Exit::Rejected, message).hint("write the new values with `hearth apply -f FILE`"),
+        );
+    }
+    let owners = object["metadata"]["ownerReferences"].as_array();
+    let owner = owners.into_iter().flatten().find(|owner| owner["controller"] == true)?;
+    let owner_field = |field: &str| owner[field].as_str().unwrap_or_default();
+    let owner = format!("{}/{}", owner_field("kind").to_lowercase(), owner_field("name"));
+    let message = format!("{target} is managed by {owner}, which would overwrite the change");
+    Some(
+        Failure::new(Exit::Rejected, message)
+            .hint(format!("roll back its owner instead: hearth rollback {owner}")),
+    )
+}
+
+/// The entry of the history that `--to` selects, by default the last one with another spec.
+fn select_generation(
+    args: &Rollback,
+    target: &Target,
+    object: &Value,
+    rows: &[Value],
+) -> Result<Value, Failure> {
+    let current_generation = object["metadata"]["generation"].as_i64().unwrap_or(0);
+    let first = rows.iter().rposition(|row| row["verb"] == "create").unwrap_or(0);
+    // Earlier entries belong to a deleted object with the same name.
+    let own_rows = &rows[first..];
+    let with_spec = |row: &&Value| row["spec"].is_object();
+    let find_generation =
+        |generation: i64| own_rows.iter().rev().filter(with_spec).find(|row| row["generation"] == generation);
+    let found = match args.to.as_deref() {
+        None => own_rows.iter().rev().filter(with_spec).find(|row| row["spec"] != object["spec"]),
+        Some(to) => to.parse().ok().and_then(find_generation),
+    };
+    found.cloned().ok_or_else(|| {
+        let known: Vec<String> =
+            own_rows.iter().filter(with_spec).map(|row| row["generation"].to_string()).collect();
+        let message = match &args.to {
+            Some(to) => format!("{target} has no generation {to}"),
+            None => format!("{target} has no earlier spec than that of generation {current_generation}"),
+        };
+        Failure::new(Exit::NotFound, message).hint(format!("available generations: {}", known.join(", ")))
+    })
+}
+
+/// Writes the spec and retries while only the status changes.
+async fn write_spec(
+    target: &Target,
+    mut object: Value,
+    spec: &Value,
+    client: &Client,
+) -> Result<Value, Failure> {
+    let generation = object["metadata"]["generation"].clone();
+    for _ in 0..MAX_ATTEMPTS {
+        object["spec"] = spec.clone();
+        let path = format!("{}?fieldManager=hearth", target.path());
+        match client.send(Method::PUT, &path, JSON, &object).await {
+            Err(ClientError::Api(ApiError { code: 409, .. })) => {}
+            written => return Ok(written?),
+        }
+        object = client.get_existing(target).await?;
+        if object["metadata"]["generation"] != generation {
+            break;
+        }
+    }
+    let message = format!("{target} was changed by somebody else at the same time");
+    Err(Failure::new(Exit::Conflict, message).hint(format!("see the change with `hearth history {target}`")))
+}

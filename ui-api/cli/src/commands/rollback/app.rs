@@ -1,0 +1,66 @@
+//! The rollback of an app to an earlier version and its data.
+
+use hearth_server::apps::update_plan::{self, RollbackOptions, RollbackPlan, UpdateOptions};
+use http::Method;
+use serde_json::{Value, json};
+
+use super::Rollback;
+use crate::client::{Client, JSON};
+use crate::commands::install::planned::{reject_problems, unreadable_plan};
+use crate::commands::upgrade::{self, plan_text};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::output::prompt;
+use crate::resource::Target;
+use crate::wait::{follow, status_text};
+
+/// The Revision that ran the images of an earlier spec. Writing that spec would run them on newer data.
+pub(super) async fn find_earlier_revision(
+    target: &Target,
+    spec: &Value,
+    client: &Client,
+) -> Result<Option<String>, Failure> {
+    let options = UpdateOptions { dry_run: true, spec: Some(spec.clone()), ..UpdateOptions::default() };
+    Ok(upgrade::send(target, &options, client).await?.earlier_revision)
+}
+
+pub(super) async fn roll_back(args: Rollback, target: &Target, client: &Client, out: &Output) -> Outcome {
+    let options = RollbackOptions {
+        dry_run: true,
+        digest: None,
+        to: args.to.as_ref().and_then(|name| name.rsplit('/').next()).map(str::to_owned),
+        keep_data: args.keep_data,
+    };
+    let plan = send(target, &options, client).await?;
+    let hint = format!(
+        "to undo a change of its settings, pass a generation of `hearth history {}` to --to",
+        status_text::argument(target)
+    );
+    reject_problems(&plan.change.problems, &format!("{target} was not rolled back"))
+        .map_err(|it| it.hint(hint))?;
+    plan_text::rollback_lines(target, &plan, client.now(), out).iter().for_each(|line| out.line(line));
+    if args.dry_run {
+        out.note("nothing was changed");
+        return Ok(Exit::Differs);
+    }
+    if !args.yes {
+        let effect =
+            if plan.snapshot.is_some() { "this replaces newer data" } else { "this changes the app" };
+        prompt::confirm(effect, "add --yes to confirm", out).await?;
+    }
+    let before = client.get_existing(target).await?;
+    let approved = RollbackOptions { dry_run: false, digest: Some(plan.change.digest), ..options };
+    let requests = send(target, &approved, client).await?.change.requests;
+    if args.no_wait {
+        follow::print_started(target, out);
+    } else {
+        follow::wait_for_result(target, &before, requests, client, out).await?;
+    }
+    Ok(Exit::Done)
+}
+
+async fn send(app: &Target, options: &RollbackOptions, client: &Client) -> Result<RollbackPlan, Failure> {
+    let answer =
+        client.send(Method::POST, &update_plan::path(app, "rollback"), JSON, &json!(options)).await?;
+    serde_json::from_value(answer).map_err(|error| unreadable_plan(&error))
+}

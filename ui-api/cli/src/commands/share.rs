@@ -1,0 +1,123 @@
+//! `hearth share`: creates the Share of a Folder, or changes who may use it.
+
+use std::collections::BTreeSet;
+
+use clap::Args;
+use hearth_kinds::HOUSEHOLD;
+use hearth_kinds::folder::split_reference;
+use hearth_kinds::user::OWN_FOLDER;
+use hearth_server::resource::collection;
+use http::Method;
+use serde_json::{Value, json};
+
+use super::power::patch_as_manifest;
+use crate::client::Client;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::resource::parse_one;
+use hearth_charts::yaml;
+
+/// Let people open a folder from their devices. Those who are not named keep their rights.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth share photos --write anna,jonas --read mila\n  hearth share media/movies --read mila\n  hearth share photos --remove mila\n  hearth delete share/photos"
+)]
+pub(super) struct Share {
+    /// A Folder or a directory in it, such as media or media/movies.
+    folder: String,
+    /// People who may only read.
+    #[arg(long, value_name = "PEOPLE", value_delimiter = ',')]
+    read: Vec<String>,
+    /// People who may read, change and delete.
+    #[arg(long, value_name = "PEOPLE", value_delimiter = ',')]
+    write: Vec<String>,
+    /// People who lose their access.
+    #[arg(long, value_name = "PEOPLE", value_delimiter = ',')]
+    remove: Vec<String>,
+    /// Name on the network [default: that of the folder, after that of its person].
+    #[arg(long)]
+    name: Option<String>,
+    /// Let Macs keep their backups in it.
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
+    time_machine: Option<bool>,
+    /// Keep deleted files for 30 days, or until the disk is short of space [default: true, except for Time Machine].
+    #[arg(long, num_args = 0..=1, require_equals = true, default_missing_value = "true", value_name = "BOOL")]
+    recycle_bin: Option<bool>,
+    /// Print the change as a manifest.
+    #[arg(long)]
+    show: bool,
+}
+
+impl Share {
+    fn name(&self, namespace: &str) -> String {
+        let last = self.folder.rsplit('/').next().unwrap_or_default().to_lowercase().replace(' ', "-");
+        match &self.name {
+            Some(name) => name.clone(),
+            None if namespace == HOUSEHOLD => last,
+            None if self.folder == OWN_FOLDER => namespace.to_owned(),
+            None => format!("{namespace}-{last}"),
+        }
+    }
+
+    fn people(&self) -> impl Iterator<Item = &String> {
+        self.read.iter().chain(&self.write).chain(&self.remove)
+    }
+
+    fn spec(&self, before: &Value) -> Value {
+        let [read, write] = [("read", &self.read), ("write", &self.write)].map(|(list, added)| {
+            let listed = before[list].as_array().into_iter().flatten().filter_map(Value::as_str);
+            let kept = listed.filter(|name| self.people().all(|named| named != name));
+            kept.chain(added.iter().map(String::as_str)).collect::<BTreeSet<_>>()
+        });
+        let time_machine = self.time_machine.unwrap_or(before["timeMachine"] == true);
+        let mut spec =
+            json!({ "folder": self.folder, "read": read, "write": write, "timeMachine": time_machine });
+        if let Some(recycle_bin) = self.recycle_bin.or(before["recycleBin"].as_bool()) {
+            spec["recycleBin"] = recycle_bin.into();
+        }
+        spec
+    }
+}
+
+pub(super) async fn run(args: Share, client: &Client, out: &Output) -> Outcome {
+    let mut named = BTreeSet::new();
+    if let Some(name) = args.people().find(|name| !named.insert(*name)) {
+        return Err(Failure::usage(format!(
+            "{name} is named twice; give each person one of --read, --write and --remove"
+        )));
+    }
+    let target_of = |kind: &str, name: &str| parse_one(&[format!("{kind}/{name}")], client.namespace());
+    client.get_existing(&target_of("folder", split_reference(&args.folder).0)?).await?;
+    for name in args.read.iter().chain(&args.write) {
+        // Only admins can look up other people.
+        let user = target_of("user", name)?;
+        if matches!(client.find(&user).await, Ok(None)) {
+            return Err(client.not_found(&user).await);
+        }
+    }
+    let target = target_of("share", &args.name(client.namespace()))?;
+    let before = client.find(&target).await?.unwrap_or_default();
+    if let Some(other) = before["spec"]["folder"].as_str().filter(|other| *other != args.folder) {
+        return Err(Failure::usage(format!("{target} already shares {other}; choose another --name")));
+    }
+    let spec = args.spec(&before["spec"]);
+    let manifest = patch_as_manifest(&target, &json!({ "spec": spec }));
+    if args.show {
+        out.data(&yaml::to_string(&manifest));
+    }
+    if !before.is_null() {
+        client.patch(&target, &json!({ "spec": spec })).await?;
+    } else if args.read.is_empty() && args.write.is_empty() {
+        return Err(Failure::usage(format!(
+            "{target} does not exist; name people with --read or --write, or another share with --name"
+        )));
+    } else {
+        let path = format!("{}?fieldManager=hearth", collection(&target.kind, target.namespace.as_deref()));
+        client.send(Method::POST, &path, "application/json", &manifest).await?;
+    }
+    out.note(&format!(
+        "{target} is saved; `hearth get {target}{}` shows its address",
+        target.namespace_flag(HOUSEHOLD)
+    ));
+    Ok(Exit::Done)
+}

@@ -1,0 +1,212 @@
+//! `hearth status`: an overview of the whole server on one screen, problems first.
+
+use std::collections::BTreeMap;
+
+use clap::Args;
+use hearth_meta::Summary;
+use hearth_server::diagnose::doctor::{Check, CheckStatus};
+use hearth_server::diagnose::overview::{self, Issue, Overview};
+use hearth_server::resource::namespace_flag;
+use serde_json::Value;
+
+use super::confirm_setup;
+use super::describe::section;
+use super::doctor;
+use super::why::name_of;
+use crate::client::{Client, ClientError, JSON};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, Style, display_width, paint};
+use crate::resource::{Target, find_kind, kinds};
+use crate::wait::current_summary;
+use crate::wait::progress::state_of;
+use crate::wait::status_text;
+
+const MAX_LISTED: usize = 8;
+const MAX_CAUSES: usize = 4;
+/// Checks that are shown even if they pass: free disk space and the age of the last copy of the store.
+const ALWAYS_SHOWN: [&str; 2] = ["disk", "copies"];
+
+/// Show an overview of the whole server, problems first.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth status\n  hearth doctor    (all checks)\n  hearth get all -A    (all objects)"
+)]
+pub(super) struct Status {}
+
+/// An object that is not Ready.
+pub(super) struct UnhealthyObject {
+    pub(super) target: Target,
+    pub(super) object: Value,
+}
+
+pub(super) async fn run(_: Status, client: &Client, out: &Output) -> Outcome {
+    let (unhealthy, counts) = list_unhealthy(client).await?;
+    let mut checks = match client.get("/hearth/v1/doctor").await {
+        Ok(response) => doctor::checks(&response)?,
+        Err(error) if error.is_forbidden() => {
+            out.note(
+                "only objects that you may read are shown; checks of the machine require the role admin",
+            );
+            Vec::new()
+        }
+        Err(error) => return Err(error.into()),
+    };
+    // These two checks only repeat the objects below.
+    checks.retain(|check| !["objects", "controllers"].contains(&check.name.as_str()));
+    out.line(&headline(&unhealthy, &checks, out));
+    if !unhealthy.is_empty() {
+        out.line("");
+        lines(&unhealthy, out).iter().take(MAX_LISTED).for_each(|line| out.line(&format!("  {line}")));
+        if unhealthy.len() > MAX_LISTED {
+            out.line(&format!("  and {} more; see `hearth get all -A`", unhealthy.len() - MAX_LISTED));
+        }
+    }
+    print_causes(client, out).await?;
+    print_updates(client, out).await?;
+    let shown: Vec<Check> = checks
+        .into_iter()
+        .filter(|check| check.status != CheckStatus::Ok || ALWAYS_SHOWN.contains(&check.name.as_str()))
+        .collect();
+    if !shown.is_empty() {
+        out.line("");
+        doctor::lines(&shown, out).iter().for_each(|line| out.line(line));
+    }
+    let totals: Vec<String> = counts.iter().map(|(summary, count)| format!("{count} {summary}")).collect();
+    out.line(&format!("\nObjects: {}", if totals.is_empty() { "none".into() } else { totals.join(", ") }));
+    if let Some(first) = unhealthy.first() {
+        let namespace_flag = first.target.namespace_flag(client.namespace());
+        out.note(&format!("see why with `hearth why {}{namespace_flag}`", first.target));
+    }
+    Ok(Exit::Done)
+}
+
+/// Each root cause once, as on the dashboard. Those without an object are among the checks.
+async fn print_causes(client: &Client, out: &Output) -> Result<(), ClientError> {
+    let answer = match client.get(overview::PATH).await {
+        // Servers and support bundles of earlier versions have no overview.
+        Err(error) if error.is_not_found() || error.is_forbidden() => return Ok(()),
+        answer => answer?,
+    };
+    let Ok(Overview { issues, .. }) = serde_json::from_value(answer) else {
+        out.note("the root causes cannot be read; compare the versions with `hearth version`");
+        return Ok(());
+    };
+    let lines: Vec<String> =
+        issues.iter().filter_map(|issue| cause_line(issue, client.namespace())).collect();
+    if !lines.is_empty() {
+        out.line(&format!("\nRoot causes ({}):", lines.len()));
+    }
+    for line in lines.iter().take(MAX_CAUSES) {
+        out.line(&out.width().map_or_else(|| line.clone(), |width| out.cut(line, width)));
+    }
+    Ok(())
+}
+
+async fn print_updates(client: &Client, out: &Output) -> Result<(), Failure> {
+    let kind = find_kind("app")?;
+    let listings = match client.list_all_namespaces(&kind, "", JSON).await {
+        Err(error) if error.is_forbidden() => return Ok(()),
+        listings => listings?,
+    };
+    let apps = listings.iter().flat_map(|listing| listing["items"].as_array().into_iter().flatten());
+    let reminders = apps.clone().filter_map(|app| confirm_setup::reminder(app, client.namespace()));
+    section("Waiting for their setup:", reminders.collect(), out);
+    let mut lines: Vec<String> =
+        apps.filter_map(|app| status_text::news(&Target::from_object(app)?, app)).collect();
+    if lines.len() > MAX_CAUSES {
+        let more = lines.split_off(MAX_CAUSES).len();
+        lines.push(format!("and {more} more; see `hearth upgrade`"));
+    }
+    section("Updates:", lines, out);
+    Ok(())
+}
+
+fn cause_line(issue: &Issue, namespace: &str) -> Option<String> {
+    let cause = &issue.cause.as_ref()?.object;
+    let others = issue.affected.iter().map(|subject| &subject.object).filter(|object| *object != cause);
+    let names = others.map(name_of).collect::<Vec<_>>().join(", ");
+    let affects = if names.is_empty() { names } else { format!(", affects {names}") };
+    let flag = namespace_flag(cause.namespace.as_deref(), namespace);
+    Some(format!("  {} in {}{flag}{affects}", issue.reason, name_of(cause)))
+}
+
+fn headline(unhealthy: &[UnhealthyObject], checks: &[Check], out: &Output) -> String {
+    let failures = checks.iter().filter(|check| check.status == CheckStatus::Failure).count();
+    if unhealthy.is_empty() && failures == 0 {
+        return paint(Style::Success, &format!("{} everything is healthy", out.symbol("✓")));
+    }
+    let mut parts = Vec::new();
+    if !unhealthy.is_empty() {
+        parts.push(format!(
+            "{} {} not Ready",
+            unhealthy.len(),
+            if unhealthy.len() == 1 { "object is" } else { "objects are" }
+        ));
+    }
+    if failures > 0 {
+        parts.push(format!("{failures} {} failed", if failures == 1 { "check" } else { "checks" }));
+    }
+    paint(Style::Error, &format!("{} {}", out.symbol("✗"), parts.join("; ")))
+}
+
+/// All objects that are not Ready, the most severe first, and the number of objects per summary.
+pub(super) async fn list_unhealthy(
+    client: &Client,
+) -> Result<(Vec<UnhealthyObject>, BTreeMap<String, usize>), ClientError> {
+    let (mut unhealthy, mut counts) = (Vec::new(), BTreeMap::new());
+    for kind in kinds().iter().filter(|kind| kind.has_status) {
+        let listings = match client.list_all_namespaces(kind, "", JSON).await {
+            // Kinds that the user may not read are omitted.
+            Err(error) if error.is_forbidden() => continue,
+            other => other?,
+        };
+        for item in listings.iter().flat_map(|listing| listing["items"].as_array().into_iter().flatten()) {
+            let metadata = |field: &str| item["metadata"][field].as_str().unwrap_or_default();
+            let target = Target::new(kind.clone(), metadata("namespace"), metadata("name"));
+            let summary = current_summary(item);
+            // The state of an object that was not reconciled since its last change is unknown.
+            let is_unreconciled = summary.is_none() && target.is_reconciled();
+            let label = summary.map(|summary| summary.to_string());
+            let Some(label) = label.or_else(|| is_unreconciled.then(|| "pending".to_owned())) else {
+                continue;
+            };
+            *counts.entry(label).or_default() += 1;
+            if summary != Some(Summary::Ready) {
+                unhealthy.push(UnhealthyObject { target, object: item.clone() });
+            }
+        }
+    }
+    unhealthy.sort_by_key(|entry| severity(&entry.object));
+    Ok((unhealthy, counts))
+}
+
+fn severity(object: &Value) -> u8 {
+    match current_summary(object) {
+        Some(Summary::Failed) => 0,
+        Some(Summary::NeedsYou) => 1,
+        Some(Summary::Degraded) => 2,
+        Some(Summary::Waiting) => 3,
+        _ => 4,
+    }
+}
+
+pub(super) fn lines(unhealthy: &[UnhealthyObject], out: &Output) -> Vec<String> {
+    let name = |entry: &UnhealthyObject| {
+        let namespace_flag =
+            entry.target.namespace.as_ref().map(|name| format!(" -n {name}")).unwrap_or_default();
+        format!("{}{namespace_flag}", entry.target)
+    };
+    let widest = unhealthy.iter().map(|entry| display_width(&name(entry))).max().unwrap_or(0);
+    let format_entry = |entry: &UnhealthyObject| {
+        let name = name(entry);
+        let line =
+            format!("{name}{}  {}", " ".repeat(widest - display_width(&name)), state_of(out, &entry.object));
+        match out.width() {
+            Some(width) if display_width(&line) + 2 > width => {
+                out.cut(&crate::output::strip_colors(&line), width.saturating_sub(2))
+            }
+            _ => line,
+        }
+    };
+    unhealthy.iter().map(format_entry).collect()
+}

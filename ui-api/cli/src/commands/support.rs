@@ -1,0 +1,175 @@
+//! `hearth support`: creates and reads support bundles: the state of a server without its secrets, in one file.
+
+use std::path::{Path, PathBuf};
+
+use clap::{Args, Subcommand};
+use hearth_server::diagnose::doctor::CheckStatus;
+use hearth_server::diagnose::support::{Bundle, LOG_LINES, file_name};
+use hearth_server::private_file;
+use serde_json::Value;
+
+use super::doctor;
+use super::status;
+use crate::client::{Client, ConnectionOptions};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::prompt;
+use crate::output::{Output, Style, paint};
+
+/// Create a support bundle for somebody who helps you, or read one.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth support bundle\n  hearth support bundle --out photos.tar --yes\n  hearth support open photos.tar\n  hearth --from photos.tar why app/photos"
+)]
+pub(super) struct Support {
+    #[command(subcommand)]
+    command: SupportCommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum SupportCommand {
+    /// Create a bundle; its contents are shown before it is written.
+    Bundle(BundleArgs),
+    /// Summarize a bundle; other commands can read it with `hearth --from FILE`.
+    Open {
+        /// Bundle file.
+        file: PathBuf,
+    },
+}
+
+#[derive(Debug, Args)]
+struct BundleArgs {
+    /// File to create [default: hearth-support-TIME.tar].
+    #[arg(short, long, value_name = "FILE")]
+    out: Option<PathBuf>,
+    /// Do not ask for confirmation.
+    #[arg(long)]
+    yes: bool,
+}
+
+pub(super) async fn run(args: Support, connection: &ConnectionOptions<'_>, out: &Output) -> Outcome {
+    match args.command {
+        SupportCommand::Bundle(args) => bundle(args, connection, out).await,
+        SupportCommand::Open { file } => open(&file, out).await,
+    }
+}
+
+async fn bundle(args: BundleArgs, connection: &ConnectionOptions<'_>, out: &Output) -> Outcome {
+    if connection.from.is_some() {
+        return Err(Failure::usage("a bundle cannot be created from another bundle"));
+    }
+    let client = connection.client().await.map_err(suggest_offline_doctor)?;
+    let file = args.out.unwrap_or_else(|| file_name(client.now()).into());
+    if file.exists() {
+        let message = format!("{} already exists", file.display());
+        return Err(Failure::new(Exit::Conflict, message).hint("choose another name with --out FILE"));
+    }
+    let bundle = download(&client).await.map_err(suggest_offline_doctor)?;
+    bundle_summary(&bundle).iter().for_each(|line| out.note(line));
+    if !args.yes {
+        prompt::confirm("this writes the bundle", "add --yes to confirm", out).await?;
+    }
+    write(&bundle, &file)?;
+    out.line(&file.display().to_string());
+    out.note("only you can read this file; check its contents before you share it");
+    Ok(Exit::Done)
+}
+
+async fn download(client: &Client) -> Result<Bundle, Failure> {
+    // A download may take long to begin, so a server that hangs is detected first.
+    client.get("/version").await?;
+    let mut file = Vec::new();
+    client.download("/hearth/v1/support-bundle", &mut file).await?;
+    let mut bundle = Bundle::read_from(file.as_slice()).map_err(|error| {
+        Failure::new(Exit::Rejected, format!("cannot read the bundle of the server: {error:#}"))
+    })?;
+    client.namespace().clone_into(&mut bundle.manifest.namespace);
+    Ok(bundle)
+}
+
+fn suggest_offline_doctor(failure: Failure) -> Failure {
+    match failure.exit {
+        Exit::Unreachable => failure
+            .hint("if the server does not start, send the output of `hearth doctor --data-dir DIR -o json`"),
+        _ => failure,
+    }
+}
+
+/// The contents of a bundle, for the decision whether to share it.
+fn bundle_summary(bundle: &Bundle) -> Vec<String> {
+    let parts = |prefix: &'static str| bundle.parts.iter().filter(move |(name, _)| name.starts_with(prefix));
+    let items = |content: &[u8]| {
+        let listing: Value = serde_json::from_slice(content).unwrap_or_default();
+        listing["items"].as_array().map_or(0, Vec::len)
+    };
+    let objects: Vec<String> = parts("objects/")
+        .filter(|(name, content)| !name.ends_with("/events.json") && items(content) > 0)
+        .map(|(name, content)| {
+            format!("{} {}", items(content), name["objects/".len()..].trim_end_matches(".json"))
+        })
+        .collect();
+    let events = bundle.parts.get("objects/events.json").map_or(0, |content| items(content));
+    let reports: Vec<&str> = parts("answers/")
+        .filter(|(name, _)| name.matches('/').count() == 1)
+        .map(|(name, _)| name["answers/".len()..].trim_end_matches(".json"))
+        .collect();
+    let bytes: usize = bundle.parts.values().map(Vec::len).sum();
+    let mut lines = vec![
+        "The bundle contains, without secrets:".to_owned(),
+        format!("  objects   {}", objects.join(", ")),
+        format!("  events    {events}"),
+        format!("  history   {} objects", parts("answers/history/").count()),
+        format!("  logs      the last {LOG_LINES} lines of {} containers", parts("logs/").count()),
+        format!("  reports   {}", reports.join(", ")),
+        format!("  size      {}", crate::wait::progress::bytes(i64::try_from(bytes).unwrap_or(i64::MAX))),
+    ];
+    lines.extend(
+        bundle
+            .manifest
+            .missing
+            .iter()
+            .map(|missing| format!("  missing   {}: {}", missing.name, missing.reason)),
+    );
+    lines.push(format!(
+        "Removed: {} passwords, keys, tokens and other secret values, and the comments of compose files. \
+         Names, addresses and log messages are included.",
+        bundle.manifest.redacted
+    ));
+    lines
+}
+
+/// Creates the file readable only by its owner, and only once it is complete.
+fn write(bundle: &Bundle, file: &Path) -> Result<(), Failure> {
+    private_file::create_with(file, |partial| bundle.write(partial))
+        .map_err(|error| Failure::new(Exit::Rejected, format!("cannot write {}: {error:#}", file.display())))
+}
+
+async fn open(file: &Path, out: &Output) -> Outcome {
+    let manifest = Bundle::read(file)
+        .map_err(|error| Failure::new(Exit::Rejected, format!("cannot read {}: {error:#}", file.display())))?
+        .manifest;
+    let client = Client::from_bundle(file, None)?;
+    let (server, host, user) = (&manifest.server, &manifest.host, &manifest.made_by);
+    out.line(&format!("Server with hearth {server} on {host} at {}, collected by {user}", manifest.made_at));
+    for missing in &manifest.missing {
+        out.line(&format!("  missing: {}: {}", missing.name, missing.reason));
+    }
+    if let Ok(response) = client.get("/hearth/v1/doctor").await {
+        let mut checks = doctor::checks(&response)?;
+        let all = checks.len();
+        checks.retain(|check| check.status != CheckStatus::Ok);
+        out.line(&format!(
+            "\n{}",
+            paint(Style::Bold, &format!("Doctor: {} of {all} checks need attention", checks.len()))
+        ));
+        doctor::lines(&checks, out).iter().for_each(|line| out.line(&format!("  {line}")));
+    }
+    let (unhealthy, _) = status::list_unhealthy(&client).await?;
+    out.line(&format!(
+        "\n{}",
+        paint(Style::Bold, &format!("Objects that are not Ready: {}", unhealthy.len()))
+    ));
+    status::lines(&unhealthy, out).iter().for_each(|line| out.line(&format!("  {line}")));
+    let file = file.display();
+    out.line(&format!("\nRead more with `hearth --from {file} get all -A`, or with why, describe, events, history, logs and tree"));
+    Ok(Exit::Done)
+}

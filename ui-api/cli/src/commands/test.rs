@@ -1,0 +1,275 @@
+//! `hearth test`: runs the test cases of a folder on a simulated machine, for packagers and CI.
+
+use std::path::{Path, PathBuf};
+
+use clap::{Args, ValueEnum};
+use hearth_simulation::cases::{self, Check, Outcome, Suite, SuiteError};
+
+use super::why::answer_why;
+use crate::exit::{Exit, Failure, Outcome as CommandOutcome};
+use crate::output::Output;
+use crate::output::caret;
+use crate::output::text_diff;
+
+mod junit;
+mod report;
+
+/// Test apps on a simulated machine.
+///
+/// Runs the whole server over fake backends in virtual time: without Docker, a running server or root. Runs
+/// all cases of a folder. Without cases, it applies all objects, waits until they are ready and checks that
+/// applying them again changes nothing.
+#[derive(Debug, Args)]
+#[command(before_help = "Examples:\n  \
+    hearth test photos/                       its cases, or all its objects\n  \
+    hearth test photos/ --check crash-anywhere --check idempotent\n  \
+    hearth test photos/ --junit report.xml --filter restart\n  \
+    hearth test photos/cases.yaml -o story    everything that happened")]
+pub(super) struct Test {
+    /// Folder with cases and objects, or a single case file.
+    #[arg(value_name = "DIR")]
+    dir: PathBuf,
+    /// Check every case for this too; may be repeated.
+    #[arg(long, value_enum, value_name = "CHECK")]
+    check: Vec<CheckArg>,
+    /// Run concurrent operations in the order of this seed, not of the case's own.
+    #[arg(long, value_name = "NUMBER")]
+    seed: Option<u64>,
+    /// Run only cases whose name contains this text.
+    #[arg(long, value_name = "TEXT")]
+    filter: Option<String>,
+    /// Also write the result as JUnit XML.
+    #[arg(long, value_name = "FILE")]
+    junit: Option<PathBuf>,
+    /// Save the summaries of all objects and the writes to the machine as FILE.out next to each case file.
+    /// Later runs are compared with it.
+    #[arg(long, conflicts_with_all = ["seed", "filter"])]
+    accept: bool,
+    /// Output format: text, story (with everything that happened) or json.
+    #[arg(short, long, value_enum, default_value_t, value_name = "FORM")]
+    output: Format,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, ValueEnum)]
+enum CheckArg {
+    /// Applying all objects again changes nothing.
+    Idempotent,
+    /// A crash at any moment after the last edit leads to the same result.
+    CrashAnywhere,
+    /// A restart during the case leads to the same result.
+    Restart,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, ValueEnum)]
+enum Format {
+    #[default]
+    Text,
+    Story,
+    Json,
+}
+
+/// Fails if any file is invalid, before anything runs.
+pub(super) fn run(args: &Test, out: &Output) -> CommandOutcome {
+    let mut suite = match Suite::read(&args.dir) {
+        Ok(suite) => suite,
+        Err(error) => {
+            if let Some(path) = &args.junit {
+                write(path, &junit::invalid_suite(&args.dir, &error))?;
+            }
+            return Err(suite_failure(error));
+        }
+    };
+    if let Some(text) = &args.filter {
+        suite.files.iter_mut().for_each(|file| file.cases.retain(|case| case.name.contains(text.as_str())));
+        suite.files.retain(|file| !file.cases.is_empty());
+        if suite.files.is_empty() {
+            return Err(Failure::usage(format!(
+                "no name of a case in {} contains {text:?}",
+                args.dir.display()
+            )));
+        }
+    }
+    let checks = checks(args, &suite);
+    let mut outcomes = Vec::new();
+    for file in &suite.files {
+        let mut records = Vec::new();
+        for case in &file.cases {
+            let results = cases::run(&file.path, case, args.seed, &checks, answer_why);
+            for outcome in &results {
+                print(args, outcome, out);
+            }
+            if let Some(outcome) = results.first() {
+                let lines: String = outcome.record.iter().map(|line| format!("{line}\n")).collect();
+                records.push(format!("# {}\n{lines}", case.name));
+            }
+            outcomes.extend(results);
+        }
+        // The record covers all cases of a file, with their own seeds.
+        if args.seed.is_none() && args.filter.is_none() {
+            outcomes.extend(compare_record(args, &file.path, &records.join("\n"), out)?);
+        }
+    }
+    if let Some(path) = &args.junit {
+        let text = junit::report(&suite.files, &outcomes, |outcome| repeat_command(args, outcome));
+        write(path, &text)?;
+    }
+    if args.output == Format::Json {
+        out.json(&report::json(&outcomes));
+        out.note(&report::totals(&outcomes));
+    } else {
+        out.line(&report::totals(&outcomes));
+    }
+    Ok(exit_of(&outcomes))
+}
+
+fn exit_of(outcomes: &[Outcome]) -> Exit {
+    if outcomes.iter().all(|outcome| outcome.failure.is_none()) { Exit::Done } else { Exit::Differs }
+}
+
+/// Runs the cases in a thread of their own, because each starts a runtime and the caller may be in one.
+pub(super) fn run_on_thread(args: &Test, out: &Output) -> CommandOutcome {
+    on_thread(|| run(args, out))
+}
+
+/// For `hearth package test`: applies the objects of each package on a machine of its own.
+pub(super) fn run_packages(packages: &[(PathBuf, Vec<serde_json::Value>)], out: &Output) -> CommandOutcome {
+    on_thread(|| {
+        let mut outcomes = Vec::new();
+        for (folder, objects) in packages {
+            let manifests: Vec<String> = objects.iter().map(hearth_charts::yaml::to_string).collect();
+            let case = cases::suite::package_case(folder, &manifests.join("---\n")).map_err(suite_failure)?;
+            let command = format!("hearth package test {}", quoted(&folder.display().to_string()));
+            for outcome in cases::run(folder, &case, None, &[], answer_why) {
+                report::lines(&outcome, &command).iter().for_each(|line| out.line(line));
+                outcomes.push(outcome);
+            }
+        }
+        out.line(&report::totals(&outcomes));
+        Ok(exit_of(&outcomes))
+    })
+}
+
+fn on_thread(run: impl FnOnce() -> CommandOutcome + Send) -> CommandOutcome {
+    let done = std::thread::scope(|scope| scope.spawn(run).join());
+    done.unwrap_or_else(|_| Err(Failure::new(Exit::Bug, "the cases were interrupted by an internal error")))
+}
+
+fn checks(args: &Test, suite: &Suite) -> Vec<Check> {
+    let mut checks: Vec<Check> = args
+        .check
+        .iter()
+        .map(|check| match check {
+            CheckArg::Idempotent => Check::Idempotent,
+            CheckArg::CrashAnywhere => Check::CrashAnywhere,
+            CheckArg::Restart => Check::Restart,
+        })
+        .collect();
+    if suite.is_without_cases {
+        checks.push(Check::Idempotent);
+    }
+    checks.sort();
+    checks.dedup();
+    checks
+}
+
+fn print(args: &Test, outcome: &Outcome, out: &Output) {
+    let lines = report::lines(outcome, &repeat_command(args, outcome));
+    match args.output {
+        Format::Json => {}
+        Format::Text => lines.iter().for_each(|line| out.line(line)),
+        Format::Story => {
+            let (first, rest) = lines.split_first().expect("every outcome has a line");
+            out.line(first);
+            outcome.timeline.iter().for_each(|line| out.line(&format!("      {line}")));
+            rest.iter().for_each(|line| out.line(line));
+        }
+    }
+}
+
+/// Compares the summaries of all objects and the writes to the machine with the record next to the case file,
+/// or saves them there.
+fn compare_record(args: &Test, file: &Path, current: &str, out: &Output) -> Result<Option<Outcome>, Failure> {
+    let path = cases::suite::record_path(file);
+    if file.is_dir() {
+        return Ok(None);
+    }
+    if args.accept {
+        if std::fs::read_to_string(&path).ok().as_deref() != Some(current) {
+            write(&path, current)?;
+            out.note(&format!("Updated {}", path.display()));
+        }
+        return Ok(None);
+    }
+    let mut outcome = Outcome::of_record(file, &path);
+    match std::fs::read_to_string(&path) {
+        Ok(record) if record == current => {}
+        Ok(record) => {
+            let lines = text_diff::changed_lines(&record, current);
+            outcome.fail(&path, format!("the result differs from the record:\n{}", lines.join("\n")));
+        }
+        Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
+        Err(error) => outcome.fail(&path, format!("the record cannot be read: {error}")),
+    }
+    print(args, &outcome, out);
+    Ok(Some(outcome))
+}
+
+/// The command that repeats a case, or accepts a changed record.
+fn repeat_command(args: &Test, outcome: &Outcome) -> String {
+    let mut words = vec!["hearth test".to_owned()];
+    if outcome.is_record {
+        // Only this file, because the records of others may be outdated too.
+        words.push(quoted(&outcome.file.display().to_string()));
+        words.push("--accept".into());
+        return words.join(" ");
+    }
+    words.push(quoted(&args.dir.display().to_string()));
+    let (name, check) = match outcome.check {
+        Some(check) => (outcome.case.as_str(), Some(check)),
+        None => (outcome.name.as_str(), None),
+    };
+    // With `=`, because the name may begin with a hyphen.
+    words.push(format!("--filter={}", in_quotes(name)));
+    words.push(format!("--seed {}", outcome.seed));
+    words.extend(check.map(|check| format!("--check {}", check.word())));
+    words.join(" ")
+}
+
+/// Quotes a path for the shell if necessary, and prevents that it is taken for an option.
+fn quoted(path: &str) -> String {
+    let is_plain = |letter: char| letter.is_ascii_alphanumeric() || "/._-+:@%=,".contains(letter);
+    let path = if path.starts_with('-') { format!("./{path}") } else { path.to_owned() };
+    if !path.is_empty() && path.chars().all(is_plain) { path } else { in_quotes(&path) }
+}
+
+fn in_quotes(text: &str) -> String {
+    format!("'{}'", text.replace('\'', "'\\''"))
+}
+
+fn write(path: &Path, text: &str) -> Result<(), Failure> {
+    std::fs::write(path, text).map_err(|error| {
+        Failure::new(Exit::Rejected, format!("{} cannot be written: {error}", path.display()))
+    })
+}
+
+fn suite_failure(error: SuiteError) -> Failure {
+    match error {
+        SuiteError::Unreadable(path, error) => {
+            let exit =
+                if error.kind() == std::io::ErrorKind::NotFound { Exit::NotFound } else { Exit::Rejected };
+            Failure::new(exit, format!("{} cannot be read: {error}", path.display()))
+        }
+        SuiteError::Empty(path) => {
+            Failure::new(Exit::Rejected, format!("{} contains neither cases nor objects", path.display()))
+                .hint("add the manifest of an app, or cases; see `hearth test --help`")
+        }
+        SuiteError::Invalid(mut problems, texts) => {
+            problems.sort_by(|a, b| (&a.file, a.position).cmp(&(&b.file, b.position)));
+            let text = |problem: &hearth_meta::Problem| {
+                problem.file.as_ref().and_then(|file| texts.get(file)).map_or("", String::as_str)
+            };
+            let details = problems.iter().flat_map(|problem| caret::show(problem, text(problem))).collect();
+            Failure::new(Exit::Rejected, caret::count(&problems, "nothing was run")).with_details(details)
+        }
+    }
+}

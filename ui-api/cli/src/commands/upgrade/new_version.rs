@@ -1,0 +1,144 @@
+//! Turns the arguments of `hearth upgrade` into a request to the server, and into the Secrets that it needs.
+
+use std::fmt;
+use std::path::Path;
+
+use hearth_kinds::core::Secret;
+use hearth_meta::labels;
+use hearth_server::apps::install::{InstallPlan, OWN_FILE, PlanRequest};
+use hearth_server::apps::update_plan::UpdateOptions;
+use http::Method;
+use serde_json::{Value, json};
+
+use super::Upgrade;
+use crate::client::{Client, JSON};
+use crate::commands::install::dialog::files_note;
+use crate::commands::install::planned::{add_files, reject_problems, send};
+use crate::commands::install::{parse_value, read_compose};
+use crate::exit::Failure;
+use crate::output::{Output, one_line};
+use crate::resource::{Target, find_kind};
+
+pub(super) struct NewVersion {
+    pub(super) options: UpdateOptions,
+    pub(super) passwords: Vec<PasswordChange>,
+    /// The passwords that a converted compose file adds.
+    secrets: Vec<Secret>,
+}
+
+impl NewVersion {
+    pub(super) async fn read(
+        args: &Upgrade,
+        target: &Target,
+        app: &Value,
+        client: &Client,
+        out: &Output,
+    ) -> Result<Self, Failure> {
+        let mut source = args.source.clone();
+        let passwords = take_passwords(&mut source.set, app, client)?;
+        let mut options = UpdateOptions {
+            dry_run: true,
+            catalog: args.catalog,
+            answers: source.answers()?,
+            grants: args.grants.decisions(),
+            migrate: args.migrate,
+            ..UpdateOptions::default()
+        };
+        // With a version of the catalogue, `--set` answers its questions.
+        let takes_package = args.catalog || app["status"]["available"]["version"].is_string();
+        let mut secrets = Vec::new();
+        if let Some(file) = source.compose.as_deref().filter(|_| package_label(app) == Some(OWN_FILE)) {
+            let plan = convert(file, target, &options, client, out).await?;
+            (options.spec, secrets) = (Some(json!(plan.app.spec)), plan.secrets);
+        } else if source.has_source() || !args.source.set.is_empty() && !takes_package {
+            source.apply_to(options.spec.insert(app["spec"].clone()), out)?;
+        }
+        Ok(Self { options, passwords, secrets })
+    }
+
+    pub(super) async fn save_secrets(&self, client: &Client) -> Result<(), Failure> {
+        for secret in &self.secrets {
+            let name = secret.metadata.name.as_deref().unwrap_or_default();
+            let target = Target::new(find_kind("secret")?, client.namespace(), name);
+            if client.find(&target).await?.is_some() {
+                client.patch(&target, &json!({ "stringData": secret.string_data })).await?;
+            } else {
+                let path = format!("/api/v1/namespaces/{}/secrets", client.namespace());
+                client.send(Method::POST, &path, JSON, &json!(secret)).await?;
+            }
+        }
+        for PasswordChange { secret, key, value } in &self.passwords {
+            client.patch(secret, &json!({ "stringData": { key: value } })).await?;
+        }
+        Ok(())
+    }
+}
+
+/// The server converts a compose file as it converted the first one.
+async fn convert(
+    file: &Path,
+    target: &Target,
+    options: &UpdateOptions,
+    client: &Client,
+    out: &Output,
+) -> Result<InstallPlan, Failure> {
+    let mut request = PlanRequest {
+        name: Some(target.name.clone()),
+        namespace: target.namespace.clone(),
+        answers: options.answers.clone(),
+        grants: options.grants.clone(),
+        upgrade: true,
+        ..PlanRequest::default()
+    };
+    if file == Path::new("-") {
+        request.compose = Some(read_compose(file)?);
+    } else {
+        add_files(&mut request, file)?;
+    }
+    let plan = send("plan", &request, client).await?;
+    reject_problems(&plan.problems, "the app was not changed")?;
+    plan.notes.iter().chain(&files_note(&request)).for_each(|note| out.message(&one_line(note)));
+    Ok(plan)
+}
+
+fn package_label(app: &Value) -> Option<&str> {
+    app["metadata"]["labels"][labels::PACKAGE].as_str()
+}
+
+/// A `--set` of a value that the installation has put in a Secret. It must not reach the spec and its history.
+pub(super) struct PasswordChange {
+    secret: Target,
+    key: String,
+    value: String,
+}
+
+impl fmt::Display for PasswordChange {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let Self { secret, key, .. } = self;
+        write!(f, "~ {secret}: {key} is replaced for good; an existing database or account keeps the old one")
+    }
+}
+
+/// Removes the passwords from the words of `--set`.
+fn take_passwords(
+    words: &mut Vec<String>,
+    app: &Value,
+    client: &Client,
+) -> Result<Vec<PasswordChange>, Failure> {
+    let values = app["spec"]["values"].as_array().filter(|_| package_label(app).is_some());
+    let mut changes = Vec::new();
+    for word in std::mem::take(words) {
+        let (name, value) = parse_value(&word)?;
+        let old = values.into_iter().flatten().find(|old| old["name"] == name).unwrap_or(&Value::Null);
+        let reference = &old["valueFrom"]["secretKeyRef"];
+        match reference["name"].as_str().zip(reference["key"].as_str()) {
+            Some((secret, key)) => changes.push(PasswordChange {
+                secret: Target::new(find_kind("secret")?, client.namespace(), secret),
+                key: key.to_owned(),
+                value: value.to_owned(),
+            }),
+            None => words.push(word),
+        }
+    }
+    Ok(changes)
+}

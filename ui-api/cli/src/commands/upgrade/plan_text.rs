@@ -1,0 +1,125 @@
+//! The plan of an update or a rollback as lines of text.
+
+use hearth_kinds::app::DataClass;
+use hearth_meta::Timestamp;
+use hearth_server::apps::update_plan::{ImageChange, RollbackPlan, UpdateOptions, UpdatePlan, VersionChange};
+use hearth_server::duration;
+use serde_json::json;
+
+use crate::commands::diff::{Change, change_lines};
+use crate::commands::install::dialog::{grant_lines, question_lines};
+use crate::output::Output;
+use crate::resource::Target;
+use crate::wait::progress::bytes;
+
+pub(super) fn update_lines(
+    target: &Target,
+    plan: &UpdatePlan,
+    options: &UpdateOptions,
+    out: &Output,
+) -> Vec<String> {
+    let change = &plan.change;
+    let differences = plan.differences.iter().map(|difference| json!(difference)).collect();
+    let edit =
+        change_lines(&Change { target: target.clone(), exists: true, differences, effects: Vec::new() }, out);
+    if !plan.is_update() {
+        return [edit, section("Notes:", &change.notes)].concat();
+    }
+    let title = if plan.is_retry { "Install the held-back version of" } else { "Update" };
+    let mut images = image_lines(change, "new build", out);
+    if images.is_empty() {
+        images.push("The tags are pulled again. If none has a new build, the images stay.".into());
+    }
+    // The others are among the problems.
+    let conversions = plan.hazards.iter().filter(|hazard| hazard.can_migrate);
+    [
+        vec![format!("{title} {target}{}", versions(change))],
+        section("Release notes:", plan.release_notes.iter().flat_map(|notes| notes.lines())),
+        section("Changes:", edit.iter().skip(1).map(|line| line.strip_prefix("    ").unwrap_or(line))),
+        section("Images:", images),
+        section("New questions:", plan.questions.iter().flat_map(|it| question_lines(it, &options.answers))),
+        section("New permissions:", plan.grants.iter().flat_map(grant_lines)),
+        section("Databases:", conversions.map(|hazard| &hazard.message)),
+        section("Data:", copy_lines(plan)),
+        section("Notes:", &change.notes),
+    ]
+    .concat()
+}
+
+pub(crate) fn rollback_lines(
+    target: &Target,
+    plan: &RollbackPlan,
+    now: Timestamp,
+    out: &Output,
+) -> Vec<String> {
+    let change = &plan.change;
+    let mut data = vec!["No data is replaced.".to_owned()];
+    if let Some((time, snapshot)) = plan.data_from.as_ref().zip(plan.snapshot.as_ref()) {
+        let age = duration::format(now.duration_since(time.0).as_secs());
+        data = vec![
+            format!(
+                "Restored from snapshot/{snapshot}, taken {age} ago: {}",
+                change.paths_of(DataClass::State).join(", ")
+            ),
+            "Their present content, with everything saved since, is kept aside for 7 days.".to_owned(),
+        ];
+        data.extend(other_data("Not touched", change));
+    }
+    let title = match plan.is_current {
+        true => format!("Keep the present version of {target}"),
+        false => format!("Roll back {target}{} (to revision/{})", versions(change), plan.revision),
+    };
+    [
+        vec![title],
+        section("Images:", image_lines(change, "the build that ran then", out)),
+        section("Data:", data),
+        section("Notes:", &change.notes),
+    ]
+    .concat()
+}
+
+fn section(title: &str, lines: impl IntoIterator<Item = impl AsRef<str>>) -> Vec<String> {
+    let mut lines: Vec<String> = lines.into_iter().map(|line| format!("  {}", line.as_ref())).collect();
+    if !lines.is_empty() {
+        lines.insert(0, title.to_owned());
+    }
+    lines
+}
+
+fn versions(change: &VersionChange) -> String {
+    match (&change.from_version, &change.to_version) {
+        (Some(from), Some(to)) if from != to => format!(" from version {from} to {to}"),
+        (None, Some(to)) => format!(" to version {to}"),
+        _ => String::new(),
+    }
+}
+
+fn image_lines(change: &VersionChange, other_build: &str, out: &Output) -> Vec<String> {
+    let line = |ImageChange { service, from, to }: &ImageChange| match (from, to) {
+        (Some(from), Some(to)) if from == to => format!("{service}: {to} ({other_build})"),
+        (Some(from), Some(to)) => format!("{service}: {from} {} {to}", out.symbol("→")),
+        (None, Some(to)) => format!("{service}: {to} (added)"),
+        (_, None) => format!("{service}: removed"),
+    };
+    change.images.iter().map(line).collect()
+}
+
+fn copy_lines(plan: &UpdatePlan) -> Vec<String> {
+    let state = plan.change.paths_of(DataClass::State).join(", ");
+    let size = |count| bytes(i64::try_from(count).unwrap_or(i64::MAX));
+    let sizes = plan.snapshot_bytes.zip(plan.free_bytes);
+    let sizes =
+        sizes.map(|(data, free)| format!(" ({}; {} free)", size(data), size(free))).unwrap_or_default();
+    let (copied, with_data) = match state.is_empty() {
+        true => ("Nothing needs to be copied.".to_owned(), ""),
+        false => (format!("Copied first, while the app is stopped: {state}{sizes}"), " with the copied data"),
+    };
+    let promise = format!("If the new version does not work, the present one returns{with_data}.");
+    [Some(copied), other_data("Not copied", &plan.change), Some(promise)].into_iter().flatten().collect()
+}
+
+fn other_data(title: &str, change: &VersionChange) -> Option<String> {
+    let others = change.data.iter().filter(|data| data.class != DataClass::State);
+    let others: Vec<String> = others.map(|data| format!("{} ({:?})", data.path, data.class)).collect();
+    (!others.is_empty()).then(|| format!("{title}: {}", others.join(", ")))
+}

@@ -1,0 +1,27 @@
+//! `hearth validate`: checks manifests without a server.
+
+use std::path::PathBuf;
+
+use clap::Args;
+
+use crate::exit::{Exit, Outcome};
+use crate::manifest::Manifests;
+use crate::output::Output;
+
+/// The kubeconfig file, which has another default, is not read.
+const DEFAULT_NAMESPACE: &str = "household";
+
+/// Check manifest files without a server and show all problems.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth validate -f home/")]
+pub(super) struct Validate {
+    /// File, folder of .yaml and .json files, or - for standard input; can be repeated.
+    #[arg(short, long = "filename", required = true, value_name = "FILE")]
+    file: Vec<PathBuf>,
+}
+
+pub(super) fn run(args: &Validate, namespace: Option<&str>, out: &Output) -> Outcome {
+    let manifests = Manifests::read(&args.file, namespace.unwrap_or(DEFAULT_NAMESPACE), true)?;
+    manifests.items.iter().for_each(|manifest| out.line(&format!("{} is valid", manifest.target)));
+    Ok(Exit::Done)
+}

@@ -1,0 +1,248 @@
+//! `hearth why`: finds the root cause of an object's state and shows how to fix it.
+
+use std::collections::HashSet;
+#[cfg(feature = "simulation")]
+use std::pin::Pin;
+use std::sync::Arc;
+
+use clap::Args;
+use hearth_engine::{Key, Object};
+use hearth_meta::{ObjectRef, Reason, ReasonClass, Timestamp};
+use hearth_server::diagnose::overview::causes::{Objects, Step};
+use hearth_server::duration;
+use hearth_server::resource::namespace_flag;
+use serde_json::Value;
+
+use super::describe::{differences, section, summary_line, time_until};
+use super::events;
+use crate::client::{Client, ClientError};
+use crate::complete;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, Style, display_width, paint};
+use crate::resource::{Target, parse_one};
+use crate::wait::last_output::read_excerpts;
+use crate::wait::status_text;
+use crate::wait::tree::{ObjectTree, load_tree};
+
+const MAX_EVENTS: usize = 3;
+
+/// Explain why an object is not ready and what you can do.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth why app/photos")]
+pub(super) struct Why {
+    /// Object, as KIND/NAME.
+    #[arg(required = true, value_name = "KIND/NAME", add = complete::objects())]
+    object: Vec<String>,
+}
+
+pub(super) async fn run(args: Why, client: &Client, out: &Output) -> Outcome {
+    print_reason(&args.object, client, out).await?;
+    Ok(Exit::Done)
+}
+
+pub(crate) async fn print_reason(object: &[String], client: &Client, out: &Output) -> Result<(), Failure> {
+    let target = parse_one(object, client.namespace())?;
+    let object = client.get_existing(&target).await?;
+    let start =
+        Key::new(target.kind.kind, target.namespace.clone().unwrap_or_default(), &target.name).reference();
+    let objects = load_causes(&start, object.clone(), client).await?;
+    let tree = objects.trace(&start);
+    let (steps, root) = (&tree.steps, tree.root());
+    // Ready objects are omitted, unless one of them is the only cause.
+    let relevant: Vec<&Step<'_>> = steps
+        .iter()
+        .filter(|step| step.depth == 0 || !step.is_ready() || std::ptr::eq(*step, root))
+        .collect();
+    out.line(&headline(&steps[0], root, out).unwrap_or_else(|| summary_line(&target, &object, out)));
+    if relevant.len() > 1 {
+        out.line("");
+        cause_tree(&relevant, root, out).iter().for_each(|line| out.line(&format!("  {line}")));
+    }
+    print_details(root, client, out).await?;
+    // An update may be why the app fails, or why it does not run the version in its spec.
+    if object["status"]["update"].is_object() {
+        section("Updates", status_text::details(&target, &object, client.now()), out);
+    }
+    Ok(())
+}
+
+/// The first line of the output for an object (`KIND/NAME`), for assertions of `hearth test`.
+#[cfg(feature = "simulation")]
+pub fn answer_why(
+    client: kube::Client,
+    namespace: String,
+    object: String,
+) -> Pin<Box<dyn Future<Output = String> + Send>> {
+    Box::pin(async move {
+        let (out, captured) = Output::captured(None);
+        match print_reason(&[object], &Client::in_process(client, &namespace), &out).await {
+            Ok(()) => captured.stdout().lines().next().unwrap_or_default().to_owned(),
+            Err(failure) => failure.message,
+        }
+    })
+}
+
+/// The object, its dependents, and everything that they wait for.
+async fn load_causes(start: &ObjectRef, object: Value, client: &Client) -> Result<Objects, ClientError> {
+    let parse = |object: &Value| Object::from_value(object.clone()).ok().map(Arc::new);
+    let mut objects: Objects =
+        load_tree(client, object).await?.objects().into_iter().filter_map(parse).collect();
+    let mut requested = HashSet::new();
+    loop {
+        let unknown = objects
+            .trace(start)
+            .steps
+            .into_iter()
+            .filter(|step| step.object.is_none())
+            .map(|step| step.reference)
+            .find(|reference| !requested.contains(reference));
+        let Some(reference) = unknown else { return Ok(objects) };
+        requested.insert(reference.clone());
+        let Some(target) = Target::from_reference(&reference) else {
+            objects.hide(reference);
+            continue;
+        };
+        match client.find(&target).await {
+            Err(error) if error.is_forbidden() => objects.hide(reference),
+            found => found?.iter().filter_map(parse).for_each(|object| objects.insert(object)),
+        }
+    }
+}
+
+/// As `KIND/NAME`.
+pub(super) fn name_of(reference: &ObjectRef) -> String {
+    format!("{}/{}", reference.kind.to_lowercase(), reference.name)
+}
+
+fn message_of(step: &Step<'_>) -> String {
+    match &step.object {
+        None => "does not exist".into(),
+        Some(object) => object.status()["message"].as_str().unwrap_or_default().to_owned(),
+    }
+}
+
+/// `None` if the object is its own cause.
+fn headline(requested: &Step<'_>, root: &Step<'_>, out: &Output) -> Option<String> {
+    let summary = requested.summary().filter(|_| root.depth > 0)?;
+    let (name, cause) =
+        (paint(Style::Bold, &name_of(&requested.reference)), paint(Style::Bold, &name_of(&root.reference)));
+    let summary = out.summary(summary.as_str());
+    Some(match (&root.object, message_of(root)) {
+        (None, _) => format!("{name} is {summary} because {cause} does not exist"),
+        (Some(_), _) if root.is_ready() => {
+            format!(
+                "{name} is {summary}: it waited for {cause}, which is Ready now, and continues automatically"
+            )
+        }
+        (Some(_), empty) if empty.is_empty() => format!("{name} is {summary} because of {cause}"),
+        (Some(_), message) => format!("{name} is {summary} because of {cause}: {message}"),
+    })
+}
+
+/// The installs that hold a slot now. Only users who see every namespace may read them; for others, the
+/// message of the status names what they may know.
+async fn install_lines(client: &Client) -> Vec<String> {
+    let diagnostics = client.get("/hearth/v1/controllers").await.unwrap_or_default();
+    let controllers = diagnostics["controllers"].as_array().into_iter().flatten();
+    let slots = controllers.filter_map(|controller| controller["installSlots"].as_array()).flatten();
+    let line = |slot: &Value| {
+        let text = |field: &str| slot[field].as_str().unwrap_or_default();
+        let since: Option<Timestamp> = text("since").parse().ok();
+        let seconds = since.map_or(0, |since| client.now().duration_since(since).as_secs());
+        format!("  {}/{} for {}", text("namespace"), text("name"), duration::format(seconds))
+    };
+    let lines: Vec<String> = slots.map(line).collect();
+    if lines.is_empty() { lines } else { [vec!["\nInstalls in progress:".to_owned()], lines].concat() }
+}
+
+/// The path to the root cause as a tree.
+fn cause_tree(steps: &[&Step<'_>], root: &Step<'_>, out: &Output) -> Vec<String> {
+    let rows: Vec<(String, String)> = steps
+        .iter()
+        .enumerate()
+        .map(|(number, step)| row(step, &branch_prefix(steps, number, out), root, out))
+        .collect();
+    let widest = rows.iter().map(|(name, _)| display_width(name)).max().unwrap_or(0);
+    let format_row = |(name, rest): (String, String)| {
+        format!("{name}{}  {rest}", " ".repeat(widest - display_width(&name)))
+    };
+    rows.into_iter().map(format_row).collect()
+}
+
+/// The tree lines before a step: a vertical line for every level that continues below it.
+fn branch_prefix(steps: &[&Step<'_>], number: usize, out: &Output) -> String {
+    let continues = |depth: usize| {
+        let following = steps[number + 1..].iter().take_while(|later| later.depth >= depth);
+        following.into_iter().any(|later| later.depth == depth)
+    };
+    let depth = steps[number].depth;
+    let lines = (1..depth).map(|level| if continues(level) { out.symbol("│  ") } else { "   " });
+    let branch = match depth {
+        0 => "",
+        _ if continues(depth) => out.symbol("├─ "),
+        _ => out.symbol("└─ "),
+    };
+    lines.chain(std::iter::once(branch)).collect()
+}
+
+fn row(step: &Step<'_>, branch_prefix: &str, root: &Step<'_>, out: &Output) -> (String, String) {
+    let summary = match (&step.object, step.summary()) {
+        (None, _) => paint(Style::Error, "missing"),
+        (Some(_), Some(summary)) => out.summary(summary.as_str()),
+        (Some(_), None) => "not reconciled yet".into(),
+    };
+    let message = if step.object.is_none() { String::new() } else { message_of(step) };
+    let marker =
+        if std::ptr::eq(step, root) { format!("   {} root cause", out.symbol("←")) } else { String::new() };
+    let state = if message.is_empty() { summary } else { format!("{summary}  {message}") };
+    (format!("{}{}", paint(Style::Dim, branch_prefix), name_of(&step.reference)), format!("{state}{marker}"))
+}
+
+/// Differences, recent events and log of the root cause, and how to fix it.
+async fn print_details(root: &Step<'_>, client: &Client, out: &Output) -> Result<(), ClientError> {
+    let Some(object) = &root.object.map(Object::to_value) else {
+        out.line(&format!(
+            "\nYou can: Create {}, or change the objects that refer to it",
+            name_of(&root.reference)
+        ));
+        return Ok(());
+    };
+    let now = client.now();
+    let differences = differences(object, now, out);
+    if !differences.is_empty() {
+        out.line(&format!("\nDifferences ({}):", differences.len() - 1));
+        differences.iter().for_each(|line| out.line(&format!("  {line}")));
+    }
+    let root_only = ObjectTree { object: object.clone(), dependents: Vec::new() };
+    let recent = events::recent_events(&root_only, MAX_EVENTS, client, out).await?;
+    if !recent.is_empty() && !root.is_ready() {
+        out.line(&format!("\nRecent events of {}:", name_of(&root.reference)));
+        recent.iter().for_each(|line| out.line(&format!("  {line}")));
+    }
+    for excerpt in read_excerpts(object, client).await {
+        out.line(&format!("\n{}:", excerpt.title));
+        excerpt.lines.iter().for_each(|line| out.line(&format!("  {line}")));
+    }
+    let reason: Option<Reason> = serde_json::from_value(object["status"]["reason"].clone()).ok();
+    if reason == Some(Reason::WaitingForInstallSlot) {
+        install_lines(client).await.iter().for_each(|line| out.line(line));
+    }
+    let object_name = |object: &ObjectRef| {
+        name_of(object) + &namespace_flag(object.namespace.as_deref(), client.namespace())
+    };
+    match (&root.hidden_cause, reason.map(Reason::fix).unwrap_or_default()) {
+        (Some(hidden), _) => {
+            out.line(&format!("\nYou can: Ask an admin to run `hearth why {}`", object_name(hidden)));
+        }
+        (None, "") => {}
+        (None, fix) => {
+            out.line(&format!("\nYou can: {}", fix.replace("KIND/NAME", &object_name(&root.reference))));
+        }
+    }
+    if let Some(time) = object["status"]["nextTryAt"].as_str() {
+        out.line(&format!("\nNext automatic attempt: {}", time_until(time, now)));
+    } else if reason.is_some_and(|reason| reason.class() == ReasonClass::Retrying) {
+        out.line("\nIt is retried automatically");
+    }
+    Ok(())
+}

@@ -1,0 +1,100 @@
+//! Prompts on the terminal, and reading standard input, both of which Ctrl+C can interrupt.
+
+use std::io::{BufRead, IsTerminal, Read};
+use std::sync::atomic::{AtomicBool, Ordering};
+use std::sync::{Mutex, PoisonError};
+
+use rustix::termios::{LocalModes, OptionalActions, Termios, tcgetattr, tcsetattr};
+use tokio::signal::unix::{SignalKind, signal};
+
+use super::Output;
+use crate::exit::{Exit, Failure};
+
+/// Set during a prompt, when Ctrl+C means no.
+static IS_ACTIVE: AtomicBool = AtomicBool::new(false);
+
+/// Set while standard input is read to its end.
+static IS_READING: AtomicBool = AtomicBool::new(false);
+
+/// The terminal's settings from before echo was switched off.
+static ORIGINAL_SETTINGS: Mutex<Option<Termios>> = Mutex::new(None);
+
+/// Whether a prompt waits for an answer.
+pub(crate) fn is_active() -> bool {
+    IS_ACTIVE.load(Ordering::SeqCst)
+}
+
+/// Asks for confirmation. `hint` names the flag that replaces the answer where prompts are impossible.
+pub(crate) async fn confirm(effect: &str, hint: &str, out: &Output) -> Result<(), Failure> {
+    if !is_interactive(out) {
+        return Err(Failure::usage(format!("{effect}, which needs confirmation on a terminal")).hint(hint));
+    }
+    out.message(&format!("{effect}. Type yes to continue:"));
+    if read_line().await?.trim() == "yes" { Ok(()) } else { Err(Failure::usage("nothing was changed")) }
+}
+
+/// Whether a prompt can be answered.
+pub(crate) fn is_interactive(out: &Output) -> bool {
+    out.allows_prompts() && std::io::stdin().is_terminal()
+}
+
+/// Reads a line without showing it on the screen.
+pub(crate) async fn read_secret(question: &str, out: &Output) -> Result<String, Failure> {
+    let stdin = std::io::stdin();
+    if let Ok(original) = tcgetattr(&stdin) {
+        let mut hidden = original.clone();
+        hidden.local_modes.remove(LocalModes::ECHO);
+        *ORIGINAL_SETTINGS.lock().unwrap_or_else(PoisonError::into_inner) = Some(original);
+        // Without this the input is visible, but still read.
+        let _ = tcsetattr(&stdin, OptionalActions::Flush, &hidden);
+    }
+    out.message(question);
+    let line = read_line().await;
+    restore_terminal();
+    line
+}
+
+/// Restores the terminal's settings.
+pub(crate) fn restore_terminal() {
+    if let Some(original) = ORIGINAL_SETTINGS.lock().unwrap_or_else(PoisonError::into_inner).take() {
+        // Nothing else can be done if this fails.
+        let _ = tcsetattr(std::io::stdin(), OptionalActions::Now, &original);
+    }
+}
+
+/// Reads a line on another thread, so that Ctrl+C is still handled.
+pub(crate) async fn read_line() -> Result<String, Failure> {
+    IS_ACTIVE.store(true, Ordering::SeqCst);
+    let read = tokio::task::spawn_blocking(|| {
+        let mut answer = String::new();
+        std::io::stdin().lock().read_line(&mut answer).map(|_| answer)
+    })
+    .await;
+    IS_ACTIVE.store(false, Ordering::SeqCst);
+    match read {
+        Ok(Ok(answer)) => Ok(answer),
+        Ok(Err(error)) => Err(Failure::usage(format!("cannot read the answer: {error}"))),
+        Err(error) => Err(Failure::new(Exit::Bug, format!("the prompt failed: {error}"))),
+    }
+}
+
+/// Reads standard input to its end. This blocks the async runtime, so another thread handles Ctrl+C.
+pub(crate) fn read_stdin() -> std::io::Result<String> {
+    IS_READING.store(true, Ordering::SeqCst);
+    std::thread::spawn(exit_on_interrupt);
+    let mut text = String::new();
+    let read = std::io::stdin().read_to_string(&mut text);
+    IS_READING.store(false, Ordering::SeqCst);
+    read.map(|_| text)
+}
+
+fn exit_on_interrupt() {
+    let Ok(runtime) = tokio::runtime::Builder::new_current_thread().enable_all().build() else { return };
+    runtime.block_on(async {
+        let Ok(mut interrupts) = signal(SignalKind::interrupt()) else { return };
+        interrupts.recv().await;
+        if IS_READING.load(Ordering::SeqCst) {
+            std::process::exit(Exit::Interrupted.code().into());
+        }
+    });
+}

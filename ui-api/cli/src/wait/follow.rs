@@ -1,0 +1,200 @@
+//! Follows an update or a rollback to its end. Ready is not enough: an app is Ready again after a failed update.
+
+use std::convert::Infallible;
+use std::time::Duration;
+
+use hearth_kinds::app::{UpdatePhase, UpdateStatus, UpdateTrigger};
+use hearth_meta::labels::{PULL_REQUESTED_AT, RECONCILE_REQUESTED_AT};
+use hearth_meta::{Reason, Summary};
+use hearth_server::apps::update_plan::Requests;
+use serde_json::Value;
+use tokio::time::Instant;
+
+use super::last_output::read_excerpts;
+use super::progress::state_of;
+use super::status_text::{self, status_of};
+use super::tree::load_tree;
+use crate::client::Client;
+use crate::exit::{Exit, Failure};
+use crate::output::Output;
+use crate::resource::Target;
+use crate::wait::{Goal, WaitResult, current_summary, wait_until};
+
+/// Large images over a home connection, and then a copy of large data.
+const TIMEOUT: Duration = Duration::from_secs(3600);
+const OUTPUT_INTERVAL: Duration = Duration::from_secs(1);
+
+/// Whether the requests were carried out, or cannot continue without a person.
+pub(crate) fn evaluate(requests: &Requests, app: &Value) -> Option<WaitResult> {
+    let (summary, status) = (current_summary(app)?, status_of(app));
+    let mut echoed = requests.iter().filter(|(name, _)| *name != RECONCILE_REQUESTED_AT);
+    let has_begun = echoed.all(|(name, value)| status.observed_requests.get(name) == Some(value));
+    let waits_for_start = |update: &UpdateStatus| {
+        update.phase == UpdatePhase::Starting
+            && update.trigger != UpdateTrigger::Rollback
+            && (summary, status.common.reason) == (Summary::Ready, Some(Reason::Stopped))
+    };
+    let has_ended = status.update.as_ref().is_none_or(|it| it.phase.is_finished() || waits_for_start(it));
+    match status.common.reason {
+        // An update that only the spec asks for may be about to begin.
+        _ if requests.is_empty() && summary == Summary::Progressing => None,
+        _ if has_begun && has_ended => Some(WaitResult::Reached),
+        // The server would try a misspelled tag for ever.
+        Some(Reason::ImagePullFailed) if requests.is_empty() => Some(WaitResult::Unhealthy(summary)),
+        Some(Reason::Paused | Reason::ObserveOnly) => Some(WaitResult::Unhealthy(summary)),
+        Some(Reason::InvalidSpec | Reason::DataMissing | Reason::ApprovalRequired) if has_begun => {
+            Some(WaitResult::Unhealthy(summary))
+        }
+        _ => None,
+    }
+}
+
+pub(crate) fn print_started(target: &Target, out: &Output) {
+    out.line(&format!(
+        "{target}: requested; `hearth describe {}` shows the progress",
+        status_text::argument(target)
+    ));
+}
+
+/// `before` is the App before the requests were written.
+pub(crate) async fn wait_for_result(
+    target: &Target,
+    before: &Value,
+    requests: Requests,
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
+    let pull = requests.get(PULL_REQUESTED_AT).cloned();
+    let (goal, mut output) = (Goal::Updated(requests), Vec::new());
+    let app = tokio::select! {
+        app = show_progress(target, &goal, client, out) => app?,
+        never = keep_failing_output(target, client, &mut output) => match never {},
+    };
+    check_not_failed(target, before, &app, client).map_err(|failure| failure.with_details(output))?;
+    let Some(update) = new_update(before, &app) else {
+        let pulled = status_of(&app).image_update.filter(|it| Some(&it.requested_at) == pull.as_ref());
+        if let Some(error) = pulled.and_then(|pulled| pulled.error) {
+            return Err(Failure::new(Exit::Unhealthy, format!("{target} keeps its images: {error}")));
+        }
+        out.line(&format!("{target} is already up to date"));
+        return Ok(());
+    };
+    if update.phase.is_finished() {
+        out.line(&format!("{target}: {}", status_text::outcome(&update)));
+        status_text::next_step(target, &update, client.now())
+            .iter()
+            .for_each(|it| out.note(&format!("  {it}")));
+    } else {
+        out.line(&format!("{target} is stopped; the update finishes when you start it"));
+    }
+    Ok(())
+}
+
+/// The containers of a failed version are removed, and their logs with them.
+async fn keep_failing_output(target: &Target, client: &Client, output: &mut Vec<String>) -> Infallible {
+    loop {
+        tokio::time::sleep(OUTPUT_INTERVAL).await;
+        // The wait itself reports errors.
+        if let Ok(Some(app)) = client.find(target).await
+            && app["status"]["update"]["phase"] == "Starting"
+            && let Ok(tree) = load_tree(client, app).await
+        {
+            let mut lines = Vec::new();
+            for object in tree.objects() {
+                for excerpt in read_excerpts(object, client).await.into_iter().filter(|it| it.is_readable) {
+                    lines.push(format!("{}:", excerpt.title));
+                    lines.extend(excerpt.lines.iter().map(|line| format!("  {line}")));
+                }
+            }
+            if !lines.is_empty() {
+                *output = lines;
+            }
+        }
+    }
+}
+
+/// Returns the App once it has reached the goal.
+async fn show_progress(
+    target: &Target,
+    goal: &Goal,
+    client: &Client,
+    out: &Output,
+) -> Result<Value, Failure> {
+    let (mut app, mut shown, mut drawn) = (Value::Null, String::new(), 0);
+    let deadline = Instant::now() + client.wait_timeout(TIMEOUT);
+    let show = |object: Option<&Value>| {
+        app = object.cloned().unwrap_or_default();
+        let step = Some(step_of(&app)).filter(|step| !step.is_empty() && *step != shown);
+        if let Some(step) = step {
+            if drawn > 0 {
+                drawn = out.draw(drawn, &[]);
+            }
+            out.note(&format!("{target}: {step}"));
+            shown = step;
+        }
+        if out.is_live() && !out.is_quiet() {
+            drawn = out.draw(drawn, &[format!("  {}", state_of(out, &app))]);
+        }
+    };
+    let result = wait_until(client, target, goal, deadline, show).await;
+    if drawn > 0 {
+        out.draw(drawn, &[]);
+    }
+    let (exit, state) = match result? {
+        WaitResult::Reached => return Ok(app),
+        WaitResult::Deleted => return Err(Failure::new(Exit::NotFound, format!("{target} was deleted"))),
+        WaitResult::Unhealthy(_) => (Exit::Unhealthy, "cannot continue"),
+        WaitResult::TimedOut => (Exit::TimedOut, "has not finished yet"),
+    };
+    let message = format!("{target} {state}: {}", app["status"]["message"].as_str().unwrap_or_default());
+    let hint =
+        format!("the server continues when it can; see `hearth why {}`", status_text::argument(target));
+    Err(Failure::new(exit, message).hint(hint))
+}
+
+/// Empty if no update is in progress.
+fn step_of(app: &Value) -> String {
+    let status = status_of(app);
+    match (status.update.filter(|update| !update.phase.is_finished()), status.common.reason) {
+        _ if current_summary(app).is_none() => String::new(),
+        (None, _) | (_, Some(Reason::Stopped)) => String::new(),
+        (_, Some(Reason::ImagePullFailed | Reason::BackendUnavailable | Reason::DiskFull)) => {
+            format!("waiting: {}", app["status"]["message"].as_str().unwrap_or_default())
+        }
+        (Some(update), _) => status_text::activity(update.phase).to_owned(),
+    }
+}
+
+/// The update in the status, unless it had ended before. A request that finds nothing new leaves the last one there.
+fn new_update(before: &Value, after: &Value) -> Option<UpdateStatus> {
+    // These fields still change after the end.
+    let identity = |update: UpdateStatus| UpdateStatus {
+        undo_until: None,
+        held: false,
+        held_images: Vec::new(),
+        failures: 0,
+        ..update
+    };
+    let known = status_of(before).update.filter(|update| update.phase.is_finished());
+    let is_new = |update: &UpdateStatus| {
+        known.is_none_or(|known| {
+            known.failures < update.failures || identity(known) != identity(update.clone())
+        })
+    };
+    status_of(after).update.filter(is_new)
+}
+
+/// Fails if an update was refused or rolled back between two states of an App.
+pub(crate) fn check_not_failed(
+    target: &Target,
+    before: &Value,
+    after: &Value,
+    client: &Client,
+) -> Result<(), Failure> {
+    let has_failed =
+        |update: &UpdateStatus| matches!(update.phase, UpdatePhase::RolledBack | UpdatePhase::Aborted);
+    let Some(update) = new_update(before, after).filter(has_failed) else { return Ok(()) };
+    let (outcome, cause) = (status_text::outcome(&update), update.message.as_deref().unwrap_or_default());
+    let hint = status_text::next_step(target, &update, client.now()).unwrap_or_default();
+    Err(Failure::new(Exit::Unhealthy, format!("{target}: {outcome}. {cause}")).hint(hint))
+}

@@ -1,0 +1,248 @@
+//! Progress of objects while a command waits: redrawn lines on a terminal, one line per step in a pipe.
+
+use std::cell::RefCell;
+
+use hearth_server::duration;
+use serde_json::Value;
+use tokio::time::Instant;
+
+use super::{Goal, WaitResult, current_summary};
+use crate::output::{Output, Style, paint};
+use crate::resource::Target;
+
+/// One line for each object that a command waits for.
+pub(crate) struct ProgressDisplay<'a> {
+    out: &'a Output,
+    targets: &'a [Target],
+    started_at: Instant,
+    lines: RefCell<Vec<Line>>,
+    /// The number of lines on the terminal.
+    drawn: RefCell<usize>,
+}
+
+#[derive(Clone, Default)]
+struct Line {
+    text: String,
+    /// The text without percentages. A pipe gets a new line when it changes.
+    step: String,
+    object: Value,
+    /// The tree of the object's dependents.
+    dependents: Vec<String>,
+}
+
+impl<'a> ProgressDisplay<'a> {
+    pub(crate) fn new(out: &'a Output, targets: &'a [Target]) -> Self {
+        let lines = RefCell::new(vec![Line::default(); targets.len()]);
+        Self { out, targets, started_at: Instant::now(), lines, drawn: RefCell::new(0) }
+    }
+
+    /// Shows the current state of an object; a deleted one keeps its last state.
+    pub(crate) fn show(&self, index: usize, object: Option<&Value>) {
+        let Some(object) = object else { return };
+        let step = step_of(self.out, object);
+        let text = format!(
+            "{}  {}",
+            paint(Style::Bold, &self.targets[index].to_string()),
+            state_of(self.out, object)
+        );
+        let is_new = {
+            let mut lines = self.lines.borrow_mut();
+            let is_new = lines[index].step != step;
+            let dependents = std::mem::take(&mut lines[index].dependents);
+            lines[index] = Line { text: text.clone(), step, object: object.clone(), dependents };
+            is_new
+        };
+        if self.is_live() {
+            self.draw();
+        } else if is_new {
+            self.out.note(&text);
+        }
+    }
+
+    /// Whether lines are redrawn, so that dependents can be shown.
+    pub(crate) fn is_live(&self) -> bool {
+        self.out.is_live() && !self.out.is_quiet()
+    }
+
+    pub(crate) fn out(&self) -> &'a Output {
+        self.out
+    }
+
+    /// Shows the dependents of an object below it.
+    pub(crate) fn show_dependents(&self, index: usize, dependents: Vec<String>) {
+        let is_new = {
+            let mut lines = self.lines.borrow_mut();
+            std::mem::replace(&mut lines[index].dependents, dependents.clone()) != dependents
+        };
+        if is_new {
+            self.draw();
+        }
+    }
+
+    /// Removes the lines from the terminal, before the results are printed.
+    pub(crate) fn clear(&self) {
+        let mut drawn = self.drawn.borrow_mut();
+        if *drawn > 0 {
+            *drawn = self.out.draw(*drawn, &[]);
+        }
+    }
+
+    /// Prints the result of the wait for an object.
+    pub(crate) fn print_result(&self, index: usize, goal: &Goal, result: &WaitResult) {
+        let target = &self.targets[index];
+        let elapsed =
+            duration::format(i64::try_from(self.started_at.elapsed().as_secs()).unwrap_or(i64::MAX));
+        let object = self.lines.borrow()[index].object.clone();
+        let summary = object["status"]["summary"].as_str().unwrap_or("Unknown").to_owned();
+        let message = match object["status"]["message"].as_str() {
+            Some(message) if !message.is_empty() => format!(": {message}"),
+            _ => String::new(),
+        };
+        match result {
+            WaitResult::Reached if *goal == Goal::Deleted => self.out.line(&format!("{target} deleted")),
+            WaitResult::Reached => {
+                self.out.line(&format!("{target} {} after {elapsed}", self.out.summary(&summary)))
+            }
+            WaitResult::Deleted => self.out.message(&format!("{target} was deleted")),
+            WaitResult::Unhealthy(_) => {
+                self.out.message(&format!("{target} {}{message}", self.out.summary(&summary)));
+                self.out.message(&format!("  find out what to do with `hearth why {target}`"));
+            }
+            WaitResult::TimedOut => {
+                let state =
+                    if current_summary(&object).is_some() { summary } else { "not yet observed".into() };
+                self.out.message(&format!(
+                    "{target} is not {} after {elapsed}; it is {state}{message}",
+                    goal_text(goal)
+                ));
+                self.out.message(&format!("  find out why with `hearth why {target}`; the server continues"));
+            }
+        }
+    }
+
+    fn draw(&self) {
+        let lines = self.lines.borrow();
+        let mut drawn = self.drawn.borrow_mut();
+        let visible: Vec<String> = lines
+            .iter()
+            .filter(|line| !line.text.is_empty())
+            .flat_map(|line| std::iter::once(line.text.clone()).chain(line.dependents.iter().cloned()))
+            .collect();
+        *drawn = self.out.draw(*drawn, &visible);
+    }
+}
+
+fn goal_text(goal: &Goal) -> String {
+    match goal {
+        Goal::Deleted => "deleted".into(),
+        Goal::Summary(summary) => summary.to_string(),
+        Goal::Condition(name, status) => format!("{name}={status}"),
+        Goal::Checked(_) => "checked".into(),
+        Goal::Updated(_) => "updated".into(),
+    }
+}
+
+/// The state without amounts, which changes only from step to step.
+fn step_of(out: &Output, object: &Value) -> String {
+    let mut object = object.clone();
+    if let Some(progress) = object["status"]["progress"].as_object_mut() {
+        progress.retain(|field, _| !["done", "of"].contains(&field.as_str()));
+    }
+    state_of(out, &object)
+}
+
+/// An object's summary with its progress and message.
+pub(crate) fn state_of(out: &Output, object: &Value) -> String {
+    let status = &object["status"];
+    let is_terminating = !object["metadata"]["deletionTimestamp"].is_null();
+    match status["summary"].as_str() {
+        Some("Removing" | "NeedsYou") if is_terminating => {}
+        // Other summaries are from before the deletion was requested.
+        _ if is_terminating => return "deletion requested".into(),
+        _ if current_summary(object).is_none() => return "pending".into(),
+        _ => {}
+    }
+    let summary = out.summary(status["summary"].as_str().unwrap_or("Unknown"));
+    let (progress, message) =
+        (progress_text(&status["progress"]), status["message"].as_str().unwrap_or_default());
+    match (progress, message) {
+        (Some(progress), "") => format!("{summary}  {progress}"),
+        (Some(progress), message) => format!("{summary}  {progress}: {message}"),
+        (None, "") => summary,
+        (None, message) => format!("{summary}  {message}"),
+    }
+}
+
+/// `step 2/5 Pulling 61% (70 of 205 MiB)`.
+pub(crate) fn progress_text(progress: &Value) -> Option<String> {
+    let step = progress["step"].as_str()?;
+    let mut text = format!("step {}/{} {step}", progress["index"], progress["total"]);
+    if let (Some(done), Some(of)) = (progress["done"].as_i64(), progress["of"].as_i64())
+        && of > 0
+    {
+        text.push_str(&format!(" {}%", done.clamp(0, of) * 100 / of));
+        match progress["unit"].as_str() {
+            Some("Bytes") => text.push_str(&format!(" ({} of {})", bytes(done), bytes(of))),
+            _ => text.push_str(&format!(" ({done} of {of})")),
+        }
+    }
+    Some(text)
+}
+
+/// A size with a unit: `1.2 GiB`.
+pub(crate) fn bytes(count: i64) -> String {
+    const UNITS: [&str; 4] = ["KiB", "MiB", "GiB", "TiB"];
+    if count < 1024 {
+        return format!("{count} B");
+    }
+    let (mut whole, mut tenths, mut unit) = (count, 0, 0);
+    for number in 0..UNITS.len() {
+        unit = number;
+        tenths = (whole % 1024) * 10 / 1024;
+        whole /= 1024;
+        if whole < 1024 {
+            break;
+        }
+    }
+    if whole >= 10 { format!("{whole} {}", UNITS[unit]) } else { format!("{whole}.{tenths} {}", UNITS[unit]) }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::{ProgressDisplay, bytes, progress_text};
+    use crate::output::Output;
+    use crate::resource::{Target, find_kind};
+    use crate::wait::{Goal, WaitResult};
+
+    #[test]
+    fn formats_steps_and_amounts() {
+        let progress = json!({ "step": "Pulling", "index": 2, "total": 5, "unit": "Bytes", "done": 73_400_320, "of": 214_958_080 });
+        assert_eq!(progress_text(&progress).unwrap(), "step 2/5 Pulling 34% (70 MiB of 205 MiB)");
+        assert_eq!(progress_text(&json!(null)), None);
+        assert_eq!((bytes(12), bytes(1_300_000_000_000)), ("12 B".into(), "1.1 TiB".into()));
+    }
+
+    #[test]
+    fn pipe_gets_one_line_per_step() {
+        let (out, captured) = Output::captured(None);
+        let targets = [Target::new(find_kind("app").unwrap(), "household", "photos")];
+        let display = ProgressDisplay::new(&out, &targets);
+        let object = |done: i64| {
+            json!({
+                "metadata": { "generation": 1 },
+                "status": {
+                    "observedGeneration": 1,
+                    "summary": "Progressing",
+                    "progress": { "step": "Pulling", "index": 1, "total": 2, "done": done, "of": 100 },
+                },
+            })
+        };
+        (1..=3).for_each(|done| display.show(0, Some(&object(done))));
+        display.print_result(0, &Goal::parse("ready").unwrap(), &WaitResult::TimedOut);
+        let text = captured.stderr();
+        assert_eq!(text.matches("step 1/2").count(), 1, "{text}");
+        assert!(text.contains("app/photos is not Ready after 0s; it is Progressing"), "{text}");
+    }
+}

@@ -1,0 +1,154 @@
+//! Words for what the status of an App says about its updates.
+
+use hearth_kinds::app::{UpdatePhase, UpdatePolicy, UpdateStatus, UpdateTrigger, Updates};
+use hearth_kinds::{AppStatus, HOUSEHOLD};
+use hearth_meta::Timestamp;
+use hearth_server::duration;
+use serde_json::Value;
+
+use crate::resource::Target;
+
+pub(crate) fn status_of(app: &Value) -> AppStatus {
+    serde_json::from_value(app["status"].clone()).unwrap_or_default()
+}
+
+/// Until then, a new image is an ordinary edit.
+pub(crate) fn has_run(app: &Value) -> bool {
+    app["status"]["revision"].is_string()
+}
+
+/// The app in a suggested command.
+pub(crate) fn argument(target: &Target) -> String {
+    format!("{target}{}", target.namespace_flag(HOUSEHOLD))
+}
+
+pub(crate) fn policy(app: &Value) -> String {
+    let updates: Updates = serde_json::from_value(app["spec"]["updates"].clone()).unwrap_or_default();
+    let window = updates.window.unwrap_or_default();
+    match updates.policy {
+        UpdatePolicy::Manual => "Manual".into(),
+        UpdatePolicy::Auto => format!("Auto, {}-{}", window.start, window.end),
+    }
+}
+
+pub(crate) fn available(status: &AppStatus) -> Option<String> {
+    let available = status.available.as_ref()?;
+    let services: Vec<&str> = available.images.iter().map(|image| image.service.as_str()).collect();
+    Some(match &available.version {
+        Some(version) if available.new_permissions.is_empty() => format!("version {version}"),
+        Some(version) => format!("version {version} with new permissions"),
+        None => format!("new build of {}", services.join(", ")),
+    })
+}
+
+pub(crate) fn held(status: &AppStatus) -> Option<String> {
+    status.update.as_ref().filter(|update| update.held).map(|_| "held back".into())
+}
+
+pub(crate) fn activity(phase: UpdatePhase) -> &'static str {
+    match phase {
+        UpdatePhase::Pulling => "getting the images",
+        UpdatePhase::Checking => "checking databases and disk space",
+        UpdatePhase::Stopping => "stopping",
+        UpdatePhase::Snapshotting => "copying the data",
+        UpdatePhase::Migrating => "converting the database",
+        UpdatePhase::Starting => "starting, and checking that it works",
+        UpdatePhase::Restoring => "restoring version and data",
+        UpdatePhase::Succeeded | UpdatePhase::RolledBack | UpdatePhase::Aborted => "finished",
+    }
+}
+
+/// Whether a rollback has only declined the version that was held back or being installed.
+fn is_skip(update: &UpdateStatus) -> bool {
+    update.to_revision.as_ref() == Some(&update.from_revision) && update.snapshot.is_none()
+}
+
+pub(crate) fn outcome(update: &UpdateStatus) -> String {
+    let version = update.to_version.as_ref().filter(|_| update.to_version != update.from_version);
+    let to = version.map(|version| format!(" to version {version}")).unwrap_or_default();
+    let change = match update.trigger {
+        UpdateTrigger::Manual => "update",
+        UpdateTrigger::Auto => "automatic update",
+        UpdateTrigger::Rollback => "rollback",
+    };
+    let away = update.downtime_seconds.map(|seconds| format!(" (away for {})", duration::format(seconds)));
+    let away = away.unwrap_or_default();
+    match update.phase {
+        UpdatePhase::Succeeded if update.trigger == UpdateTrigger::Rollback && is_skip(update) => {
+            "skipped the new version".into()
+        }
+        UpdatePhase::Succeeded => format!("{change}{to} succeeded{away}"),
+        UpdatePhase::RolledBack => format!("{change}{to} failed and was undone{away}"),
+        UpdatePhase::Aborted => format!("{change}{to} was not carried out"),
+        phase => format!("{change}{to} in progress: {}", activity(phase)),
+    }
+}
+
+pub(crate) fn dated_outcome(update: &UpdateStatus, now: Timestamp) -> String {
+    match &update.finished_at {
+        Some(time) => {
+            format!("{} ago: {}", duration::format(now.duration_since(time.0).as_secs()), outcome(update))
+        }
+        None => outcome(update),
+    }
+}
+
+/// What a person can do after an update or a rollback.
+pub(crate) fn next_step(target: &Target, update: &UpdateStatus, now: Timestamp) -> Option<String> {
+    let [upgrade, rollback] =
+        ["upgrade", "rollback"].map(|verb| format!("hearth {verb} {}", argument(target)));
+    let skip = format!("or skip this version with `{rollback}`");
+    let left =
+        update.undo_until.as_ref().map(|until| duration::format(until.0.duration_since(now).as_secs()));
+    let is_rollback = update.trigger == UpdateTrigger::Rollback;
+    Some(match (update.phase, left) {
+        (UpdatePhase::Succeeded, Some(left)) if is_rollback => {
+            format!("get the replaced version and data back with `{rollback}`, within {left}")
+        }
+        (UpdatePhase::Succeeded, Some(left)) => format!("undo it with `{rollback}`, within {left}"),
+        _ if is_rollback && update.held => format!("install the version that is held back with `{upgrade}`"),
+        (UpdatePhase::Succeeded, None) if update.snapshot.is_none() && !is_skip(update) => {
+            format!("undo it with `{rollback}`")
+        }
+        (phase, _) if !phase.is_finished() && !is_rollback => format!("cancel it with `{rollback}`"),
+        _ if !update.held => return None,
+        _ if update.hazards.is_empty() => format!("try again with `{upgrade}`, {skip}"),
+        _ if update.hazards.iter().all(|hazard| hazard.can_migrate) => {
+            format!("convert the database with `{upgrade} --migrate`, {skip}")
+        }
+        _ => format!("change the compose file, {skip}"),
+    })
+}
+
+/// What `hearth status` says about the updates of an app.
+pub(crate) fn news(target: &Target, app: &Value) -> Option<String> {
+    let (status, name) = (status_of(app), argument(target));
+    let failed = status.update.as_ref().filter(|it| it.held && it.trigger != UpdateTrigger::Rollback);
+    let failed = failed.map(|update| format!("{target}: {}; see `hearth why {name}`", outcome(update)));
+    failed.or_else(|| {
+        Some(format!("{target}: {} is available; see `hearth upgrade {name}`", available(&status)?))
+    })
+}
+
+/// The section of `hearth describe` and `hearth why`; empty for other kinds.
+pub(crate) fn details(target: &Target, app: &Value, now: Timestamp) -> Vec<String> {
+    if target.kind.kind != "App" {
+        return Vec::new();
+    }
+    let status = status_of(app);
+    let (update, found) = (status.update.as_ref(), status.available.as_ref());
+    let data = Vec::from_iter(status.data.iter().map(|data| format!("{} ({:?})", data.path, data.class)));
+    let install = |text| format!("{text}; see `hearth upgrade {}`", argument(target));
+    let rows = [
+        ("Policy", Some(policy(app))),
+        ("Data", (!data.is_empty()).then(|| data.join(", "))),
+        ("Available", available(&status).map(install)),
+        ("Needs you", found.and_then(|found| found.message.clone())),
+        ("Check failed", status.update_check.clone().and_then(|check| check.error)),
+        ("Last update", update.map(|update| dated_outcome(update, now))),
+        ("Cause", update.and_then(|update| update.message.clone())),
+        ("Failures", update.filter(|update| update.failures > 1).map(|update| update.failures.to_string())),
+        ("You can", update.and_then(|update| next_step(target, update, now))),
+    ];
+    rows.into_iter().filter_map(|(name, value)| Some(format!("{name:<15}{}", value?))).collect()
+}

@@ -1,0 +1,105 @@
+//! An object and its dependents, which are found by owner references.
+
+use std::collections::HashMap;
+
+use futures::future::try_join_all;
+use hearth_meta::Summary;
+use serde_json::Value;
+
+use super::current_summary;
+use super::progress::state_of;
+use crate::client::{Client, ClientError, JSON};
+use crate::output::{Output, Style, display_width, paint};
+use crate::resource::{Target, collection, kinds};
+
+/// An object with its dependents.
+#[derive(Clone)]
+pub(crate) struct ObjectTree {
+    pub(crate) object: Value,
+    pub(crate) dependents: Vec<ObjectTree>,
+}
+
+/// Reads the dependents of an object.
+pub(crate) async fn load_tree(client: &Client, object: Value) -> Result<ObjectTree, ClientError> {
+    let namespace = object["metadata"]["namespace"].as_str();
+    // Dependents are in the namespace of their owner; those of a cluster-scoped owner can be in any.
+    let paths = kinds().iter().filter(|kind| kind.kind != "Event").map(|kind| collection(kind, namespace));
+    let listings = paths.map(|path| async move {
+        match client.list(&path, JSON).await {
+            // Kinds that the user may not read are omitted.
+            Err(error) if error.is_forbidden() => Ok(Value::Null),
+            listed => listed,
+        }
+    });
+    let listings = try_join_all(listings).await?;
+    let mut owned: HashMap<String, Vec<Value>> = HashMap::new();
+    for (kind, listing) in kinds().iter().filter(|kind| kind.kind != "Event").zip(listings) {
+        for item in listing["items"].as_array().into_iter().flatten() {
+            let mut item = item.clone();
+            item["kind"] = kind.kind.into();
+            item["apiVersion"] = kind.api_version().into();
+            for owner in item["metadata"]["ownerReferences"].as_array().cloned().unwrap_or_default() {
+                owned
+                    .entry(owner["uid"].as_str().unwrap_or_default().to_owned())
+                    .or_default()
+                    .push(item.clone());
+            }
+        }
+    }
+    Ok(ObjectTree::build(object, &mut owned))
+}
+
+impl ObjectTree {
+    fn build(object: Value, owned: &mut HashMap<String, Vec<Value>>) -> Self {
+        // `remove` prevents an endless recursion if owner references form a cycle.
+        let dependents =
+            owned.remove(object["metadata"]["uid"].as_str().unwrap_or_default()).unwrap_or_default();
+        let dependents = dependents.into_iter().map(|dependent| Self::build(dependent, owned)).collect();
+        Self { object, dependents }
+    }
+
+    /// The object and all its dependents, owners first.
+    pub(crate) fn objects(&self) -> Vec<&Value> {
+        std::iter::once(&self.object).chain(self.dependents.iter().flat_map(ObjectTree::objects)).collect()
+    }
+
+    /// The direct dependents that are not healthy, or have a dependent that is not.
+    fn unhealthy_dependents(&self) -> Vec<&Self> {
+        self.dependents.iter().filter(|dependent| dependent.objects().into_iter().any(is_unhealthy)).collect()
+    }
+
+    pub(crate) fn lines(&self, out: &Output) -> Vec<String> {
+        let mut rows = Vec::new();
+        self.add_rows(out, "", "", &mut rows);
+        let widest = rows.iter().map(|(name, _)| display_width(name)).max().unwrap_or(0);
+        let format_row = |(name, state): (String, String)| {
+            let blank = " ".repeat(widest - display_width(&name));
+            format!("{name}{blank}  {state}").trim_end().to_owned()
+        };
+        rows.into_iter().map(format_row).collect()
+    }
+
+    /// The tree without its root and without healthy branches.
+    pub(crate) fn unhealthy_lines(&self, out: &Output) -> Vec<String> {
+        let dependents = self.unhealthy_dependents().into_iter().cloned().collect();
+        let tree = Self { object: self.object.clone(), dependents };
+        tree.lines(out).into_iter().skip(1).collect()
+    }
+
+    fn add_rows(&self, out: &Output, prefix: &str, indent: &str, rows: &mut Vec<(String, String)>) {
+        let name = Target::from_object(&self.object).map(|target| target.to_string()).unwrap_or_default();
+        let has_status = !self.object["status"].is_null();
+        let state = if has_status { state_of(out, &self.object) } else { String::new() };
+        rows.push((format!("{}{name}", paint(Style::Dim, prefix)), state));
+        for (number, dependent) in self.dependents.iter().enumerate() {
+            let is_last = number + 1 == self.dependents.len();
+            let (branch, trunk) = if is_last { ("└─ ", "   ") } else { ("├─ ", "│  ") };
+            let (branch, trunk) = (out.symbol(branch), out.symbol(trunk));
+            dependent.add_rows(out, &format!("{indent}{branch}"), &format!("{indent}{trunk}"), rows);
+        }
+    }
+}
+
+fn is_unhealthy(object: &Value) -> bool {
+    current_summary(object).is_some_and(|summary| !matches!(summary, Summary::Ready | Summary::Paused))
+}

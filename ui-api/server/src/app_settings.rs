@@ -1,0 +1,30 @@
+//! Collects the settings of this server and its machine that apps depend on.
+
+use hearth_controllers::app::AppSettings;
+use hearth_linux::host::{TIME_ZONES, time_zone};
+
+use crate::config::Config;
+
+/// A simulated machine has the same name and time zone everywhere.
+pub fn load(config: &Config) -> AppSettings {
+    let defaults = AppSettings::default();
+    let (name, zone) = if config.fake { (None, None) } else { (host_name(), time_zone()) };
+    AppSettings {
+        machine_name: name.unwrap_or(defaults.machine_name),
+        zone_file: zone.as_deref().and_then(load_zone_file).map(Into::into),
+        time_zone: zone.unwrap_or(defaults.time_zone),
+        http_port: config.edge_http_port,
+        https_port: config.edge_https_port,
+        network_pool: config.network_pool,
+    }
+}
+
+fn load_zone_file(zone: &str) -> Option<Vec<u8>> {
+    std::fs::read(format!("{TIME_ZONES}/{zone}")).ok().filter(|bytes| bytes.starts_with(b"TZif"))
+}
+
+/// The first part of the machine's name, under which it is found on the local network.
+pub(crate) fn host_name() -> Option<String> {
+    let name = rustix::system::uname().nodename().to_string_lossy().to_lowercase();
+    name.split('.').next().filter(|name| !name.is_empty()).map(str::to_owned)
+}

@@ -1,0 +1,10 @@
+//! Apps before and beside their controller: where they come from, and what installing or updating one would do.
+//!
+//! [`catalog`] lists the packages, and [`install`] makes an App of one. [`update_plan`] tells what an update or a rollback
+//! would do, and `updates` finds new versions and starts the automatic updates. [`shared_apps`] says who may open an app.
+
+pub mod catalog;
+pub mod install;
+pub mod shared_apps;
+pub mod update_plan;
+pub(crate) mod updates;

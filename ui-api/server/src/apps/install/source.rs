@@ -1,0 +1,161 @@
+//! Finds the package that a request names: in the catalogue, in the files of the request, or at a URL.
+
+use std::collections::BTreeSet;
+
+use futures::future::try_join_all;
+use hearth_charts::import::{ImportRequest, ReportEntry, import, sibling_files};
+use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
+use hearth_engine::Store;
+use hearth_meta::Problem;
+use hearth_meta::problem::nearest;
+use url::Url;
+
+use super::limits::run_parser;
+use super::{Files, Package, PlanRequest};
+use crate::apps::catalog::{Catalog, CatalogEntry};
+use crate::download::Downloader;
+
+/// The most files that are requested next to a compose file, which may name any number.
+const MAX_SIBLINGS: usize = 50;
+
+/// A package and where it comes from.
+pub(crate) struct Source {
+    pub(crate) package: Package,
+    /// `None` for a person's own files.
+    pub(crate) catalog_name: Option<String>,
+    /// Name of its CatalogSource, if it has one.
+    pub(crate) catalog_source: Option<String>,
+    /// What the import has left out, or knows against the app.
+    pub(crate) notes: Vec<String>,
+}
+
+pub(crate) enum SourceError {
+    NotInCatalog(String),
+    Invalid(Vec<Problem>),
+}
+
+impl Source {
+    pub(crate) fn of_entry(name: &str, entry: &CatalogEntry) -> Self {
+        Self {
+            catalog_name: Some(name.to_owned()),
+            catalog_source: entry.source.clone(),
+            ..entry.package.clone().into()
+        }
+    }
+}
+
+impl From<Package> for Source {
+    fn from(package: Package) -> Self {
+        Self { package, catalog_name: None, catalog_source: None, notes: Vec::new() }
+    }
+}
+
+/// A compose file with the files next to it.
+struct ComposeFiles {
+    /// Its key in `files`.
+    file: String,
+    files: Files,
+    folder: Option<String>,
+}
+
+pub(crate) async fn load(
+    request: &PlanRequest,
+    catalog: &Catalog,
+    store: &Store,
+) -> Result<Source, SourceError> {
+    let invalid = |field: &str, message: String| SourceError::Invalid(vec![Problem::new(field, message)]);
+    let files = match (&request.package, &request.compose, &request.url) {
+        (Some(name), None, None) => return find_in_catalog(name, catalog, store).await,
+        (None, Some(compose), None) => {
+            let file = request.file.clone().unwrap_or_else(|| COMPOSE_FILE.to_owned());
+            let texts = request.files.iter().chain([(&file, compose)]);
+            let files = texts.map(|(name, text)| (name.clone(), text.clone().into_bytes())).collect();
+            ComposeFiles { file, files, folder: request.folder.clone() }
+        }
+        (None, None, Some(url)) => download(url).await.map_err(|message| invalid("url", message))?,
+        _ => return Err(invalid("", "set exactly one of package, compose and url".into())),
+    };
+    let converted = run_parser(move || convert(&files)).await;
+    converted.map_err(|error| invalid("compose", error))?.map_err(SourceError::Invalid)
+}
+
+async fn find_in_catalog(name: &str, catalog: &Catalog, store: &Store) -> Result<Source, SourceError> {
+    let mut entries = catalog.list(store).await;
+    if let Some(entry) = entries.remove(name) {
+        return Ok(Source::of_entry(name, &entry));
+    }
+    let names = || entries.keys().map(String::as_str);
+    let similar = nearest(name, names()).or_else(|| names().find(|known| known.starts_with(name)));
+    let hint = similar.map(|meant| format!("; did you mean {meant}?")).unwrap_or_default();
+    Err(SourceError::NotInCatalog(format!("the catalogue has no package {name:?}{hint}")))
+}
+
+fn convert(ComposeFiles { file, files, folder }: &ComposeFiles) -> Result<Source, Vec<Problem>> {
+    if Package::is_in(files) {
+        return Package::parse(files).map(Source::from);
+    }
+    let imported = import(&ImportRequest { file, files, name: None, folder: folder.as_deref() });
+    let problem = |entry: &ReportEntry| Problem::new(&entry.field, &entry.reason);
+    let report = imported.report;
+    let Some(package) = imported.package else { return Err(report.rejected.iter().map(problem).collect()) };
+    let warnings = report.warnings.iter().map(|entry| problem(entry).to_string());
+    let dropped = report.dropped.iter().map(|entry| format!("Left out {}", problem(entry)));
+    let paths =
+        report.replaced_paths.iter().map(|entry| format!("It does not see the files in {}", problem(entry)));
+    let package = Package { file: package.file, compose: package.compose };
+    Ok(Source { notes: paths.chain(warnings).chain(dropped).collect(), ..package.into() })
+}
+
+async fn download(url: &str) -> Result<ComposeFiles, String> {
+    let url = raw_file(Url::parse(url).map_err(|error| format!("is not a URL: {error}"))?);
+    let downloader = Downloader::new();
+    let text = downloader.load(&url).await?;
+    if is_web_page(&text) {
+        return Err("leads to a web page; use the link to the compose file itself, often called Raw".into());
+    }
+    let mut segments = url.path().rsplit('/').filter(|segment| !segment.is_empty()).map(str::to_owned);
+    let (file, folder) = (segments.next().unwrap_or_else(|| COMPOSE_FILE.to_owned()), segments.next());
+    let mut files = Files::from([(file.clone(), text)]);
+    let mut requested = BTreeSet::from([file.clone()]);
+    loop {
+        // A sibling may name further ones.
+        let (main, found) = (file.clone(), files.clone());
+        let mut names = run_parser(move || sibling_files(&main, &found)).await?;
+        if [PACKAGE_FILE, COMPOSE_FILE].contains(&file.as_str()) {
+            names.extend([PACKAGE_FILE, COMPOSE_FILE].map(str::to_owned));
+        }
+        names.retain(|name| requested.len() <= MAX_SIBLINGS && requested.insert(name.clone()));
+        if names.is_empty() {
+            return Ok(ComposeFiles { file, files, folder });
+        }
+        let urls: Vec<Url> = names.iter().map(|name| sibling_url(&url, name)).collect();
+        let texts = try_join_all(urls.iter().map(|url| downloader.find(url))).await?;
+        for (name, text) in names.into_iter().zip(texts) {
+            // Some servers answer every path with their start page.
+            let text = text.filter(|text| name.ends_with(".html") || !is_web_page(text));
+            files.extend(text.map(|text| (name, text)));
+        }
+    }
+}
+
+/// Encodes the name, so that a compose file cannot make the server request another host or folder.
+pub(super) fn sibling_url(file: &Url, name: &str) -> Url {
+    let mut url = file.clone();
+    if let Ok(mut segments) = url.path_segments_mut() {
+        segments.pop().extend(name.split('/'));
+    }
+    url
+}
+
+/// People copy the link to the page on which GitHub or GitLab shows a file.
+pub(super) fn raw_file(mut url: Url) -> Url {
+    if url.host_str() == Some("github.com") || url.path().contains("/-/blob/") {
+        url.set_path(&url.path().replacen("/blob/", "/raw/", 1));
+    }
+    url
+}
+
+fn is_web_page(bytes: &[u8]) -> bool {
+    let text = bytes.trim_ascii_start().to_ascii_lowercase();
+    text.starts_with(b"<!doctype html") || text.starts_with(b"<html")
+}

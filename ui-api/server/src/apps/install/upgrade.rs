@@ -1,0 +1,205 @@
+//! The way from an installed App to a new version of its package. The app keeps its settings, values and permissions,
+//! and gets a further permission only by a person's decision.
+
+use std::collections::BTreeMap;
+
+use hearth_charts::package::Need;
+use hearth_engine::controller::spec_hash;
+use hearth_engine::{Object, Store, WriteError, WriteOptions};
+use hearth_kinds::app::default_health_deadline;
+use hearth_kinds::permissions::Permissions;
+use hearth_kinds::{App, AppSpec};
+use hearth_meta::{Problem, labels};
+use kube::ResourceExt;
+use serde_json::json;
+
+use super::observe::Observer;
+use super::origin::{Origin, permission_keys};
+use super::source::Source;
+use super::{Grant, InstallPlan, PlanRequest, grants, plan, save_secret};
+use crate::apps::catalog::CatalogEntry;
+
+#[cfg(test)]
+mod tests;
+
+/// The id of the request to reach the internet, which an installation does not ask about.
+const INTERNET: &str = "internet";
+
+/// The app's package, if the catalogue has a higher version than the spec was made from.
+pub(crate) fn find_newer(catalog: &BTreeMap<String, CatalogEntry>, app: &App) -> Option<Source> {
+    let (name, entry) = catalog.get_key_value(app.labels().get(labels::PACKAGE)?)?;
+    let is_newer = match app.annotations().get(labels::PACKAGE_VERSION) {
+        Some(installed) => version_order(&entry.package.file.spec.version) > version_order(installed),
+        None => app.spec.compose.as_ref() != Some(&entry.package.compose),
+    };
+    is_newer.then(|| Source::of_entry(name, entry))
+}
+
+/// Few apps follow semantic versioning, so only the numbers count, and a preview comes before its release.
+fn version_order(version: &str) -> (Vec<u64>, usize, Vec<u64>) {
+    const PREVIEWS: [&str; 4] = ["dev", "alpha", "beta", "rc"];
+    let numbers =
+        |text: &str| text.split(|c: char| !c.is_ascii_digit()).flat_map(str::parse::<u64>).collect();
+    let version = version.to_ascii_lowercase();
+    let preview =
+        PREVIEWS.iter().enumerate().find_map(|(stage, word)| Some((stage, version.split_once(word)?)));
+    let (stage, (release, rest)) = preview.unwrap_or((PREVIEWS.len(), (&version, "")));
+    (numbers(release), stage, numbers(rest))
+}
+
+/// What a person should know before the package replaces the app's compose file.
+pub(crate) fn find_warning(source: &Source, installed: &App) -> Option<&'static str> {
+    source.catalog_name.as_ref()?;
+    match Origin::of(installed) {
+        None => Some("The update replaces the compose file, including any changes that were made to it."),
+        Some(origin) if origin.catalog_source != source.catalog_source => {
+            Some("The new version comes from another source than the installed one.")
+        }
+        Some(origin) if origin.compose_hash != spec_hash(&installed.spec.compose) => {
+            Some("The compose file was edited, and the update replaces it.")
+        }
+        Some(_) => None,
+    }
+}
+
+/// Plans the new version with the answers and decisions of `request`. The plan lists only new questions and grants,
+/// and each grant without a decision is a problem.
+pub(crate) async fn prepare(
+    observer: &Observer<'_>,
+    source: &Source,
+    installed: &App,
+    request: &PlanRequest,
+) -> anyhow::Result<InstallPlan> {
+    let mut install = PlanRequest {
+        name: installed.metadata.name.clone(),
+        namespace: installed.namespace(),
+        upgrade: true,
+        ..request.clone()
+    };
+    install.grants.remove(INTERNET);
+    let mut plan = plan::plan(source, &install, &observer.observe(source, &install).await?);
+    keep_settings(&mut plan, installed, request);
+    plan.notes.extend(find_warning(source, installed).map(str::to_owned));
+    for grant in plan.grants.iter().filter(|grant| !request.grants.contains_key(&grant.id)) {
+        let message = format!("is a new permission; allow or decline it. {}", grant.sentence);
+        plan.problems.push(Problem::new(format!("grants.{}", grant.id), message));
+    }
+    Ok(plan)
+}
+
+/// Like [`keep_settings`], but all questions and requests stay listed, for a person who changes an earlier decision.
+pub(crate) fn review_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest) {
+    let all = (plan.questions.clone(), plan.grants.clone());
+    keep_settings(plan, installed, request);
+    (plan.questions, plan.grants) = all;
+    let granted = permission_keys(&plan.app.spec.permissions);
+    for grant in &mut plan.grants {
+        grant.is_granted = permission_keys(&grant.permissions).is_subset(&granted);
+    }
+}
+
+/// Reduces the plan of an installation to what a new version may change.
+fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest) {
+    let origin = Origin::of(installed);
+    let new = std::mem::replace(&mut plan.app.spec, installed.spec.clone());
+    keep_new_grants(plan, origin.as_ref(), new.permissions.internet);
+    for grant in &mut plan.grants {
+        grants::keep_reach(grant, &installed.spec.permissions, &request.grants);
+        grant.is_granted &= request.grants.get(&grant.id) == Some(&true);
+        if grant.is_granted {
+            add_grant(&mut plan.app.spec.permissions, grant);
+        } else {
+            plan.notes.push(format!("Requested, but not in its permissions: {}", grant.sentence));
+        }
+    }
+    merge(&mut plan.app.spec, new, origin.as_ref(), request);
+    let is_kept = |name: &str| installed.spec.values.iter().any(|value| value.name == name);
+    plan.questions.retain(|question| !is_kept(&question.name));
+    // Values and grants that stay as they are need no answer and no admin.
+    plan.problems.retain(|problem| match problem.field.split_once('.') {
+        Some(("answers", name)) => request.answers.contains_key(name) || !is_kept(name),
+        Some(("grants", id)) => request.grants.contains_key(id),
+        _ => true,
+    });
+    // A password that was lost must not be replaced by a random one.
+    for keys in plan.secrets.iter_mut().filter_map(|secret| secret.string_data.as_mut()) {
+        keys.retain(|name, _| request.answers.contains_key(name) || !is_kept(name));
+    }
+    plan.secrets.retain(|secret| secret.string_data.as_ref().is_some_and(|keys| !keys.is_empty()));
+    plan.conflicts.clear();
+}
+
+fn merge(spec: &mut AppSpec, new: AppSpec, origin: Option<&Origin>, request: &PlanRequest) {
+    (spec.compose, spec.package) = (new.compose, None);
+    spec.main_service = new.main_service;
+    spec.main_port = new.main_port.or(spec.main_port);
+    if new.health_deadline_seconds != default_health_deadline() {
+        spec.health_deadline_seconds = spec.health_deadline_seconds.max(new.health_deadline_seconds);
+    }
+    spec.migration_deadline_seconds = spec.migration_deadline_seconds.max(new.migration_deadline_seconds);
+    for value in new.values {
+        match spec.values.iter_mut().find(|old| old.name == value.name) {
+            Some(old) if request.answers.contains_key(&value.name) => *old = value,
+            Some(_) => {}
+            None => spec.values.push(value),
+        }
+    }
+    for data in new.data {
+        match spec.data.iter_mut().find(|old| old.path == data.path) {
+            Some(old) if origin.is_some_and(|origin| origin.data.contains(old)) => *old = data,
+            Some(_) => {}
+            None => spec.data.push(data),
+        }
+    }
+}
+
+/// Keeps the requests that the app was not granted and that its installed version did not make.
+fn keep_new_grants(plan: &mut InstallPlan, origin: Option<&Origin>, needs_internet: bool) {
+    let granted = &plan.app.spec.permissions;
+    let mut known = permission_keys(granted);
+    known.extend(origin.iter().flat_map(|origin| origin.requests.clone()));
+    plan.grants.retain(|grant| !permission_keys(&grant.permissions).is_subset(&known));
+    if needs_internet && !granted.internet && origin.is_some_and(|origin| !origin.internet) {
+        plan.grants.push(Grant {
+            id: INTERNET.to_owned(),
+            sentence: "It can reach the internet.".to_owned(),
+            reason: "The new version asks for it".to_owned(),
+            permissions: Permissions::default(),
+            need: Need::Recommended,
+            is_granted: true,
+            obstacle: None,
+        });
+    }
+}
+
+/// A grant replaces the one with the same port name, or with the same path in the container.
+fn add_grant(permissions: &mut Permissions, grant: &Grant) {
+    let Permissions { ports, folders, .. } = &grant.permissions;
+    permissions
+        .ports
+        .retain(|old| !ports.iter().any(|new| (&new.name, new.protocol) == (&old.name, old.protocol)));
+    permissions
+        .folders
+        .retain(|old| !folders.iter().any(|new| (&new.service, &new.path) == (&old.service, &old.path)));
+    permissions.internet |= grant.id == INTERNET;
+    grants::extend(permissions, &grant.permissions);
+}
+
+/// Copies the planned spec and the annotations of its package into the stored App.
+pub(crate) fn apply_to(planned: &App, stored: &mut Object) {
+    stored.body.insert("spec".to_owned(), json!(planned.spec));
+    stored.metadata.annotations.get_or_insert_default().extend(planned.annotations().clone());
+}
+
+/// Adds the new keys to the app's Secret. It is written before the App, so an interrupted update can be repeated.
+pub(crate) async fn save_secrets(
+    store: &Store,
+    plan: &InstallPlan,
+    options: &WriteOptions,
+) -> Result<(), WriteError> {
+    for secret in &plan.secrets {
+        let exists = store.get(&Object::from_typed(secret).key()).is_some();
+        save_secret(store, secret, exists, options).await?;
+    }
+    Ok(())
+}

@@ -1,0 +1,108 @@
+use hearth_charts::package::{self, PackageFile, embedded_packages};
+use hearth_kinds::App;
+use hearth_kinds::app::DataClass;
+use serde_json::{Value, json};
+
+use super::{find_warning, keep_settings, version_order};
+use crate::apps::install::observe::Observed;
+use crate::apps::install::source::Source;
+use crate::apps::install::{InstallPlan, Package, PlanRequest, plan};
+
+fn source(permissions: Value) -> Source {
+    let mut file = PackageFile::parse(embedded_packages().iter().next().unwrap().package).unwrap();
+    file.spec.permissions = serde_json::from_value(permissions).unwrap();
+    file.spec.secrets = serde_json::from_value(json!([{"name": "KEY"}])).unwrap();
+    let cache = |path: &str| package::DataPath { path: path.into(), class: package::DataClass::Cache };
+    file.spec.data = vec![cache("./a"), cache("./b")];
+    Source { catalog_name: Some("notes".into()), ..Package { file, compose: String::new() }.into() }
+}
+
+fn with_folder(access: &str) -> Source {
+    let folder =
+        json!({"folder": "media", "path": "/media", "access": access, "need": "Required", "reason": ""});
+    source(json!({"folders": [folder]}))
+}
+
+fn plan(source: &Source, installed: Option<&App>, grants: &Value) -> InstallPlan {
+    let request: PlanRequest = serde_json::from_value(json!({"grants": grants})).unwrap();
+    let mut plan = plan::plan(source, &request, &Observed::example(&source.package));
+    if let Some(installed) = installed {
+        keep_settings(&mut plan, installed, &request);
+    }
+    plan
+}
+
+#[test]
+fn orders_versions_by_their_numbers() {
+    let versions = ["1.9", "v1.10.0-beta.3", "1.10.0-RC1", "1.10.0", "1.10.0-ls2", "1.10.1", "2026.01"];
+    assert!(versions.map(version_order).is_sorted_by(|earlier, later| earlier < later));
+}
+
+#[test]
+fn declined_request_is_not_new() {
+    let app = plan(&with_folder("Read"), None, &json!({"folder:media": false})).app;
+    let next = plan(&with_folder("Read"), Some(&app), &json!({}));
+    assert!(next.grants.is_empty() && next.secrets.is_empty());
+    assert_eq!(next.app.spec, app.spec);
+}
+
+#[test]
+fn update_does_not_close_app_for_setup() {
+    let mut source = source(json!({}));
+    let app = plan(&source, None, &json!({})).app;
+    source.package.file.spec.first_sign_in.get_or_insert_default().visitor_becomes_admin = true;
+    assert!(plan(&source, None, &json!({})).app.spec.access.is_some());
+    assert_eq!(plan(&source, Some(&app), &json!({})).app.spec.access, None);
+}
+
+#[test]
+fn package_only_raises_the_migration_deadline() {
+    let mut source = source(json!({}));
+    let mut app = plan(&source, None, &json!({})).app;
+    source.package.file.spec.migration_deadline_seconds = Some(7200);
+    assert_eq!(plan(&source, None, &json!({})).app.spec.migration_deadline_seconds, Some(7200));
+    for (installed, expected) in [(None, 7200), (Some(600), 7200), (Some(9000), 9000)] {
+        app.spec.migration_deadline_seconds = installed;
+        let updated = plan(&source, Some(&app), &json!({})).app;
+        assert_eq!(updated.spec.migration_deadline_seconds, Some(expected));
+    }
+}
+
+#[test]
+fn wider_permission_needs_decision() {
+    for (old, new, id) in [
+        (with_folder("Read"), with_folder("Write"), "folder:media"),
+        (source(json!({"internet": false})), source(json!({})), "internet"),
+    ] {
+        let app = plan(&old, None, &json!({})).app;
+        let undecided = plan(&new, Some(&app), &json!({}));
+        assert_eq!(undecided.grants[0].id, id);
+        assert_eq!(undecided.app.spec, app.spec);
+        assert_eq!(
+            plan(&new, Some(&app), &json!({id: true})).app.spec,
+            plan(&new, None, &json!({})).app.spec
+        );
+    }
+}
+
+#[test]
+fn data_class_follows_package_unless_person_chose_it() {
+    let mut source = source(json!({}));
+    let mut app = plan(&source, None, &json!({})).app;
+    app.spec.data[0].class = DataClass::Files;
+    source.package.file.spec.data.iter_mut().for_each(|data| data.class = package::DataClass::State);
+    let data = plan(&source, Some(&app), &json!({})).app.spec.data;
+    assert_eq!([data[0].class, data[1].class], [DataClass::Files, DataClass::State]);
+}
+
+#[test]
+fn warns_of_edited_file_and_other_source() {
+    let same = source(json!({}));
+    let mut app = plan(&same, None, &json!({})).app;
+    assert_eq!(find_warning(&same, &app), None);
+    assert!(
+        find_warning(&Source { catalog_source: Some("other".into()), ..source(json!({})) }, &app).is_some()
+    );
+    app.spec.compose = Some("# edited".into());
+    assert!(find_warning(&same, &app).is_some());
+}

@@ -1,0 +1,82 @@
+//! Who may open an app, and what people see of the apps that they may open but not read.
+//!
+//! An App, its Containers and its events may contain passwords, so members get only a [`SharedApp`] of them.
+
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::access::{Access, Audience};
+use hearth_kinds::{App, HOUSEHOLD, Route, User};
+use hearth_meta::labels;
+use hearth_wire::{AccessRequest, Caller};
+use serde::{Deserialize, Serialize};
+
+/// Annotation: the name that a household gave an object.
+pub(crate) const DISPLAY_NAME: &str = "hearth.dev/display-name";
+
+/// Enough to show an app and to open it. The fields are those of the App.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct SharedApp {
+    pub namespace: String,
+    pub name: String,
+    pub display_name: Option<String>,
+    pub url: String,
+    pub port: Option<u64>,
+    pub secure_context: bool,
+    pub name_unpublished: bool,
+    /// Whether the app answers at its address, and not a status page.
+    pub is_serving: bool,
+}
+
+/// The setting of an App or a Route; `None` if it is unreadable.
+pub(crate) fn access_of(object: &Object) -> Option<Access> {
+    Option::deserialize(&object.spec()["access"]).ok().map(Option::unwrap_or_default)
+}
+
+fn has_right(caller: &Caller, verb: &str, namespace: &str) -> bool {
+    caller.is_allowed(&AccessRequest::resource(verb, (labels::GROUP, "apps", ""), namespace, ""))
+}
+
+/// The owner and admins can, since they could change the setting. But while somebody else sets the app up, they must
+/// not become its administrator by accident.
+pub(crate) fn can_open(store: &Store, caller: &Caller, object: &Object, access: &Access) -> bool {
+    let can_change = || has_right(caller, "update", &object.key().namespace);
+    if let Some(setup) = access.pending_setup() {
+        let installer = setup.by.as_ref().filter(|name| can_sign_in(store, name));
+        return installer.map_or_else(can_change, |name| *name == caller.name);
+    }
+    access.who != Audience::People || access.people.contains(&caller.name) || can_change()
+}
+
+fn can_sign_in(store: &Store, name: &str) -> bool {
+    let user = store.get(&Key::of::<User>("", name));
+    user.is_some_and(|user| !user.is_terminating() && user.spec()["enabled"] != false)
+}
+
+/// Empty for viewers, whose tokens are limited to their namespaces.
+pub(crate) fn list(store: &Store, caller: &Caller) -> Vec<SharedApp> {
+    let mut namespaces = caller.grants.iter().filter_map(|grant| grant.namespace.as_deref());
+    if !namespaces.any(|namespace| has_right(caller, "update", namespace)) {
+        return Vec::new();
+    }
+    store.list(&Query::of::<App>()).items.iter().filter_map(|app| shared_app(store, caller, app)).collect()
+}
+
+fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp> {
+    let (key, access) = (app.key(), access_of(app)?);
+    // A personal app that is open to everyone has accounts of its own; its owner has not shared it.
+    let is_shared = key.namespace == HOUSEHOLD || access.who != Audience::Everyone;
+    if !is_shared || !can_open(store, caller, app, &access) || has_right(caller, "get", &key.namespace) {
+        return None;
+    }
+    let route = store.get(&Key::of::<Route>(&key.namespace, &key.name));
+    Some(SharedApp {
+        namespace: key.namespace,
+        name: key.name,
+        display_name: app.annotation(DISPLAY_NAME).map(str::to_owned),
+        url: app.status()["url"].as_str()?.to_owned(),
+        port: app.status()["port"].as_u64(),
+        secure_context: app.spec()["secureContext"] == true,
+        name_unpublished: app.status()["nameUnpublished"] == true,
+        is_serving: route.is_some_and(|route| route.spec()["mode"] == "Upstream"),
+    })
+}

@@ -1,0 +1,186 @@
+//! Finds new versions of apps, and requests the updates of those with the policy `Auto`.
+//!
+//! [`search`] asks the registries and the catalogue; the App controller reports the result in `status.available`.
+//! [`policy`] decides which app is next, and [`baseline`] what counts as new. An update is requested with the same
+//! annotations that a person uses, and the App controller carries it out. The policy reads only stored objects, so
+//! after a restart it neither repeats an attempt nor starts a second update beside the first.
+
+use std::collections::BTreeMap;
+use std::path::Path;
+use std::time::Duration;
+
+use futures::StreamExt;
+use hearth_controllers::app::Findings;
+use hearth_engine::store::Watch;
+use hearth_engine::{Object, Query, Store, WriteError, WriteOptions, pause};
+use hearth_kinds::App;
+use hearth_linux::host::TIME_ZONES;
+use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, PULL_REQUESTED_AT, RETRY_REQUESTED_AT};
+use k8s_openapi::jiff::tz::TimeZone;
+use kube::ResourceExt;
+use tokio_util::sync::CancellationToken;
+
+use super::catalog::Catalog;
+use super::install::upgrade;
+use crate::app_settings;
+use crate::config::Config;
+use hearth_backends::Backends;
+use policy::Action;
+use search::{Packages, Search};
+
+mod baseline;
+mod policy;
+mod search;
+
+/// The wall clock may jump, so the start of a window is not computed in advance.
+const TICK: Duration = Duration::from_secs(60);
+/// Apps whose registries are asked at the same time.
+const CONCURRENT_SEARCHES: usize = 4;
+
+pub(crate) struct Updater {
+    store: Store,
+    backends: Backends,
+    catalog: Catalog,
+    findings: Findings,
+    time_zone: TimeZone,
+}
+
+impl Updater {
+    pub(crate) fn new(store: Store, backends: Backends, findings: Findings, config: &Config) -> Self {
+        let time_zone = load_time_zone(&app_settings::load(config).time_zone);
+        Self { store, backends, catalog: Catalog::new(&config.data_dir), findings, time_zone }
+    }
+
+    pub(crate) async fn run(self, stop: CancellationToken) {
+        let mut searches = BTreeMap::new();
+        stop.run_until_cancelled(Box::pin(async {
+            loop {
+                let watch = self.store.watch(Query::of::<App>(), None).ok();
+                self.search_all(&mut searches).await;
+                self.start_next_update(&searches).await;
+                tokio::select! { biased;
+                    Some(()) = relevant_change(watch) => {}
+                    () = self.store.clock().sleep(TICK) => {}
+                }
+            }
+        }))
+        .await;
+    }
+
+    fn list_apps(&self) -> Vec<App> {
+        let stored = self.store.list(&Query::of::<App>()).items;
+        stored.iter().filter(|app| !app.is_terminating()).filter_map(|app| app.typed().ok()).collect()
+    }
+
+    /// Repeats the searches that are outdated, and drops those of deleted apps.
+    async fn search_all(&self, searches: &mut BTreeMap<String, Search>) {
+        let packages = &Packages::new();
+        let refreshed = futures::stream::iter(self.list_apps()).map(|app| {
+            let uid = app.uid().unwrap_or_default();
+            let mut search = searches.remove(&uid).unwrap_or_default();
+            async move {
+                self.refresh(&mut search, &app, packages).await;
+                (uid, search)
+            }
+        });
+        *searches = refreshed.buffer_unordered(CONCURRENT_SEARCHES).collect().await;
+        self.findings.retain(|uid| searches.contains_key(uid));
+    }
+
+    async fn start_next_update(&self, searches: &BTreeMap<String, Search>) {
+        let (mut apps, now) = (self.list_apps(), self.store.clock().now().to_zoned(self.time_zone.clone()));
+        if self.store.observe_only().is_some() || apps.iter().any(|app| policy::is_busy(app, now.timestamp()))
+        {
+            return;
+        }
+        // If a window is too short for all, those that have waited longest are first in the next one.
+        apps.sort_by_key(policy::last_request);
+        for app in apps.iter().filter(|app| policy::is_due(app, &now) && !self.is_paused(app)) {
+            let search = app.uid().and_then(|uid| searches.get(&uid));
+            let Some(action) = search.and_then(|search| search.action(app)) else { continue };
+            match self.request(app, action).await {
+                Ok(()) => return,
+                Err(error) => tracing::warn!(
+                    name = app.name_any(),
+                    error = format!("{error:#}"),
+                    "cannot start an update"
+                ),
+            }
+        }
+    }
+
+    fn is_paused(&self, app: &App) -> bool {
+        let (now, namespace) = (self.store.clock().now(), app.namespace().unwrap_or_default());
+        pause::of_namespace(&self.store, &namespace, now)
+            .or(pause::of_object(&Object::from_typed(app), now))
+            .is_some()
+    }
+
+    /// Writes the new spec and the request together, unless the App has changed since it was read.
+    async fn request(&self, app: &App, action: Action) -> anyhow::Result<()> {
+        let options = WriteOptions::controller("updates");
+        let mut planned = app.clone();
+        if action == Action::InstallPackage {
+            let offer = self.plan_package(app, &Packages::new()).await?;
+            let Some((_, plan)) = offer.filter(|(available, _)| available.message.is_none()) else {
+                anyhow::bail!("the catalogue has changed");
+            };
+            upgrade::save_secrets(&self.store, &plan, &options).await?;
+            planned = plan.app;
+        }
+        let request = format!("{AUTOMATIC_REQUEST_PREFIX}{:.0}", self.store.clock().now());
+        if action == Action::Retry {
+            planned.annotations_mut().insert(RETRY_REQUESTED_AT.to_owned(), request.clone());
+        }
+        planned.annotations_mut().insert(PULL_REQUESTED_AT.to_owned(), request);
+        Ok(self.save(app, planned, &options).await?)
+    }
+
+    async fn save(&self, read: &App, planned: App, options: &WriteOptions) -> Result<(), WriteError> {
+        let read = Object::from_typed(read);
+        let key = read.key();
+        let change = move |stored: &Object| {
+            if is_relevant(&read, stored) {
+                return Err(WriteError::Conflict("the app was changed in the meantime".into()));
+            }
+            let mut new = stored.clone();
+            upgrade::apply_to(&planned, &mut new);
+            Ok(new)
+        };
+        self.store.update(&key, options, change).await.map(drop)
+    }
+}
+
+/// `None` if the watch has ended.
+async fn relevant_change(watch: Option<Watch>) -> Option<()> {
+    let mut watch = watch?;
+    loop {
+        let change = watch.next_change().await?;
+        if let (Some(old), Some(new)) = (&change.old, &change.new)
+            && new.kind == "App"
+            && is_relevant(old, new)
+        {
+            return Some(());
+        }
+    }
+}
+
+/// Compares stored JSON, because this runs for every change of an App.
+fn is_relevant(old: &Object, new: &Object) -> bool {
+    old.uid() != new.uid()
+        || old.metadata.generation != new.metadata.generation
+        || old.metadata.annotations != new.metadata.annotations
+        || ["/observedGeneration", "/revision", "/update/phase"]
+            .iter()
+            .any(|field| old.status().pointer(field) != new.status().pointer(field))
+}
+
+fn load_time_zone(name: &str) -> TimeZone {
+    let rules = std::fs::read(Path::new(TIME_ZONES).join(name)).unwrap_or_default();
+    TimeZone::tzif(name, &rules).or_else(|_| TimeZone::posix(name)).unwrap_or_else(|_| {
+        if !name.ends_with("UTC") {
+            tracing::warn!(name, "cannot read the time zone, so update windows are in UTC; install tzdata");
+        }
+        TimeZone::UTC
+    })
+}

@@ -1,0 +1,260 @@
+//! Searches the registries and the catalogue for a newer version of one app.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use hearth_backends::BackendError;
+use hearth_controllers::app::Finding;
+use hearth_controllers::image::{find_credentials, pull_secrets};
+use hearth_engine::controller::{join_problems, spec_hash};
+use hearth_engine::{Key, Query, WriteError, WriteOptions};
+use hearth_kinds::app::{AvailableUpdate, UpdateCheck};
+use hearth_kinds::core::Secret;
+use hearth_kinds::revision::RevisionImage;
+use hearth_kinds::{App, CatalogSource, Image};
+use hearth_meta::labels::{CHECK_REQUESTED_AT, DECLARED_IN, PACKAGE};
+use kube::ResourceExt;
+use tokio::sync::OnceCell;
+
+use super::Updater;
+use super::baseline::{Baseline, last_update};
+use super::policy::{self, Action};
+use crate::apps::catalog::CatalogEntry;
+use crate::apps::install::observe::Observer;
+use crate::apps::install::origin::Origin;
+use crate::apps::install::{InstallPlan, OWN_FILE, PlanRequest, upgrade};
+
+/// The images of a new app were just pulled, and a machine that has just started may have no network yet.
+const FIRST_DELAY: Duration = Duration::from_secs(30 * 60);
+/// The period of Docker Hub's rate limit.
+const INTERVAL: Duration = Duration::from_secs(6 * 3600);
+const INTERVAL_AFTER_ERROR: Duration = Duration::from_secs(3600);
+/// After this time no further image of an app is looked up, since other apps wait.
+const MAX_SEARCH_TIME: Duration = Duration::from_secs(60);
+/// Keeps the status small, whatever a package or a registry says.
+const MAX_TEXT_CHARS: usize = 4000;
+
+/// The catalogue, which is read only if an app needs it.
+pub(super) type Packages = OnceCell<BTreeMap<String, CatalogEntry>>;
+
+/// What is known about newer versions of one app.
+#[derive(Default)]
+pub(super) struct Search {
+    images: Answer<Vec<RevisionImage>>,
+    package: Answer<AvailableUpdate>,
+    /// When the registries are asked next, on the monotonic clock.
+    due: Option<Duration>,
+    /// With the [`state_hash`] of the app that it was decided for.
+    action: Option<(Action, String)>,
+}
+
+#[derive(Default)]
+struct Answer<T> {
+    /// Hash of everything in the store that the answer depends on.
+    inputs: String,
+    found: T,
+    error: Option<String>,
+}
+
+impl Search {
+    /// What the policy would request, unless the app has changed since the search.
+    pub(super) fn action(&self, app: &App) -> Option<Action> {
+        self.action.as_ref().filter(|(_, state)| *state == state_hash(app)).map(|(action, _)| *action)
+    }
+}
+
+fn state_hash(app: &App) -> String {
+    spec_hash(&(app.metadata.generation, app.annotations(), last_update(app)))
+}
+
+impl Updater {
+    pub(super) async fn refresh(&self, search: &mut Search, app: &App, packages: &Packages) {
+        let requested_at = app.annotations().get(CHECK_REQUESTED_AT).cloned();
+        let Some(baseline) = Baseline::load(&self.store, app) else {
+            let known = self.findings.get(app);
+            if known.check.requested_at != requested_at {
+                // Answers the request now. The error makes the search follow as soon as it can.
+                let error = Some("the app is still being installed or updated".to_owned());
+                self.findings.publish(app, Finding { check: UpdateCheck { requested_at, error }, ..known });
+                search.images.inputs.clear();
+            }
+            return;
+        };
+        self.refresh_images(search, app, &baseline).await;
+        self.refresh_package(&mut search.package, app, packages).await;
+        let mut found =
+            AvailableUpdate { images: search.images.found.clone(), ..search.package.found.clone() };
+        let decision = policy::decide(app, &baseline, &found);
+        search.action = decision.ok().flatten().map(|action| (action, state_hash(app)));
+        found.message = found.message.or(decision.err().map(str::to_owned));
+        let is_newer = found.version.is_some() || !found.images.is_empty();
+        let error = search.images.error.as_deref().or(search.package.error.as_deref()).map(shorten);
+        let available = is_newer.then_some((found, baseline.revision));
+        self.findings.publish(app, Finding { available, check: UpdateCheck { requested_at, error } });
+    }
+
+    /// Asks the registries when it is time, on request, and when a reported image or error may no longer apply.
+    async fn refresh_images(&self, search: &mut Search, app: &App, baseline: &Baseline) {
+        let Finding { available, check } = self.findings.get(app);
+        let secrets =
+            pull_secrets(app).into_iter().map(|secret| Key::of::<Secret>(secret.namespace, secret.name));
+        let secrets: Vec<_> = secrets.map(|key| Some(self.store.get(&key)?.resource_version())).collect();
+        let inputs = spec_hash(&(&baseline.running, &baseline.held, secrets, last_update(app)));
+        let is_reported =
+            check.error.is_some() || available.as_ref().is_some_and(|(found, _)| !found.images.is_empty());
+        let is_requested = check.requested_at.as_ref() != app.annotations().get(CHECK_REQUESTED_AT);
+        let now = self.store.clock().elapsed();
+        let is_due = now >= *search.due.get_or_insert(now + FIRST_DELAY);
+        if is_due || is_requested || is_reported && inputs != search.images.inputs {
+            let known = available.filter(|(_, revision)| *revision == baseline.revision);
+            let known = known.map(|(found, _)| found.images).unwrap_or_default();
+            let (found, error) = self.find_images(app, baseline, &known).await;
+            search.due = Some(now + if error.is_some() { INTERVAL_AFTER_ERROR } else { INTERVAL });
+            search.images = Answer { inputs, found, error };
+        }
+    }
+
+    /// The newer images, and the first error. An image whose registry fails keeps what was `known` about it.
+    async fn find_images(
+        &self,
+        app: &App,
+        baseline: &Baseline,
+        known: &[RevisionImage],
+    ) -> (Vec<RevisionImage>, Option<String>) {
+        let (mut found, mut first_error) = (Vec::new(), None);
+        let deadline = self.store.clock().elapsed() + MAX_SEARCH_TIME;
+        for image in baseline.images().iter().filter(|image| !image.reference.contains('@')) {
+            match self.find_digest(app, image, deadline).await {
+                Ok(digest) => found.extend(digest.map(|digest| RevisionImage { digest, ..image.clone() })),
+                Err(error) => {
+                    first_error.get_or_insert(format!("{}: {}", image.reference, describe(error)));
+                    found.extend(
+                        known.iter().find(|known| known.service == image.service && *known != image).cloned(),
+                    );
+                }
+            }
+        }
+        // A publisher may withdraw a bad version by moving the tag back.
+        found.retain(|image| !baseline.running.contains(image));
+        (found, first_error)
+    }
+
+    async fn find_digest(
+        &self,
+        app: &App,
+        image: &RevisionImage,
+        deadline: Duration,
+    ) -> Result<Option<String>, BackendError> {
+        if self.store.clock().elapsed() > deadline {
+            return Err(BackendError::Failed("the registries answered too slowly".into()));
+        }
+        let credentials = find_credentials(&self.store, &pull_secrets(app), &image.reference)?;
+        let (images, credentials) = (&self.backends.images, credentials.as_ref());
+        // The registry's image of that name could be a stranger's.
+        if self.may_be_built_here(&image.reference)
+            && !images.is_published(&image.reference, &image.digest, credentials).await?
+        {
+            return Ok(None);
+        }
+        images.find_newer(&image.reference, &image.digest, credentials).await
+    }
+
+    /// In the containerd image store, where digest and id are the same, a digest does not prove a pull.
+    fn may_be_built_here(&self, reference: &str) -> bool {
+        let images = self.store.list(&Query::of::<Image>()).items;
+        images.iter().filter(|image| image.spec()["reference"] == reference).any(|image| {
+            let status = image.status();
+            status["digest"].is_string()
+                && status["digest"] == status["imageId"]
+                && status["pulledAt"].is_null()
+        })
+    }
+
+    async fn refresh_package(&self, answer: &mut Answer<AvailableUpdate>, app: &App, packages: &Packages) {
+        let sources = self.store.list(&Query::of::<CatalogSource>()).items;
+        let sources: Vec<u64> = sources.iter().map(|source| source.resource_version()).collect();
+        let inputs = spec_hash(&(app.metadata.generation, app.annotations(), app.labels(), sources));
+        if inputs == answer.inputs {
+            return;
+        }
+        *answer = match self.plan_package(app, packages).await {
+            Ok(offer) => {
+                Answer { inputs, found: offer.unzip().0.unwrap_or_default(), error: self.catalog_error(app) }
+            }
+            Err(error) => Answer { error: Some(format!("{error:#}")), ..Answer::default() },
+        };
+    }
+
+    /// The copy of a source that cannot be read may lack a newer version.
+    fn catalog_error(&self, app: &App) -> Option<String> {
+        let name = Origin::of(app)?.catalog_source?;
+        let Some(source) = self.store.get(&Key::of::<CatalogSource>("", &name)) else {
+            return Some(format!("the catalogue {name} was removed; add it again to get updates"));
+        };
+        let is_failing = source.status()["reason"] == "StepFailed";
+        is_failing.then(|| format!("the catalogue {name} cannot be read"))
+    }
+
+    /// A newer version of the app's package, and its plan without any decision of a person.
+    pub(super) async fn plan_package(
+        &self,
+        app: &App,
+        packages: &Packages,
+    ) -> anyhow::Result<Option<(AvailableUpdate, InstallPlan)>> {
+        if app.labels().get(PACKAGE).is_none_or(|name| name == OWN_FILE) {
+            return Ok(None);
+        }
+        let packages = packages.get_or_init(|| self.catalog.list(&self.store)).await;
+        let Some(source) = upgrade::find_newer(packages, app) else { return Ok(None) };
+        let namespace = &app.namespace().unwrap_or_default();
+        // Without decisions, the plan lists requests but grants none.
+        let observer =
+            Observer { store: &self.store, backends: Some(&self.backends), namespace, can_grant: true };
+        let plan = upgrade::prepare(&observer, &source, app, &PlanRequest::default()).await?;
+        let message = match upgrade::find_warning(&source, app) {
+            Some(warning) => Some(warning.to_owned()),
+            None => self.find_obstacle(app, &plan).await,
+        };
+        let package = source.package.file.spec;
+        let available = AvailableUpdate {
+            version: Some(package.version),
+            notes: package.release_notes.as_deref().map(shorten),
+            images: Vec::new(),
+            new_permissions: plan.grants.iter().map(|grant| grant.sentence.clone()).collect(),
+            message,
+        };
+        Ok(Some((available, plan)))
+    }
+
+    /// Why a plan cannot be carried out without a person.
+    async fn find_obstacle(&self, app: &App, plan: &InstallPlan) -> Option<String> {
+        if !plan.grants.is_empty() {
+            return Some("The new version asks for more permissions.".to_owned());
+        }
+        if !plan.problems.is_empty() {
+            return Some("The new version has a question for you.".to_owned());
+        }
+        if let Some(file) = app.annotations().get(DECLARED_IN) {
+            return Some(format!("The app is declared in {file}; change that file to update it."));
+        }
+        let dry_run = WriteOptions { dry_run: true, ..WriteOptions::controller("updates") };
+        let Err(WriteError::Invalid(problems)) = self.save(app, plan.app.clone(), &dry_run).await else {
+            return None;
+        };
+        Some(shorten(&format!(
+            "The new version does not fit the app's settings: {}",
+            join_problems(&problems)
+        )))
+    }
+}
+
+fn describe(error: BackendError) -> String {
+    match error {
+        BackendError::Rejected(message) | BackendError::Failed(message) => message,
+        other => other.to_string(),
+    }
+}
+
+fn shorten(text: &str) -> String {
+    text.chars().take(MAX_TEXT_CHARS).collect()
+}

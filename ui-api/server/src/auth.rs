@@ -1,0 +1,16 @@
+//! Who the caller is, and what they may do.
+//!
+//! - `authentication`, `tokens`, `admin_credential`: the credentials of a request. `limits`: how many it may send.
+//! - `sign_in`, `person`: how people prove who they are. `sessions`, `browser`: what they get for it.
+//! - `roles`: the permissions of each role. `app_sessions`: the sign-in in front of apps.
+
+pub(crate) mod admin_credential;
+pub(crate) mod app_sessions;
+pub(crate) mod authentication;
+pub(crate) mod browser;
+pub(crate) mod limits;
+pub(crate) mod person;
+pub(crate) mod roles;
+pub(crate) mod sessions;
+pub(crate) mod sign_in;
+pub(crate) mod tokens;

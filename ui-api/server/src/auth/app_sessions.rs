@@ -1,0 +1,124 @@
+//! The sign-in in front of apps.
+//!
+//! Browsers allow no cookie for all of `.local`, so each address of an app gets its own:
+//!
+//! 1. The proxy asks `check` about each request. A browser without the cookie gets a random mark as a cookie, and is sent
+//!    to the dashboard's page `/open` with the hash of that mark.
+//! 2. That page signs in if needed and gets a one-time code from `codes`, bound to the address, the Route and the mark.
+//! 3. The browser takes the code to the app's address, where `check` exchanges it for the cookie.
+//!
+//! The cookie names the dashboard session and is signed for one address and Route. Nothing is stored, and every request is
+//! decided by the current session, account and setting.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use hearth_engine::{Object, Store};
+use hearth_kinds::Route;
+use hearth_kinds::access::Access;
+use hearth_wire::Caller;
+use hmac::{Hmac, KeyInit, Mac};
+use sha2::Sha256;
+use subtle::ConstantTimeEq;
+use url::Url;
+
+use super::tokens::Tokens;
+use crate::addresses::Addresses;
+use crate::credentials::{generate_token, hex};
+use crate::private_file;
+
+pub(crate) mod check;
+pub(crate) mod codes;
+
+/// In the data directory. After its loss, browsers get new cookies without being asked.
+const KEY_FILE: &str = "app-sessions.key";
+/// The path at an app's address that takes a code.
+const RETURN_PATH: &str = "/.hearth/signed-in";
+
+pub(crate) struct AppSessions {
+    store: Store,
+    tokens: Tokens,
+    key: String,
+    codes: codes::Codes,
+    /// The port at which the proxy serves the dashboard without HTTPS.
+    http_port: Option<u16>,
+    addresses: Addresses,
+}
+
+impl AppSessions {
+    pub(crate) fn open(
+        store: &Store,
+        tokens: &Tokens,
+        data_dir: &Path,
+        http_port: Option<u16>,
+        addresses: Addresses,
+    ) -> anyhow::Result<Arc<Self>> {
+        let key = ensure_key(&data_dir.join(KEY_FILE))?;
+        Ok(Arc::new(Self {
+            store: store.clone(),
+            tokens: tokens.clone(),
+            key,
+            codes: codes::Codes::default(),
+            http_port,
+            addresses,
+        }))
+    }
+
+    /// A Route and who may open it. The setting of its App counts before the controller has copied it.
+    fn find_route(&self, uid: &str) -> Option<(Arc<Object>, Access)> {
+        let route = self.store.by_uid(uid).filter(|object| object.is::<Route>())?;
+        let app = route.owners().filter_map(|uid| self.store.by_uid(uid)).find(|owner| owner.kind == "App");
+        let access = crate::apps::shared_apps::access_of(app.as_ref().unwrap_or(&route))?;
+        Some((route, access))
+    }
+
+    /// The value of the cookie with which the session in `token` opens a Route at the origin of `url`.
+    fn cookie_for(&self, token: &Object, route: &Object, url: &Url) -> String {
+        let mut mac =
+            Hmac::<Sha256>::new_from_slice(self.key.as_bytes()).expect("HMAC takes keys of any length");
+        let (secret, origin) = (&token.spec()["sha256"], url.origin().ascii_serialization());
+        mac.update(format!("{} {secret} {} {origin}", token.uid(), route.uid()).as_bytes());
+        format!("{}.{}", token.uid(), hex(&mac.finalize().into_bytes()))
+    }
+
+    /// `None` unless the cookie was made for this Route and origin, and its session is still valid.
+    fn find_caller(&self, cookie: &str, route: &Object, url: &Url) -> Option<Caller> {
+        let token = self.store.by_uid(cookie.split_once('.')?.0)?;
+        let is_signed = bool::from(self.cookie_for(&token, route, url).as_bytes().ct_eq(cookie.as_bytes()));
+        if !is_signed || self.tokens.are_suspended() {
+            return None;
+        }
+        self.tokens.caller_for(&token).map(|(caller, _)| caller)
+    }
+}
+
+fn ensure_key(file: &Path) -> anyhow::Result<String> {
+    if let Some(key) = private_file::read(file)?.filter(|key| !key.is_empty()) {
+        return Ok(key);
+    }
+    let key = generate_token()?.token;
+    // The server must also start on a full disk.
+    if let Err(error) = private_file::write(file, &key) {
+        tracing::warn!(error = format!("{error:#}"), "cannot save the key for the cookies of apps");
+    }
+    Ok(key)
+}
+
+/// Whether the URL has one of the Route's own host names.
+fn has_own_host(route: &Object, url: &Url) -> bool {
+    route.spec()["hosts"].as_array().into_iter().flatten().any(|host| host.as_str() == url.host_str())
+}
+
+/// Whether the URL has the port at which the proxy serves this Route alone.
+fn has_own_port(route: &Object, url: &Url) -> bool {
+    url.scheme() == "http" && url.port().is_some_and(|port| route.status()["port"] == port)
+}
+
+/// Another page at the origin of `url`.
+fn page_at(url: &Url, path: &str, query: &[(&str, &str)]) -> Url {
+    let mut page = url.clone();
+    page.set_path(path);
+    page.set_fragment(None);
+    page.query_pairs_mut().clear().extend_pairs(query);
+    page
+}

@@ -1,0 +1,249 @@
+//! Finds the caller of a request by its bearer token or browser session, and the user whom an admin impersonates.
+//!
+//! Without a token, root on this machine is an admin on the UNIX socket. Streams end when the caller's token does.
+
+use std::io::{Error, ErrorKind};
+use std::sync::Arc;
+
+use axum::body::Body;
+use axum::extract::{Request, State};
+use axum::http::header::{AUTHORIZATION, USER_AGENT, WWW_AUTHENTICATE};
+use axum::http::{HeaderMap, HeaderValue};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Response};
+use futures::StreamExt;
+use hearth_wire::{AccessRequest, ApiError, Caller, Users};
+use hyper::body::Body as _;
+use tokio_util::sync::CancellationToken;
+
+use super::app_sessions::AppSessions;
+use super::browser;
+use super::limits::{Limits, Peer, Slot, too_many_requests};
+use super::sessions::other_origin;
+use super::tokens::Tokens;
+use crate::paths::{OPEN, WHO_AM_I};
+
+const IMPERSONATE_USER: &str = "impersonate-user";
+const IMPERSONATE_GROUP: &str = "impersonate-group";
+/// Any other header of this kind asks for impersonation too, and must not be ignored.
+const IMPERSONATE_PREFIX: &str = "impersonate-";
+
+/// State of the authentication middleware.
+#[derive(Clone)]
+pub(crate) struct Authenticator {
+    pub(crate) tokens: Tokens,
+    pub(crate) limits: Limits,
+    pub(crate) app_sessions: Arc<AppSessions>,
+}
+
+/// Middleware that adds the [`Caller`] to each request, and refuses requests without one unless their path is open.
+pub(crate) async fn authenticate(
+    State(authenticator): State<Authenticator>,
+    mut request: Request,
+    next: Next,
+) -> Response {
+    let path = request.uri().path();
+    let path = if path.len() > 1 { path.trim_end_matches('/') } else { path };
+    let is_open = OPEN.contains(&path);
+    let credentials = Credentials::of(&request);
+    let (token, peer) = (credentials.token.as_deref(), credentials.peer);
+    let Some(KnownCaller { mut caller, token_uid }) = authenticator.identify(token, peer) else {
+        if is_open {
+            return next.run(request).await;
+        }
+        return match authenticator.limits.count_failure(credentials.peer()) {
+            // The dashboard must find its sign-in page even if others at its address send wrong tokens.
+            Err(wait) if path != WHO_AM_I => {
+                too_many_requests("too many requests with an unknown token from this address", wait)
+            }
+            _ => unauthorized(token.is_some(), authenticator.tokens.are_suspended()),
+        };
+    };
+    if let Some(Err(wait)) =
+        token_uid.as_ref().filter(|_| !is_open).map(|token| authenticator.limits.count_request(token))
+    {
+        return too_many_requests("too many requests with this token", wait);
+    }
+    if credentials.is_session
+        && !browser::is_safe(request.method())
+        && !browser::is_same_origin(request.headers(), request.extensions())
+    {
+        return other_origin().into_response();
+    }
+    caller.source = source_from_user_agent(request.headers());
+    let caller = match impersonate(&authenticator.tokens, caller, request.headers()) {
+        Ok(caller) => caller,
+        Err(failure) => return failure.into_response(),
+    };
+    let revoked = caller.revoked.clone();
+    request.extensions_mut().insert(caller);
+    let request = request.map(|body| limited_body(body, &authenticator.limits, &revoked));
+    let in_progress = token_uid
+        .as_ref()
+        .filter(|_| !is_open)
+        .map(|token| authenticator.limits.begin_request(token))
+        .transpose();
+    let in_progress = match in_progress {
+        Ok(slot) => slot,
+        Err(wait) => return too_many_requests("too many requests with this token are in progress", wait),
+    };
+    let answer = next.run(request).await;
+    drop(in_progress);
+    if answer.body().size_hint().exact().is_some() {
+        return answer;
+    }
+    // A body of unknown length is a stream: a watch or a followed log.
+    let stream_slot = token_uid.as_ref().map(|token| authenticator.limits.open_stream(token)).transpose();
+    let stream_slot = match stream_slot {
+        Ok(slot) => slot,
+        Err(wait) => return too_many_requests("too many streams are open with this token", wait),
+    };
+    let (head, body) = answer.into_parts();
+    let body = body.into_data_stream().take_until(revoked.cancelled_owned());
+    let body = body.inspect(move |_| {
+        // Moved into the body, so that the stream counts until it ends.
+        let _slot = &stream_slot;
+    });
+    Response::from_parts(head, Body::from_stream(body))
+}
+
+/// A request body that fails if it takes too long, or if the token is revoked before it is complete. Nothing of a failed
+/// body is stored.
+fn limited_body(body: Body, limits: &Limits, revoked: &CancellationToken) -> Body {
+    if body.is_end_stream() {
+        return body;
+    }
+    let (timed_out, expired) = (limits.clone().body_timeout(), revoked.clone().cancelled_owned());
+    let interruption = Box::pin(async move {
+        tokio::select! {
+            () = timed_out => Error::new(ErrorKind::TimedOut, "the request body took too long"),
+            () = expired => Error::new(ErrorKind::Interrupted, "the token was revoked or expired during the request"),
+        }
+    });
+    let data = futures::stream::unfold(Some((body.into_data_stream(), interruption)), async |state| {
+        let (mut data, mut interruption) = state?;
+        tokio::select! { biased;
+            reason = &mut interruption => Some((Err(axum::Error::new(reason)), None)),
+            part = data.next() => part.map(|part| (part, Some((data, interruption)))),
+        }
+    });
+    Body::from_stream(data)
+}
+
+const ROOT: u32 = 0;
+
+struct KnownCaller {
+    caller: Caller,
+    /// Its requests are counted by this; `None` if they are not limited.
+    token_uid: Option<String>,
+}
+
+/// What a request says about its caller.
+pub(crate) struct Credentials {
+    /// The bearer token, or that of a browser session.
+    pub(crate) token: Option<String>,
+    /// The half of a session's token that browsers send by themselves.
+    pub(crate) cookie: Option<String>,
+    is_session: bool,
+    peer: Option<Peer>,
+}
+
+impl Credentials {
+    pub(crate) fn of(request: &Request) -> Self {
+        let (headers, extensions) = (request.headers(), request.extensions());
+        let bearer = bearer(headers).map(str::to_owned);
+        let session = browser::session_token(headers, extensions).filter(|_| bearer.is_none());
+        Self {
+            is_session: session.is_some(),
+            token: bearer.or(session),
+            cookie: browser::cookie(headers, extensions).map(str::to_owned),
+            peer: extensions.get::<Peer>().copied(),
+        }
+    }
+
+    /// The origin by which requests without a valid token are limited.
+    pub(crate) fn peer(&self) -> Peer {
+        self.peer.unwrap_or(Peer::UNKNOWN)
+    }
+}
+
+impl Authenticator {
+    /// The caller of a stream that is no response, and the slot that counts it. `None` if the credentials are invalid or
+    /// have too many streams.
+    pub(crate) fn open_stream(&self, credentials: &Credentials) -> Option<(Caller, Option<Slot>)> {
+        let Some(known) = self.identify(credentials.token.as_deref(), credentials.peer) else {
+            // The connection is closed in any case.
+            let _ = self.limits.count_failure(credentials.peer());
+            return None;
+        };
+        let slot = known.token_uid.map(|token| self.limits.open_stream(&token)).transpose().ok()?;
+        Some((known.caller, slot))
+    }
+
+    fn identify(&self, token: Option<&str>, peer: Option<Peer>) -> Option<KnownCaller> {
+        match (token, peer) {
+            (Some(token), _) => {
+                self.tokens.find(token).map(|(caller, token_uid)| KnownCaller { caller, token_uid })
+            }
+            (None, Some(Peer::Socket(ROOT))) => {
+                Some(KnownCaller { caller: self.tokens.admin("root"), token_uid: None })
+            }
+            (None, _) => None,
+        }
+    }
+}
+
+fn unauthorized(has_token: bool, are_suspended: bool) -> Response {
+    let reason = if has_token && are_suspended {
+        "the store was restored, so tokens are suspended; an admin checks them and runs `hearth recover accept`"
+    } else if has_token {
+        "the token is unknown, expired or revoked; run `hearth login`, or an admin creates another with `hearth token create`"
+    } else {
+        "a token is required: Authorization: Bearer TOKEN, as in admin.kubeconfig of the data directory"
+    };
+    let mut answer = ApiError::unauthorized(reason).into_response();
+    answer.headers_mut().insert(WWW_AUTHENTICATE, HeaderValue::from_static("Bearer"));
+    answer
+}
+
+fn bearer(headers: &HeaderMap) -> Option<&str> {
+    let value = headers.get(AUTHORIZATION)?.to_str().ok()?;
+    let (scheme, token) = value.split_once(' ')?;
+    scheme.eq_ignore_ascii_case("bearer").then(|| token.trim())
+}
+
+/// `api/PROGRAM`, with the program's name from its user agent.
+fn source_from_user_agent(headers: &HeaderMap) -> String {
+    let user_agent = headers.get(USER_AGENT).and_then(|value| value.to_str().ok()).unwrap_or_default();
+    let name = user_agent.split(['/', ' ']).next().unwrap_or_default();
+    let name: String = name.chars().filter(|letter| letter.is_ascii_graphic()).take(64).collect();
+    if name.is_empty() { "api".to_owned() } else { format!("api/{name}") }
+}
+
+/// The user named by impersonation headers. A caller without that right is refused instead of acting as themselves.
+fn impersonate(tokens: &Tokens, caller: Caller, headers: &HeaderMap) -> Result<Caller, ApiError> {
+    if !headers.keys().any(|name| name.as_str().starts_with(IMPERSONATE_PREFIX)) {
+        return Ok(caller);
+    }
+    let values = |name: &str| headers.get_all(name).iter().filter_map(|value| value.to_str().ok());
+    let check = |resource: &str, name: &str| {
+        caller.check(&AccessRequest::resource("impersonate", ("", resource, ""), "", name))
+    };
+    let user = values(IMPERSONATE_USER).next().unwrap_or_default();
+    check("users", user)?;
+    if user.is_empty() {
+        return Err(ApiError::bad_request("Impersonate-User is required with other impersonation headers"));
+    }
+    let mut other = Users::find(tokens, user);
+    for group in values(IMPERSONATE_GROUP) {
+        check("groups", group)?;
+        // Only tokens grant rights; groups are informative.
+        other.groups.push(group.to_owned());
+    }
+    Ok(Caller {
+        impersonator: Some(caller.audit_name()),
+        source: caller.source,
+        revoked: caller.revoked,
+        ..other
+    })
+}

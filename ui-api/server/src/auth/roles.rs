@@ -1,0 +1,232 @@
+//! The permissions of each role. Those on Hearth's own kinds follow from the [`Rights`] that each kind declares.
+//!
+//! Members read nothing in `household`, whose objects may contain passwords. See [`crate::apps::shared_apps`].
+
+use std::sync::LazyLock;
+
+use hearth_kinds::Role;
+use hearth_kinds::kind::Rights;
+use hearth_kinds::registry::{Entry, KINDS};
+use hearth_kinds::token::ALL_NAMESPACES;
+use hearth_wire::{Grant, Rule};
+
+const GROUP: &str = "hearth.dev";
+const READ: [&str; 3] = ["get", "list", "watch"];
+const WRITE: [&str; 5] = ["create", "update", "patch", "delete", "deletecollection"];
+
+/// The resources that follow from the [`Rights`] of the kinds.
+struct Resources {
+    /// Objects and their statuses.
+    readable: Vec<&'static str>,
+    history: Vec<&'static str>,
+    drift: Vec<&'static str>,
+    writable: Vec<&'static str>,
+}
+
+static NAMESPACED: LazyLock<Resources> = LazyLock::new(|| Resources::of(Entry::is_namespaced));
+static CLUSTER_SCOPED: LazyLock<Resources> = LazyLock::new(|| Resources::of(|kind| !kind.is_namespaced()));
+
+impl Resources {
+    /// The names last as long as the process.
+    fn of(is_included: fn(&Entry) -> bool) -> Self {
+        let names = |least: Rights, suffix: &str| -> Vec<&'static str> {
+            let kinds = KINDS.iter().filter(|kind| is_included(kind) && kind.rights >= least);
+            kinds.map(|kind| &*format!("{}{suffix}", kind.plural()).leak()).collect()
+        };
+        Self {
+            readable: [names(Rights::Read, ""), names(Rights::Read, "/status")].concat(),
+            history: names(Rights::Read, "/history"),
+            drift: names(Rights::DecideDrift, "/drift"),
+            writable: names(Rights::Write, ""),
+        }
+    }
+}
+
+/// Paths about the whole server, for users who see every namespace.
+const SERVER_PATHS: [&str; 4] =
+    ["/metrics", "/hearth/v1/controllers", "/hearth/v1/doctor", "/hearth/v1/disk"];
+
+/// The permissions of a role in the given namespaces.
+pub(crate) fn grants(role: Role, namespaces: &[String]) -> Vec<Grant> {
+    if role == Role::Admin {
+        return vec![Grant::cluster_admin()];
+    }
+    let sees_all = namespaces.iter().any(|namespace| namespace == ALL_NAMESPACES);
+    let namespace_rules = || match role {
+        Role::Member => [read_rules(), record_rules(), member_rules()].concat(),
+        Role::Admin | Role::Viewer => [read_rules(), record_rules()].concat(),
+    };
+    if sees_all {
+        return vec![Grant { namespace: None, rules: [namespace_rules(), cluster_rules()].concat() }];
+    }
+    let mut grants: Vec<Grant> = namespaces
+        .iter()
+        .map(|namespace| Grant { namespace: Some(namespace.clone()), rules: namespace_rules() })
+        .collect();
+    grants.push(Grant { namespace: None, rules: vec![rule(&READ, GROUP, &["packages"]), overview_rule()] });
+    grants
+}
+
+/// The namespaces that a role can read; `*` means all.
+pub(crate) fn readable_namespaces(role: Role, namespaces: &[String]) -> Vec<String> {
+    match role {
+        Role::Admin => vec![ALL_NAMESPACES.to_owned()],
+        _ => {
+            let mut granted = grants(role, namespaces);
+            granted.retain(|grant| grant.rules.iter().any(|rule| rule.resources.contains(&"apps")));
+            granted
+                .into_iter()
+                .map(|grant| grant.namespace.unwrap_or_else(|| ALL_NAMESPACES.to_owned()))
+                .collect()
+        }
+    }
+}
+
+fn rule(verbs: &[&'static str], group: &'static str, resources: &[&'static str]) -> Rule {
+    Rule { verbs: verbs.to_vec(), groups: vec![group], resources: resources.to_vec(), ..Rule::default() }
+}
+
+/// Permissions of everybody with access to a namespace.
+fn read_rules() -> Vec<Rule> {
+    vec![
+        rule(&READ, GROUP, &NAMESPACED.readable),
+        rule(&READ, "", &["events", "namespaces", "pods", "services"]),
+        rule(&["get", "list"], "metrics.k8s.io", &["pods"]),
+        rule(&READ, "events.k8s.io", &["events"]),
+    ]
+}
+
+fn record_rules() -> Vec<Rule> {
+    vec![
+        rule(&["get"], GROUP, &NAMESPACED.history),
+        rule(&["get"], GROUP, &["containers/log"]),
+        rule(&["get"], "", &["pods/log"]),
+    ]
+}
+
+/// Permissions of members in their namespaces.
+fn member_rules() -> Vec<Rule> {
+    vec![
+        rule(&WRITE, GROUP, &NAMESPACED.writable),
+        rule(&["update"], GROUP, &NAMESPACED.drift),
+        rule(&[&READ[..], &WRITE[..]].concat(), "", &["secrets"]),
+        rule(&["get"], "", &["secrets/history"]),
+        rule(&["create"], "", &["events"]),
+        rule(&["create"], "events.k8s.io", &["events"]),
+    ]
+}
+
+/// These paths return only what their caller may read.
+fn overview_rule() -> Rule {
+    Rule {
+        verbs: vec!["get"],
+        paths: vec![crate::diagnose::overview::PATH, crate::paths::SHARE_CONNECTIONS],
+        ..Rule::default()
+    }
+}
+
+fn cluster_rules() -> Vec<Rule> {
+    let places = Rule { verbs: vec!["get"], paths: SERVER_PATHS.to_vec(), ..Rule::default() };
+    vec![
+        rule(&READ, GROUP, &CLUSTER_SCOPED.readable),
+        rule(&READ, GROUP, &["packages"]),
+        rule(&["get"], GROUP, &CLUSTER_SCOPED.history),
+        rule(&READ, "", &["nodes"]),
+        rule(&["get", "list"], "metrics.k8s.io", &["nodes"]),
+        places,
+        overview_rule(),
+    ]
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_kinds::Role;
+    use hearth_wire::{AccessRequest, Caller};
+
+    use super::grants;
+
+    fn of(role: Role, namespaces: &[&str]) -> Caller {
+        let namespaces: Vec<String> = namespaces.iter().map(|name| (*name).to_owned()).collect();
+        Caller::new("anna", grants(role, &namespaces))
+    }
+
+    #[test]
+    fn roles_have_exactly_their_permissions() {
+        let (member, viewer) = (of(Role::Member, &["anna"]), of(Role::Viewer, &["anna"]));
+        let global_viewer = of(Role::Viewer, &["*"]);
+        let own = "hearth.dev";
+        for (verb, group, resource, namespace, expected) in [
+            // Member, viewer, viewer of all namespaces.
+            ("get", own, "apps", "anna", [true, true, true]),
+            ("create", own, "apps", "anna", [true, false, false]),
+            ("grant", own, "apps", "anna", [false, false, false]),
+            ("update", own, "apps/status", "anna", [false, false, false]),
+            ("watch", own, "containers", "anna", [true, true, true]),
+            ("create", own, "containers", "anna", [false, false, false]),
+            ("list", own, "snapshots", "anna", [true, true, true]),
+            ("create", own, "snapshots", "anna", [false, false, false]),
+            ("create", own, "folders", "anna", [false, false, false]),
+            ("patch", own, "volumes", "anna", [false, false, false]),
+            ("get", own, "containers/log", "anna", [true, true, true]),
+            ("get", own, "apps/history", "anna", [true, true, true]),
+            ("update", own, "containers/drift", "anna", [true, false, false]),
+            ("list", "", "pods", "anna", [true, true, true]),
+            ("get", "", "pods/log", "anna", [true, true, true]),
+            ("get", "", "pods/log", "household", [false, false, true]),
+            ("list", "metrics.k8s.io", "pods", "ben", [false, false, true]),
+            ("get", "", "nodes", "", [false, false, true]),
+            ("get", "", "secrets", "anna", [true, false, false]),
+            ("list", "", "events", "anna", [true, true, true]),
+            ("create", "", "events", "anna", [true, false, false]),
+            ("get", own, "apps", "household", [false, false, true]),
+            ("patch", own, "apps", "household", [false, false, false]),
+            ("get", "", "secrets", "household", [false, false, false]),
+            ("get", own, "containers/log", "household", [false, false, true]),
+            ("get", own, "apps/history", "household", [false, false, true]),
+            ("get", own, "apps", "ben", [false, false, true]),
+            ("list", own, "apps", "", [false, false, true]),
+            ("list", own, "images", "", [false, false, true]),
+            ("list", own, "packages", "", [true, true, true]),
+            ("create", own, "hostfiles", "", [false, false, false]),
+            ("patch", own, "hostunits", "", [false, false, false]),
+            ("list", own, "hostpackages", "", [false, false, false]),
+            ("list", own, "catalogsources", "", [false, false, false]),
+            ("list", own, "tokens", "", [false, false, false]),
+            ("list", "", "namespaces", "", [false, false, true]),
+        ] {
+            let (resource, part) = resource.split_once('/').unwrap_or((resource, ""));
+            let request = AccessRequest::resource(verb, (group, resource, part), namespace, "");
+            let found = [
+                member.is_allowed(&request),
+                viewer.is_allowed(&request),
+                global_viewer.is_allowed(&request),
+            ];
+            assert_eq!(found, expected, "{verb} {resource}/{part} in {namespace}");
+        }
+        let metrics = AccessRequest::path("get", "/metrics");
+        assert_eq!(
+            [&member, &viewer, &global_viewer].map(|who| who.is_allowed(&metrics)),
+            [false, false, true]
+        );
+        let backup = AccessRequest::path("get", "/hearth/v1/backup");
+        assert_eq!([&member, &global_viewer].map(|who| who.is_allowed(&backup)), [false, false]);
+        assert!(of(Role::Admin, &[]).is_allowed(&backup));
+    }
+
+    #[test]
+    fn member_of_household_can_write_there() {
+        let member = of(Role::Member, &["household"]);
+        assert!(member.is_allowed(&AccessRequest::resource(
+            "create",
+            ("hearth.dev", "apps", ""),
+            "household",
+            ""
+        )));
+        assert!(member.is_allowed(&AccessRequest::resource(
+            "get",
+            ("hearth.dev", "containers", "log"),
+            "household",
+            "web"
+        )));
+    }
+}

@@ -1,0 +1,241 @@
+//! Sessions of browsers and of the command line.
+//!
+//! A session is a Token, so it is stored as a hash, survives restarts, expires, is in the audit log, and its open
+//! connections end when it is deleted.
+
+use std::cmp::Reverse;
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::extract::{Path, State};
+use axum::http::header::{SET_COOKIE, USER_AGENT};
+use axum::http::{HeaderMap, StatusCode};
+use axum::response::{IntoResponse, Response};
+use axum::{Extension, Json};
+use hearth_engine::store::{Deletion, Preconditions};
+use hearth_engine::{Clock, Object, Query, Store, WriteError, WriteOptions};
+use hearth_kinds::Token;
+use hearth_meta::Timestamp;
+use hearth_wire::{ApiError, Caller};
+use serde_json::{Value, json};
+
+use super::person::{self, Person, USER_UID};
+use super::sign_in::{SignInState, Visitor, internal, uncached};
+use super::{browser, tokens};
+use crate::credentials::{generate_token, hash_token};
+
+const SESSION_LIFETIME: Duration = Duration::from_secs(90 * 24 * 60 * 60);
+/// Sessions per user; a further one ends the one that was unused the longest.
+const MAX_SESSIONS: usize = 50;
+/// Annotation on a Token: it is the session of this browser or program.
+const BROWSER: &str = "hearth.dev/browser";
+
+/// Whose session it is.
+#[derive(Clone, Copy)]
+pub(crate) enum Holder<'a> {
+    Person(&'a Person),
+    /// An admin without a User, such as root.
+    Admin(&'a str),
+}
+
+/// The response has both halves of the session: the cookie, and the key, which is added to `body`.
+pub(crate) async fn start_for_browser(
+    store: &Store,
+    holder: Holder<'_>,
+    visitor: &Visitor,
+    mut body: Value,
+) -> Result<Response, ApiError> {
+    let [cookie, key] =
+        [generate_token().map_err(internal)?.token, generate_token().map_err(internal)?.token];
+    create(store, holder, &browser::join(&cookie, &key), Some(&browser_name(&visitor.headers))).await?;
+    let cookie = browser::set_cookie(&visitor.extensions, &cookie, SESSION_LIFETIME.as_secs());
+    body["key"] = key.into();
+    Ok(([(SET_COOKIE, cookie)], uncached(body)).into_response())
+}
+
+/// Returns the bearer token.
+pub(crate) async fn start_for_command_line(store: &Store, person: &Person) -> Result<String, ApiError> {
+    let token = generate_token().map_err(internal)?.token;
+    create(store, Holder::Person(person), &token, None).await?;
+    Ok(token)
+}
+
+async fn create(
+    store: &Store,
+    holder: Holder<'_>,
+    token: &str,
+    browser: Option<&str>,
+) -> Result<(), ApiError> {
+    let sha256 = hash_token(token);
+    // Neither is a source of users' requests, which a nearly full disk refuses.
+    let (prefix, source) = if browser.is_some() { ("browser", "dashboard") } else { ("login", "login") };
+    let mut annotations = json!({ BROWSER: browser.unwrap_or("Command line") });
+    let (user, role, namespaces) = match holder {
+        Holder::Admin(name) => (name, hearth_kinds::Role::Admin, Vec::new()),
+        Holder::Person(person) => {
+            annotations[USER_UID] = person.uid().into();
+            (person.name(), person.role(), person.namespaces())
+        }
+    };
+    let session = json!({
+        "apiVersion": "hearth.dev/v1",
+        "kind": "Token",
+        "metadata": { "name": format!("{prefix}-{}", &sha256[..10]), "annotations": annotations },
+        "spec": {
+            "user": user,
+            "role": role,
+            "namespaces": namespaces,
+            "sha256": sha256,
+            "expiresAt": timestamp_after(store.clock(), SESSION_LIFETIME).to_string(),
+        },
+    });
+    let options = WriteOptions { actor: user.to_owned(), source: source.into(), dry_run: false };
+    remove_old(store, user, &options).await?;
+    let created = store.create(Object::from_value(session).map_err(internal)?, &options).await;
+    created.map(drop).map_err(|error| internal(format!("cannot create the session: {error}")))
+}
+
+pub(crate) fn other_origin() -> ApiError {
+    let message = "the request does not come from a page of this server";
+    ApiError::new(StatusCode::FORBIDDEN, "Forbidden", message)
+}
+
+/// In whole seconds, as Kubernetes writes times.
+pub(crate) fn timestamp_after(clock: &Arc<dyn Clock>, duration: Duration) -> Timestamp {
+    let end = clock.now().as_second().saturating_add(duration.as_secs().cast_signed());
+    Timestamp::from_second(end).unwrap_or(Timestamp::MAX)
+}
+
+/// Such as `Firefox on Android`.
+pub(crate) fn browser_name(headers: &HeaderMap) -> String {
+    let agent = headers.get(USER_AGENT).and_then(|agent| agent.to_str().ok()).unwrap_or_default();
+    let find = |names: &[(&str, &'static str)]| {
+        names.iter().find(|(mark, _)| agent.contains(mark)).map(|(_, name)| *name)
+    };
+    // Most browsers also name those that they are compatible with, so the order matters.
+    let browser = find(&[
+        ("Edg", "Edge"),
+        ("OPR/", "Opera"),
+        ("Firefox/", "Firefox"),
+        ("Chrom", "Chrome"),
+        ("Safari/", "Safari"),
+    ]);
+    let system = find(&[
+        ("Android", "Android"),
+        ("iPhone", "iPhone"),
+        ("iPad", "iPad"),
+        ("Windows", "Windows"),
+        ("Mac OS", "macOS"),
+        ("Linux", "Linux"),
+    ]);
+    let browser = browser.unwrap_or("Browser");
+    system.map_or(browser.to_owned(), |system| format!("{browser} on {system}"))
+}
+
+pub(crate) fn is_session(token: &Object) -> bool {
+    token.annotation(BROWSER).is_some()
+}
+
+/// The most recently used one comes first.
+fn list_sessions(store: &Store, filter: impl Fn(&Object) -> bool) -> Vec<Arc<Object>> {
+    let mut tokens = store.list(&Query::of::<Token>()).items;
+    tokens.retain(|token| is_session(token) && filter(token));
+    tokens.sort_by_cached_key(|token| Reverse(last_seen_at(token)));
+    tokens
+}
+
+fn last_seen_at(token: &Object) -> Option<String> {
+    let created_at = || token.metadata.creation_timestamp.as_ref().map(|time| time.0.to_string());
+    token.status()["lastUsedAt"].as_str().map(str::to_owned).or_else(created_at)
+}
+
+/// Removes expired sessions, and makes room for one of `user`.
+async fn remove_old(store: &Store, user: &str, options: &WriteOptions) -> Result<(), ApiError> {
+    let now = store.clock().now();
+    let end = |token: &Object| token.spec()["expiresAt"].as_str()?.parse::<Timestamp>().ok();
+    let mut old = list_sessions(store, |token| end(token).is_some_and(|end| end <= now));
+    old.extend(list_sessions(store, |token| token.spec()["user"] == user).into_iter().skip(MAX_SESSIONS - 1));
+    for token in old {
+        remove_object(store, &token, options).await?;
+    }
+    Ok(())
+}
+
+/// Ends the sessions of a person, except the one named `kept`.
+pub(crate) async fn end_others(store: &Store, person: &Person, kept: Option<&str>) -> Result<(), ApiError> {
+    let options =
+        WriteOptions { actor: person.name().to_owned(), source: "dashboard".into(), dry_run: false };
+    let is_other =
+        |token: &Object| token.annotation(USER_UID) == Some(person.uid()) && Some(token.name()) != kept;
+    for token in list_sessions(store, is_other) {
+        remove_object(store, &token, &options).await?;
+    }
+    Ok(())
+}
+
+/// Ends a session that its browser has replaced.
+pub(crate) async fn end_current(store: &Store, caller: &Caller) {
+    for token in list_sessions(store, |token| caller.token.as_deref() == Some(token.name())) {
+        if let Err(error) = remove_object(store, &token, &write_options(caller)).await {
+            tracing::warn!(?error, "cannot end a replaced session");
+        }
+    }
+}
+
+/// Deletes exactly this object, if it still exists.
+pub(crate) async fn remove_object(
+    store: &Store,
+    object: &Object,
+    options: &WriteOptions,
+) -> Result<(), ApiError> {
+    let preconditions = Preconditions { uid: Some(object.uid().to_owned()), resource_version: None };
+    match store.delete(Deletion { key: object.key(), preconditions }, options).await {
+        Ok(_) | Err(WriteError::NotFound(_)) => Ok(()),
+        Err(error) => Err(internal(format!("cannot delete {}: {error}", object.key()))),
+    }
+}
+
+pub(crate) fn write_options(caller: &Caller) -> WriteOptions {
+    WriteOptions { actor: caller.audit_name(), source: caller.source.clone(), dry_run: false }
+}
+
+/// People have their own sessions. Admins also have those of root's links, which belong to no person.
+fn is_own(caller: &Caller, token: &Object) -> bool {
+    match token.annotation(USER_UID) {
+        Some(uid) => tokens::has_account(caller) && person::uid_of_caller(caller) == Some(uid),
+        None => tokens::is_admin(caller),
+    }
+}
+
+/// `GET /hearth/v1/sessions`
+pub(crate) async fn list(
+    State(state): State<SignInState>,
+    Extension(caller): Extension<Caller>,
+) -> Json<Value> {
+    let item = |token: &Arc<Object>| {
+        json!({
+            "id": token.name(),
+            "name": token.annotation(BROWSER),
+            "user": token.spec()["user"],
+            "createdAt": token.metadata.creation_timestamp,
+            "lastSeenAt": last_seen_at(token),
+            "current": caller.token.as_deref() == Some(token.name()),
+        })
+    };
+    let items: Value = list_sessions(&state.store, |token| is_own(&caller, token)).iter().map(item).collect();
+    Json(json!({ "items": items }))
+}
+
+/// `DELETE /hearth/v1/sessions/{id}`: also ends the open connections of the session. Admins may end any.
+pub(crate) async fn end(
+    State(state): State<SignInState>,
+    Extension(caller): Extension<Caller>,
+    Path(id): Path<String>,
+) -> Result<StatusCode, ApiError> {
+    let may_end = |token: &Object| tokens::is_admin(&caller) || is_own(&caller, token);
+    let token = list_sessions(&state.store, |token| token.name() == id && may_end(token)).pop();
+    let token =
+        token.ok_or_else(|| ApiError::new(StatusCode::NOT_FOUND, "NotFound", "you have no such session"))?;
+    remove_object(&state.store, &token, &write_options(&caller)).await?;
+    Ok(StatusCode::NO_CONTENT)
+}

@@ -1,0 +1,183 @@
+//! How people prove who they are, and what they change about their own account.
+//!
+//! - `passwords`: checks and sets passwords, which only the machine's accounts have; `throttle` slows guessing.
+//! - `setup`: the first admin; `invites`, `recovery`: choosing a password without knowing the old one.
+//! - `passkeys`, `webauthn`: signing in without a password.
+//! - `account`: the caller and their account.
+//! - `records`: the hashes of codes and the public keys; `codes`: codes that people type.
+//!
+//! Each way in ends with a session, see [`sessions`](super::sessions).
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use axum::Json;
+use axum::body::to_bytes;
+use axum::extract::{FromRequest, Request};
+use axum::http::header::CACHE_CONTROL;
+use axum::http::request::Parts;
+use axum::http::{Extensions, HeaderMap, StatusCode};
+use axum::response::{IntoResponse, Response};
+use hearth_backends::Accounts;
+use hearth_engine::store::{EventKind, NewEvent};
+use hearth_engine::{Store, WriteError};
+use hearth_wire::ApiError;
+use serde::de::DeserializeOwned;
+use serde_json::{Value, json};
+use tokio::sync::Mutex;
+
+use super::browser;
+use super::limits::Peer;
+use super::person::Person;
+use super::sessions::other_origin;
+use links::{DashboardAddress, SignInLinks};
+
+pub(crate) mod account;
+mod codes;
+pub(crate) mod invites;
+pub(crate) mod links;
+pub(crate) mod passkeys;
+pub(crate) mod passwords;
+mod records;
+pub(crate) mod recovery;
+pub(crate) mod setup;
+mod throttle;
+mod webauthn;
+
+/// Enough for the SSH keys of a person.
+const MAX_REQUEST_BYTES: usize = 64 * 1024;
+const BODY_TIMEOUT: Duration = Duration::from_secs(10);
+
+/// What signing in needs. It has no caller, so nobody authorizes access to the store. Clones share their state.
+#[derive(Clone)]
+pub(crate) struct SignInState {
+    pub(crate) store: Store,
+    /// `None` if no controllers run.
+    accounts: Option<Arc<dyn Accounts>>,
+    address: DashboardAddress,
+    links: SignInLinks,
+    records: records::RecordFile,
+    throttle: Arc<throttle::Throttle>,
+    challenges: Arc<webauthn::Challenges>,
+    setup_code_file: PathBuf,
+    /// Held from the last check of a credential until its effect is stored, so that a code works only once and no
+    /// session starts with a password that was just replaced.
+    credential_lock: Arc<Mutex<()>>,
+}
+
+impl SignInState {
+    pub(crate) fn new(
+        store: &Store,
+        accounts: Option<Arc<dyn Accounts>>,
+        address: DashboardAddress,
+        data_dir: &Path,
+    ) -> anyhow::Result<Self> {
+        Ok(Self {
+            store: store.clone(),
+            accounts,
+            address,
+            links: SignInLinks::new(store.clock().clone()),
+            records: records::RecordFile::new(data_dir),
+            throttle: Arc::new(throttle::Throttle::new(store.clock().clone())),
+            challenges: Arc::new(webauthn::Challenges::new()?),
+            setup_code_file: data_dir.join("setup-code"),
+            credential_lock: Arc::default(),
+        })
+    }
+
+    fn accounts(&self) -> Result<&Arc<dyn Accounts>, ApiError> {
+        self.accounts.as_ref().ok_or_else(|| unavailable("this server has no accounts"))
+    }
+
+    /// Credentials are no objects, so the history does not show their changes.
+    async fn emit(&self, person: &Person, reason: &str, message: String) {
+        let event = NewEvent {
+            about: person.key().reference(),
+            uid: person.uid().to_owned(),
+            kind: EventKind::Normal,
+            reason: reason.to_owned(),
+            message,
+            reporter: "sign-in".to_owned(),
+        };
+        self.store.record_event(event).await;
+    }
+
+    fn user_error(&self, error: WriteError, name: &str) -> ApiError {
+        match self.store.kinds().find(|kind| kind.kind == "User") {
+            Some(kind) => ApiError::from_write_error(error, kind, name),
+            None => internal(error),
+        }
+    }
+}
+
+/// The sender of a request, who may not be signed in.
+pub(crate) struct Visitor {
+    pub(crate) headers: HeaderMap,
+    pub(crate) extensions: Extensions,
+}
+
+impl Visitor {
+    fn peer(&self) -> Peer {
+        self.extensions.get::<Peer>().copied().unwrap_or(Peer::UNKNOWN)
+    }
+
+    /// A page of another origin must not sign this browser in.
+    fn check_origin(&self) -> Result<(), ApiError> {
+        if browser::is_same_origin(&self.headers, &self.extensions) { Ok(()) } else { Err(other_origin()) }
+    }
+}
+
+/// Extractor for a small JSON body and its sender.
+pub(crate) struct Form<T>(Visitor, T);
+
+impl<T: DeserializeOwned> FromRequest<SignInState> for Form<T> {
+    type Rejection = ApiError;
+
+    async fn from_request(request: Request, state: &SignInState) -> Result<Self, ApiError> {
+        let (Parts { headers, extensions, .. }, body) = request.into_parts();
+        // Nobody may be signed in yet, so a slow body must not keep its connection.
+        let body = tokio::select! {
+            body = to_bytes(body, MAX_REQUEST_BYTES) => body.ok(),
+            () = state.store.clock().sleep(BODY_TIMEOUT) => None,
+        };
+        let body = body.ok_or_else(|| ApiError::bad_request("the body is too large or took too long"))?;
+        if state.store.observe_only().is_some() {
+            return Err(forbidden(
+                "the store was restored, so nobody can sign in; an admin runs `hearth recover accept`",
+            ));
+        }
+        let body = serde_json::from_slice(&body)
+            .map_err(|error| ApiError::bad_request(format!("the body is invalid: {error}")))?;
+        Ok(Self(Visitor { headers, extensions }, body))
+    }
+}
+
+/// Continues if the client disconnects, which would otherwise stop `work` between two of its steps.
+async fn run_to_end<T: Send + 'static>(
+    work: impl Future<Output = Result<T, ApiError>> + Send + 'static,
+) -> Result<T, ApiError> {
+    tokio::spawn(work).await.map_err(internal)?
+}
+
+/// A response that contains a secret.
+pub(crate) fn uncached(body: Value) -> Response {
+    ([(CACHE_CONTROL, "no-store")], Json(body)).into_response()
+}
+
+pub(crate) fn internal(error: impl std::fmt::Display) -> ApiError {
+    ApiError::internal(format!("{error:#}"))
+}
+
+fn forbidden(message: &str) -> ApiError {
+    ApiError::new(StatusCode::FORBIDDEN, "Forbidden", message)
+}
+
+pub(crate) fn unavailable(message: impl Into<String>) -> ApiError {
+    ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable", message)
+}
+
+pub(crate) fn invalid(field: &str, message: &str) -> ApiError {
+    ApiError::new(StatusCode::UNPROCESSABLE_ENTITY, "Invalid", format!("{field}: {message}"))
+        .with_details(json!({ "causes": [{ "field": field, "message": message }] }))
+}

@@ -1,0 +1,103 @@
+//! Invitations: a one-time link with which a person chooses their password, also after forgetting it.
+
+use std::time::Duration;
+
+use axum::Extension;
+use axum::extract::{Path, State};
+use axum::http::StatusCode;
+use axum::response::Response;
+use hearth_engine::{Key, WriteError};
+use hearth_kinds::User;
+use hearth_meta::Time;
+use hearth_wire::{AccessRequest, ApiError, Caller};
+use serde::Deserialize;
+use serde_json::json;
+
+use super::records::Invite;
+use super::{Form, SignInState, internal, passwords, run_to_end, uncached};
+use crate::auth::person::{self, Person};
+use crate::auth::sessions::timestamp_after;
+use crate::credentials::{generate_token, hash_token};
+
+const LIFETIME: Duration = Duration::from_secs(7 * 24 * 60 * 60);
+
+/// `POST /hearth/v1/users/{name}/invite`: replaces the person's earlier invitation.
+pub(crate) async fn create(
+    State(state): State<SignInState>,
+    Extension(caller): Extension<Caller>,
+    Path(name): Path<String>,
+) -> Result<Response, ApiError> {
+    caller.check(&AccessRequest::resource("create", ("hearth.dev", "users", "invite"), "", &name))?;
+    let key = Key::of::<User>("", &name);
+    let user = state.store.get(&key).ok_or_else(|| state.user_error(WriteError::NotFound(key), &name))?;
+    let person = Person::new(user).ok_or_else(|| {
+        ApiError::new(
+            StatusCode::CONFLICT,
+            "Conflict",
+            format!("{name} is disabled or being removed, and could not use the link"),
+        )
+    })?;
+    let code = generate_token().map_err(internal)?;
+    let expires_at = Time(timestamp_after(state.store.clock(), LIFETIME));
+    let link = |dashboard: String| format!("{dashboard}/#invite={}", code.token);
+    let mut body = json!({ "url": link(state.address.url()), "expiresAt": expires_at });
+    if let Some(by_name) = state.address.url_by_name(&state.store) {
+        // Some devices do not find names.
+        body["urlByAddress"] = std::mem::replace(&mut body["url"], link(by_name).into());
+    }
+    let invite = Invite {
+        sha256: code.sha256,
+        expires_at,
+        created_by: person::uid_of_caller(&caller).map(str::to_owned),
+    };
+    state.records.update(&person, |record| record.invite = Some(invite)).await?;
+    state.emit(&person, "Invited", format!("{} created an invitation for {name}", caller.name)).await;
+    Ok(uncached(body))
+}
+
+#[derive(Deserialize)]
+pub(crate) struct InviteRequest {
+    code: String,
+    #[serde(default)]
+    password: String,
+}
+
+/// `POST /hearth/v1/invite`: for whom the link is. It stays valid.
+pub(crate) async fn show(
+    State(state): State<SignInState>,
+    Form(_, request): Form<InviteRequest>,
+) -> Result<Response, ApiError> {
+    let person = invited_person(&state, &request.code)?;
+    Ok(uncached(json!({ "name": person.name(), "displayName": person::display_name(&person) })))
+}
+
+/// `POST /hearth/v1/invite/accept`
+pub(crate) async fn accept(
+    State(state): State<SignInState>,
+    Form(visitor, request): Form<InviteRequest>,
+) -> Result<Response, ApiError> {
+    visitor.check_origin()?;
+    passwords::check_new(&request.password)?;
+    passwords::wait_for_account(&state, &invited_person(&state, &request.code)?).await?;
+    run_to_end(async move {
+        let _lock = state.credential_lock.lock().await;
+        let person = invited_person(&state, &request.code)?;
+        passwords::reset(&state, &visitor, &person, &request.password).await
+    })
+    .await
+}
+
+fn invited_person(state: &SignInState, code: &str) -> Result<Person, ApiError> {
+    let (hash, now) = (hash_token(code), state.store.clock().now());
+    let is_admin = |uid: &str| Person::find_by_uid(&state.store, uid).is_some_and(|person| person.is_admin());
+    let is_valid = |invite: &Invite| {
+        invite.sha256 == hash
+            && invite.expires_at.0 > now
+            && invite.created_by.as_deref().is_none_or(is_admin)
+    };
+    let records = state.records.load()?;
+    let found = records.people.iter().find(|(_, record)| record.invite.as_ref().is_some_and(is_valid));
+    found.and_then(|(uid, _)| Person::find_by_uid(&state.store, uid)).ok_or_else(|| {
+        ApiError::unauthorized("the invitation was used or has expired; ask an admin for a new one")
+    })
+}

@@ -1,0 +1,133 @@
+//! One-time links of admins, and root's way back in.
+//!
+//! `hearth dashboard` gets a link with a code after `#`, which browsers send to nobody. The page exchanges the code for a
+//! session of the admin who made the link.
+
+use std::collections::HashMap;
+use std::net::SocketAddr;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use axum::Extension;
+use axum::extract::State;
+use axum::response::Response;
+use hearth_controllers::home_network;
+use hearth_engine::{Clock, Key, Store};
+use hearth_kinds::{MdnsName, SYSTEM};
+use hearth_wire::{AccessRequest, ApiError, Caller};
+use serde_json::json;
+
+use super::{SignInState, Visitor, internal, passwords, setup, uncached};
+use crate::addresses::Addresses;
+use crate::auth::person::{self, Person};
+use crate::auth::sessions::{self, Holder};
+use crate::credentials::{generate_token, hash_token};
+
+const LINK_LIFETIME: Duration = Duration::from_secs(10 * 60);
+/// Unused links; further ones replace the oldest.
+const MAX_LINKS: usize = 32;
+
+/// Unused sign-in links, kept in memory: after a restart an admin makes a new one. Clones share them.
+#[derive(Clone)]
+pub(super) struct SignInLinks {
+    clock: Arc<dyn Clock>,
+    /// By the hash of the code.
+    links: Arc<Mutex<HashMap<String, Link>>>,
+}
+
+struct Link {
+    /// The link ends with their token.
+    creator: Caller,
+    ends_at: Duration,
+}
+
+/// How browsers reach the dashboard.
+#[derive(Clone, Debug)]
+pub(crate) enum DashboardAddress {
+    /// Through the proxy, at this port of the machine.
+    Proxy(Addresses, u16),
+    /// At the address of the API.
+    Api(SocketAddr),
+}
+
+impl DashboardAddress {
+    pub(crate) fn url(&self) -> String {
+        match self {
+            Self::Proxy(addresses, 80) => format!("http://{}", addresses.preferred()),
+            Self::Proxy(addresses, port) => {
+                format!("http://{}", SocketAddr::new(addresses.preferred(), *port))
+            }
+            Self::Api(address) => format!("https://{address}"),
+        }
+    }
+
+    /// A URL that outlasts a change of the machine's address: with the first name that an admin has added, or else with
+    /// `hearth.local` while that is published.
+    pub(super) fn url_by_name(&self, store: &Store) -> Option<String> {
+        let Self::Proxy(_, port) = self else { return None };
+        let local = store.get(&Key::of::<MdnsName>(SYSTEM, "hearth"));
+        let local =
+            local.filter(|name| name.status()["addresses"].is_array()).map(|_| "hearth.local".to_owned());
+        let name = home_network::load(store).spec.host_names.into_iter().next().or(local)?;
+        Some(if *port == 80 { format!("http://{name}") } else { format!("http://{name}:{port}") })
+    }
+}
+
+impl SignInLinks {
+    pub(super) fn new(clock: Arc<dyn Clock>) -> Self {
+        Self { clock, links: Arc::default() }
+    }
+
+    /// Returns the code.
+    fn create(&self, caller: &Caller) -> anyhow::Result<String> {
+        let (generated, now) = (generate_token()?, self.clock.elapsed());
+        let mut links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        links.retain(|_, link| link.ends_at > now);
+        if links.len() >= MAX_LINKS {
+            let oldest = links.iter().min_by_key(|(_, link)| link.ends_at).map(|(hash, _)| hash.clone());
+            oldest.map(|hash| links.remove(&hash));
+        }
+        links.insert(generated.sha256, Link { creator: caller.clone(), ends_at: now + LINK_LIFETIME });
+        Ok(generated.token)
+    }
+
+    /// The admin whose link has this code. It cannot be used again.
+    fn take(&self, code: &str) -> Option<Caller> {
+        let mut links = self.links.lock().unwrap_or_else(PoisonError::into_inner);
+        let link = links.remove(&hash_token(code))?;
+        (link.ends_at > self.clock.elapsed() && !link.creator.revoked.is_cancelled()).then_some(link.creator)
+    }
+}
+
+/// `POST /hearth/v1/sign-in-links`: a link that signs in one browser as the caller, who must be an admin.
+pub(crate) async fn create(
+    State(state): State<SignInState>,
+    Extension(caller): Extension<Caller>,
+) -> Result<Response, ApiError> {
+    caller.check(&AccessRequest::path("post", "/hearth/v1/sign-in-links"))?;
+    let code = state.links.create(&caller).map_err(internal)?;
+    Ok(uncached(json!({
+        "url": format!("{}/#{code}", state.address.url()),
+        "expiresAt": sessions::timestamp_after(state.store.clock(), LINK_LIFETIME).to_string(),
+        "setupCode": setup::ensure_code(&state),
+    })))
+}
+
+pub(super) async fn exchange(
+    state: &SignInState,
+    visitor: &Visitor,
+    code: &str,
+) -> Result<Response, ApiError> {
+    let expired = || {
+        ApiError::unauthorized(
+            "the link was used or is older than 10 minutes; `hearth dashboard` prints a new one",
+        )
+    };
+    let creator = state.links.take(code).ok_or_else(expired)?;
+    let Some(uid) = person::uid_of_caller(&creator) else {
+        return sessions::start_for_browser(&state.store, Holder::Admin(&creator.name), visitor, json!({}))
+            .await;
+    };
+    let person = Person::find_by_uid(&state.store, uid).ok_or_else(expired)?;
+    passwords::start_session(state, visitor, &person, None).await
+}

@@ -1,0 +1,294 @@
+//! Signing in with a password, and changing it. Only the machine's accounts have passwords.
+
+use std::time::Duration;
+
+use axum::Extension;
+use axum::extract::State;
+use axum::http::StatusCode;
+use axum::http::header::ORIGIN;
+use axum::response::Response;
+use hearth_backends::BackendError;
+use hearth_backends::accounts::{AccountRef, check_password};
+use hearth_engine::{Object, WriteOptions};
+use hearth_meta::Time;
+use hearth_meta::labels::RECONCILE_REQUESTED_AT;
+use hearth_wire::{ApiError, Caller};
+use serde::Deserialize;
+use serde_json::json;
+use tokio::sync::MutexGuard;
+
+use super::throttle::Attempt;
+use super::{
+    Form, SignInState, Visitor, account, codes, internal, invalid, links, run_to_end, setup, unavailable,
+    uncached,
+};
+use crate::auth::person::Person;
+use crate::auth::sessions::{self, Holder};
+use crate::credentials::{generate_token, hash_token};
+
+/// Each sign-in adds a device key, which replaces the oldest beyond this number.
+const MAX_DEVICES: usize = 64;
+/// How long the controller may take to create the account of a new User.
+const ACCOUNT_TIMEOUT: Duration = Duration::from_secs(30);
+const ACCOUNT_CHECK_INTERVAL: Duration = Duration::from_millis(50);
+
+/// Who somebody claims to be.
+#[derive(Deserialize)]
+pub(super) struct Claim {
+    user: String,
+    /// The key that this browser got when the person last signed in there.
+    device: Option<String>,
+}
+
+impl Claim {
+    /// The person, if they may sign in, and how the attempt is counted.
+    pub(super) fn resolve(
+        &self,
+        state: &SignInState,
+        visitor: &Visitor,
+    ) -> Result<(Option<Person>, Attempt), ApiError> {
+        let name = self.user.trim().to_lowercase();
+        let person = Person::find(&state.store, &name);
+        let records = state.records.load()?;
+        let record = person.as_ref().and_then(|person| records.people.get(person.uid()));
+        let device = self.device.as_deref().map(hash_token);
+        let device = device.filter(|hash| record.is_some_and(|record| record.devices.contains(hash)));
+        Ok((person, device.map_or(Attempt::Stranger { peer: visitor.peer(), name }, Attempt::KnownDevice)))
+    }
+}
+
+#[derive(Deserialize)]
+pub(crate) struct PasswordRequest {
+    #[serde(flatten)]
+    claim: Claim,
+    password: String,
+}
+
+#[derive(Deserialize)]
+#[serde(untagged, expecting = "expected the fields user and password, or code")]
+pub(crate) enum SessionRequest {
+    Password(PasswordRequest),
+    Link { code: String },
+}
+
+/// `POST /hearth/v1/session`: signs a browser in.
+pub(crate) async fn sign_in(
+    State(state): State<SignInState>,
+    Form(visitor, request): Form<SessionRequest>,
+) -> Result<Response, ApiError> {
+    visitor.check_origin()?;
+    run_to_end(async move {
+        match request {
+            SessionRequest::Link { code } => links::exchange(&state, &visitor, &code).await,
+            SessionRequest::Password(request) => {
+                let (person, _lock) = authenticate(&state, &visitor, &request).await?;
+                start_session(&state, &visitor, &person, None).await
+            }
+        }
+    })
+    .await
+}
+
+/// `POST /hearth/v1/login`: a session for the command line, as a bearer token.
+pub(crate) async fn log_in(
+    State(state): State<SignInState>,
+    Form(visitor, request): Form<PasswordRequest>,
+) -> Result<Response, ApiError> {
+    // Other pages must not use up the attempts of their visitors.
+    if visitor.headers.contains_key(ORIGIN) {
+        visitor.check_origin()?;
+    }
+    run_to_end(async move {
+        let (person, _lock) = authenticate(&state, &visitor, &request).await?;
+        let token = sessions::start_for_command_line(&state.store, &person).await?;
+        record_sign_in(&state, &person, None).await;
+        Ok(uncached(json!({ "token": token })))
+    })
+    .await
+}
+
+async fn authenticate<'a>(
+    state: &'a SignInState,
+    visitor: &Visitor,
+    request: &PasswordRequest,
+) -> Result<(Person, MutexGuard<'a, ()>), ApiError> {
+    let (person, attempt) = request.claim.resolve(state, visitor)?;
+    let verified = verify(state, &attempt, person, &request.password).await?;
+    verified.ok_or_else(|| ApiError::unauthorized("the name or the password is wrong"))
+}
+
+/// Asks a signed-in person for their password again, so that an unattended browser gives no lasting access.
+pub(super) async fn confirm<'a>(
+    state: &'a SignInState,
+    caller: &Caller,
+    password: &str,
+) -> Result<(Person, MutexGuard<'a, ()>), ApiError> {
+    let attempt = Attempt::KnownDevice(caller.audit_name());
+    let verified = verify(state, &attempt, Some(account::person_of(state, caller)?), password).await?;
+    verified.ok_or_else(|| invalid("currentPassword", "this is not your password"))
+}
+
+/// The person, if the password is theirs. It stays theirs while the lock is held.
+async fn verify<'a>(
+    state: &'a SignInState,
+    attempt: &Attempt,
+    person: Option<Person>,
+    password: &str,
+) -> Result<Option<(Person, MutexGuard<'a, ()>)>, ApiError> {
+    let check = async {
+        let Some(person) = person else { return Ok(None) };
+        let changes = state.records.load_record(&person)?.password_changes;
+        match state.accounts()?.verify_password(&account_of(&person), password).await {
+            Ok(is_right) => Ok(is_right.then_some((person, changes))),
+            Err(error) if hearth_agent_client::is_agent_away(&error) => Err(unavailable(
+                "passwords cannot be checked now, because Hearth's agent does not answer; try again in a moment",
+            )),
+            Err(error) => {
+                tracing::warn!(error = %error, "cannot check a password");
+                Err(unavailable("passwords cannot be checked now; the server's log says why"))
+            }
+        }
+    };
+    let Some((person, changes)) = state.throttle.run(attempt, check).await? else { return Ok(None) };
+    // Checking the password also gave it to Samba.
+    if person.status()["filesNeedSignIn"] == true {
+        request_reconcile(state, &person).await;
+    }
+    let lock = state.credential_lock.lock().await;
+    let is_current = state.records.load_record(&person)?.password_changes == changes;
+    Ok(Person::find_by_uid(&state.store, person.uid()).filter(|_| is_current).map(|person| (person, lock)))
+}
+
+/// Signs a browser in as a person who has proved who they are.
+pub(super) async fn start_session(
+    state: &SignInState,
+    visitor: &Visitor,
+    person: &Person,
+    recovery_code: Option<String>,
+) -> Result<Response, ApiError> {
+    let device = generate_token().map_err(internal)?;
+    let body = json!({ "device": device.token, "name": person.name(), "recoveryCode": recovery_code });
+    let response = sessions::start_for_browser(&state.store, Holder::Person(person), visitor, body).await?;
+    record_sign_in(state, person, Some(device.sha256)).await;
+    Ok(response)
+}
+
+async fn record_sign_in(state: &SignInState, person: &Person, device: Option<String>) {
+    let now = Time(state.store.clock().now());
+    let recorded = state.records.update(person, |record| {
+        record.last_sign_in = Some(now);
+        record.devices = device.into_iter().chain(record.devices.drain(..)).take(MAX_DEVICES).collect();
+    });
+    if let Err(error) = recorded.await {
+        tracing::warn!(?error, "cannot record a sign-in");
+    }
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct ChangeRequest {
+    current_password: String,
+    password: String,
+}
+
+/// `POST /hearth/v1/account/password`: also ends the person's other sessions.
+pub(crate) async fn change(
+    State(state): State<SignInState>,
+    Extension(caller): Extension<Caller>,
+    Form(_, request): Form<ChangeRequest>,
+) -> Result<StatusCode, ApiError> {
+    check_new(&request.password)?;
+    run_to_end(async move {
+        let (person, _lock) = confirm(&state, &caller, &request.current_password).await?;
+        set(&state, &person, Some(&request.current_password), &request.password).await?;
+        sessions::end_others(&state.store, &person, caller.token.as_deref()).await?;
+        let recorded = state.records.update(&person, |record| {
+            record.password_changes += 1;
+            record.invite = None;
+        });
+        recorded.await?;
+        state.emit(&person, "PasswordChanged", format!("Changed the password of {}", person.name())).await;
+        Ok(StatusCode::NO_CONTENT)
+    })
+    .await
+}
+
+/// Sets a password without the old one, and signs the browser in. The caller holds the credential lock.
+///
+/// Somebody else may have had the account, so sessions and passkeys end. The invitation and the recovery code are
+/// replaced last: after a failure or a crash, the person tries again with the same one.
+pub(super) async fn reset(
+    state: &SignInState,
+    visitor: &Visitor,
+    person: &Person,
+    password: &str,
+) -> Result<Response, ApiError> {
+    let (code, hash) = if person.is_admin() { Some(codes::generate_hashed().await?) } else { None }.unzip();
+    set(state, person, None, password).await?;
+    sessions::end_others(&state.store, person, None).await?;
+    let recorded = state.records.update(person, |record| {
+        record.password_changes += 1;
+        (record.invite, record.recovery_code) = (None, hash);
+        record.passkeys.clear();
+        record.devices.clear();
+    });
+    recorded.await?;
+    setup::remove_code(state);
+    state.emit(person, "PasswordSet", format!("Set a new password for {}", person.name())).await;
+    start_session(state, visitor, person, code).await
+}
+
+async fn set(state: &SignInState, person: &Person, old: Option<&str>, new: &str) -> Result<(), ApiError> {
+    let (accounts, account) = (state.accounts()?, account_of(person));
+    let result = match old {
+        Some(old) => accounts.change_password(&account, old, new).await,
+        None => accounts.set_password(&account, new).await,
+    };
+    result.map_err(|error| match error {
+        BackendError::Rejected(reason) => invalid("password", &reason),
+        other => unavailable(format!("the password could not be set, so try again ({other})")),
+    })?;
+    request_reconcile(state, person).await;
+    Ok(())
+}
+
+/// The User's status shows whether there is a password. Without this, the controller notices it within a minute.
+async fn request_reconcile(state: &SignInState, person: &Person) {
+    let now = state.store.clock().now().to_string();
+    let annotate = move |old: &Object| {
+        let mut new = old.clone();
+        new.metadata.annotations.get_or_insert_default().insert(RECONCILE_REQUESTED_AT.into(), now.clone());
+        Ok(new)
+    };
+    if let Err(error) =
+        state.store.update(&person.key(), &WriteOptions::controller("sign-in"), annotate).await
+    {
+        tracing::debug!(error = %error, "cannot request a reconcile of a User");
+    }
+}
+
+/// Returns when the controller has created the person's account on the machine.
+pub(super) async fn wait_for_account(state: &SignInState, person: &Person) -> Result<(), ApiError> {
+    let clock = state.store.clock();
+    let end = clock.elapsed() + ACCOUNT_TIMEOUT;
+    loop {
+        let user = state.store.by_uid(person.uid()).ok_or_else(|| unavailable("the person was removed"))?;
+        let status = user.status();
+        if status["uid"].is_number() {
+            return Ok(());
+        }
+        if status["summary"] == "NeedsYou" || clock.elapsed() >= end {
+            let reason = status["message"].as_str().unwrap_or("try again in a moment");
+            return Err(unavailable(format!("the account does not exist yet: {reason}")));
+        }
+        clock.sleep(ACCOUNT_CHECK_INTERVAL).await;
+    }
+}
+
+fn account_of(person: &Person) -> AccountRef {
+    AccountRef { name: person.name().to_owned(), owner: person.uid().to_owned() }
+}
+
+pub(super) fn check_new(password: &str) -> Result<(), ApiError> {
+    check_password(password).map_err(|message| invalid("password", &message))
+}

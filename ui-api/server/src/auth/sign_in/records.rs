@@ -1,0 +1,97 @@
+//! The hashes of invitations and recovery codes, and the public keys of passkeys.
+//!
+//! They are in a file beside the certificates and not in the store, so that no role, export, history or support bundle
+//! can contain them. Records are found by the UID of their User: a new User with an old name inherits nothing.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, PoisonError};
+
+use hearth_meta::Time;
+use hearth_wire::ApiError;
+use serde::{Deserialize, Serialize};
+
+use super::internal;
+use super::webauthn::Passkey;
+use crate::auth::person::Person;
+use crate::private_file;
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(super) struct Records {
+    /// Somebody has had a password. The first run never returns, even if all people are deleted.
+    pub(super) is_set_up: bool,
+    pub(super) people: BTreeMap<String, Record>,
+}
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(super) struct Record {
+    pub(super) invite: Option<Invite>,
+    pub(super) recovery_code: Option<SaltedHash>,
+    pub(super) passkeys: Vec<Passkey>,
+    /// The hashes of the keys of browsers in which the person has signed in, newest first.
+    pub(super) devices: Vec<String>,
+    pub(super) password_changes: u64,
+    pub(super) last_sign_in: Option<Time>,
+}
+
+#[derive(Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct Invite {
+    pub(super) sha256: String,
+    pub(super) expires_at: Time,
+    /// The UID of the admin's User. The invitation ends with their role.
+    pub(super) created_by: Option<String>,
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub(super) struct SaltedHash {
+    pub(super) salt: String,
+    pub(super) argon2id: String,
+}
+
+#[derive(Clone)]
+pub(super) struct RecordFile {
+    path: PathBuf,
+    writing: Arc<Mutex<()>>,
+}
+
+impl RecordFile {
+    pub(super) fn new(data_dir: &Path) -> Self {
+        Self { path: data_dir.join("pki/sign-in.json"), writing: Arc::default() }
+    }
+
+    pub(super) fn load(&self) -> Result<Records, ApiError> {
+        let Some(text) = private_file::read(&self.path).map_err(internal)? else {
+            return Ok(Records::default());
+        };
+        // The parser's message may quote the file.
+        serde_json::from_str(&text).map_err(|_| {
+            internal("pki/sign-in.json is damaged; delete it, which ends all invitations, recovery codes and passkeys")
+        })
+    }
+
+    pub(super) fn load_record(&self, person: &Person) -> Result<Record, ApiError> {
+        Ok(self.load()?.people.remove(person.uid()).unwrap_or_default())
+    }
+
+    /// Returns when the change is durable.
+    pub(super) async fn update(
+        &self,
+        person: &Person,
+        change: impl FnOnce(&mut Record) + Send + 'static,
+    ) -> Result<(), ApiError> {
+        let (file, person) = (self.clone(), person.clone());
+        let write = move || {
+            let _writing = file.writing.lock().unwrap_or_else(PoisonError::into_inner);
+            let mut records = file.load()?;
+            let record = records.people.entry(person.uid().to_owned()).or_default();
+            change(record);
+            records.is_set_up |= record.password_changes > 0 || person.has_password();
+            private_file::write(&file.path, &serde_json::to_string(&records).map_err(internal)?)
+                .map_err(internal)
+        };
+        tokio::task::spawn_blocking(write).await.map_err(internal)?
+    }
+}

@@ -1,0 +1,172 @@
+//! The first run: creates the first admin for a visitor who has the code from the server's console.
+//!
+//! It is over when somebody has a password. Until then the same code works again, so a crash halfway is repaired by
+//! sending the form again.
+
+use axum::Extension;
+use axum::extract::State;
+use axum::http::StatusCode;
+use axum::response::Response;
+use hearth_backends::accounts::{AccountRef, AccountState};
+use hearth_engine::{Object, WriteError, WriteOptions};
+use hearth_wire::{AccessRequest, ApiError, Caller};
+use serde::Deserialize;
+use serde_json::json;
+
+use super::{
+    Form, SignInState, Visitor, codes, internal, invalid, passwords, run_to_end, unavailable, uncached,
+};
+use crate::auth::person::Person;
+use crate::auth::sessions;
+use crate::private_file;
+
+/// Annotation on a User that this module created.
+const CREATED_BY_SETUP: &str = "hearth.dev/created-by-setup";
+
+fn is_needed(state: &SignInState) -> Result<bool, ApiError> {
+    let is_in_use = Person::list(&state.store).any(|person| person.has_password());
+    Ok(state.accounts.is_some() && !is_in_use && !state.records.load()?.is_set_up)
+}
+
+/// The setup code, which stays the same across restarts; `None` after the first run.
+pub(crate) fn ensure_code(state: &SignInState) -> Option<String> {
+    let ensure = || -> Result<Option<String>, ApiError> {
+        if !is_needed(state)? {
+            remove_code(state);
+            return Ok(None);
+        }
+        if let Some(code) = private_file::read(&state.setup_code_file).map_err(internal)? {
+            return Ok(Some(code.trim().to_owned()));
+        }
+        let code = codes::generate().map_err(internal)?;
+        private_file::write(&state.setup_code_file, &format!("{code}\n")).map_err(internal)?;
+        Ok(Some(code))
+    };
+    // The server and root's link must work without it.
+    ensure().inspect_err(|error| tracing::warn!(?error, "cannot provide the setup code")).ok()?
+}
+
+pub(super) fn remove_code(state: &SignInState) {
+    // A code that remains is not accepted any more.
+    let _ = std::fs::remove_file(&state.setup_code_file);
+}
+
+/// `GET /hearth/v1/sign-in`
+pub(crate) async fn status(State(state): State<SignInState>) -> Result<Response, ApiError> {
+    Ok(uncached(json!({ "needsSetup": is_needed(&state)? })))
+}
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(crate) struct NewAdmin {
+    #[serde(default)]
+    code: String,
+    name: String,
+    display_name: String,
+    password: String,
+}
+
+/// `POST /hearth/v1/setup`. The code is too long to guess, so attempts are not limited.
+pub(crate) async fn create_first_admin(
+    State(state): State<SignInState>,
+    Form(visitor, admin): Form<NewAdmin>,
+) -> Result<Response, ApiError> {
+    visitor.check_origin()?;
+    run_to_end(async move {
+        let _lock = state.credential_lock.lock().await;
+        if !is_needed(&state)? {
+            return Err(ApiError::new(
+                StatusCode::CONFLICT,
+                "Conflict",
+                "this server is set up already; sign in, or run `hearth dashboard` on it",
+            ));
+        }
+        if !ensure_code(&state).is_some_and(|code| codes::is_same(&admin.code, &code)) {
+            return Err(invalid(
+                "code",
+                "this is not the code that the server shows; `hearth dashboard` prints it again",
+            ));
+        }
+        create_admin(&state, &visitor, &admin, admin.name.clone()).await
+    })
+    .await
+}
+
+/// `POST /hearth/v1/account`: an admin who came with root's link creates their account, and continues with it.
+pub(crate) async fn create_own_account(
+    State(state): State<SignInState>,
+    Extension(caller): Extension<Caller>,
+    Form(visitor, admin): Form<NewAdmin>,
+) -> Result<Response, ApiError> {
+    caller.check(&AccessRequest::resource("create", ("hearth.dev", "users", ""), "", ""))?;
+    visitor.check_origin()?;
+    run_to_end(async move {
+        let _lock = state.credential_lock.lock().await;
+        let response = create_admin(&state, &visitor, &admin, caller.audit_name()).await?;
+        sessions::end_current(&state.store, &caller).await;
+        Ok(response)
+    })
+    .await
+}
+
+async fn create_admin(
+    state: &SignInState,
+    visitor: &Visitor,
+    admin: &NewAdmin,
+    actor: String,
+) -> Result<Response, ApiError> {
+    passwords::check_new(&admin.password)?;
+    let options = WriteOptions { actor, source: "dashboard".into(), dry_run: false };
+    let person = ensure_user(state, admin, &options).await?;
+    // An earlier attempt with another name may have left a User. One with a record was invited or has signed in.
+    let records = state.records.load()?;
+    let is_left_over = |other: &Person| {
+        other.annotation(CREATED_BY_SETUP).is_some()
+            && other.uid() != person.uid()
+            && !other.has_password()
+            && !records.people.contains_key(other.uid())
+    };
+    if is_needed(state)? {
+        for other in Person::list(&state.store).filter(is_left_over).collect::<Vec<_>>() {
+            sessions::remove_object(&state.store, &other, &options).await?;
+        }
+    }
+    passwords::wait_for_account(state, &person).await?;
+    passwords::reset(state, visitor, &person, &admin.password).await
+}
+
+/// Creates the User, or continues with an admin of this name who never had a password.
+async fn ensure_user(
+    state: &SignInState,
+    admin: &NewAdmin,
+    options: &WriteOptions,
+) -> Result<Person, ApiError> {
+    hearth_kinds::user::check_name(&admin.name).map_err(|message| invalid("metadata.name", &message))?;
+    let account =
+        state.accounts()?.inspect(&AccountRef { name: admin.name.clone(), owner: String::new() }).await;
+    let account =
+        account.map_err(|error| unavailable(format!("cannot read the accounts of the machine ({error})")))?;
+    if account == AccountState::Foreign {
+        return Err(invalid(
+            "metadata.name",
+            "the server has an account of this name already; choose another",
+        ));
+    }
+    // After the store was lost, admins get their account and their files back.
+    let adopt = account == AccountState::Orphaned;
+    let user = json!({
+        "apiVersion": "hearth.dev/v1",
+        "kind": "User",
+        "metadata": { "name": admin.name, "annotations": { CREATED_BY_SETUP: "true" } },
+        "spec": { "displayName": admin.display_name, "role": "Admin", "adopt": adopt },
+    });
+    match state.store.create(Object::from_value(user).map_err(internal)?, options).await {
+        Ok(_) | Err(WriteError::AlreadyExists(_)) => {}
+        Err(error) => return Err(state.user_error(error, &admin.name)),
+    }
+    match Person::find(&state.store, &admin.name).filter(|person| person.is_admin() && !person.has_password())
+    {
+        Some(person) if state.records.load_record(&person)?.password_changes == 0 => Ok(person),
+        _ => Err(invalid("metadata.name", "somebody has this name already; choose another")),
+    }
+}

@@ -1,0 +1,9 @@
+//! What is wrong, and what a person can do about it.
+//!
+//! [`overview`] finds the objects that need a person, [`doctor`] checks the server and the machine, and [`disk_usage`]
+//! names what is large. [`support`] writes all of that into a bundle without secrets.
+
+pub mod disk_usage;
+pub mod doctor;
+pub mod overview;
+pub mod support;

@@ -1,0 +1,182 @@
+//! Checks the objects in the store, the controllers, the manifests folder, pauses and pending decisions.
+
+use std::net::IpAddr;
+
+use hearth_engine::diagnostics::Diagnostics;
+use hearth_engine::{Engine, Key, Object, Store, pause};
+use hearth_kinds::core::Namespace;
+use hearth_kinds::home_network::Reach;
+use hearth_kinds::{Container, HOUSEHOLD, SYSTEM};
+use hearth_meta::Summary;
+
+use super::Check;
+use crate::manifests::ManifestsStatus;
+use crate::resource;
+
+/// Further objects are only counted.
+pub(super) const MAX_NAMED: usize = 5;
+
+/// Checks that the proxy is ready, and names the port of the apps.
+pub(super) fn check_app_port(store: &Store, addresses: &[IpAddr], port: u16) -> Check {
+    let advice = "see why with `hearth why container/caddy -n system`";
+    let Some(caddy) = store.get(&Key::of::<Container>(SYSTEM, "caddy")) else {
+        let next = "see the proxy's image with `hearth get images`, and `hearth events -n system`";
+        return Check::failure(
+            "edge",
+            "the proxy has not been created yet, since its image is missing",
+            next,
+        );
+    };
+    let (summary, message) = (text(&caddy.status()["summary"]), text(&caddy.status()["message"]));
+    if summary != Summary::Ready.as_str() {
+        return Check::failure(
+            "edge",
+            format!("apps are unreachable, since the proxy is {summary}: {message}"),
+            advice,
+        );
+    }
+    check_address(addresses, port)
+}
+
+fn check_address(addresses: &[IpAddr], port: u16) -> Check {
+    match addresses.first() {
+        Some(address) => Check::ok("edge", format!("apps are reachable on port {port} of {address}")),
+        None => Check::warning(
+            "edge",
+            "other devices cannot reach apps, since no network address of this machine is known",
+            "check its cable or Wi-Fi, and the router; `ip address` shows its addresses",
+        ),
+    }
+}
+
+/// Only reports an installation whose admins have not decided yet.
+pub(super) fn check_reach(store: &Store) -> Option<Check> {
+    let is_undecided = hearth_controllers::home_network::load(store).spec.reach == Reach::Undecided;
+    is_undecided.then(|| {
+        Check::warning(
+            "reach",
+            "the dashboard, apps and shares answer everybody who reaches this machine",
+            "decide with `hearth set homenetwork/home reach=Home`, or with `reach=Everybody`",
+        )
+    })
+}
+
+pub(super) fn check_objects(store: &Store) -> Check {
+    let objects = store.all();
+    let failing: Vec<(String, String)> = objects
+        .iter()
+        .filter(|object| {
+            let summary = text(&object.status()["summary"]);
+            [Summary::Failed, Summary::NeedsYou].iter().any(|bad| bad.as_str() == summary)
+        })
+        .map(|object| (format!("{}/{}", object.kind.to_lowercase(), object.name()), namespace_flag(object)))
+        .collect();
+    if failing.is_empty() {
+        return Check::ok("objects", format!("none of the {} objects has a problem", objects.len()));
+    }
+    let named = failing.iter().take(MAX_NAMED).map(|(name, _)| name.as_str()).collect::<Vec<_>>().join(", ");
+    let more = if failing.len() > MAX_NAMED {
+        format!(" and {} more", failing.len() - MAX_NAMED)
+    } else {
+        String::new()
+    };
+    let message = format!("failed or needs you: {named}{more}");
+    let (name, namespace_flag) = &failing[0];
+    Check::warning("objects", message, format!("see why with `hearth why {name}{namespace_flag}`"))
+}
+
+pub(super) fn check_controllers(engine: &Engine) -> Check {
+    let diagnostics = engine.diagnostics();
+    let failing: Vec<&Diagnostics> = diagnostics.iter().filter(|controller| controller.failing > 0).collect();
+    if failing.is_empty() {
+        return Check::ok("controllers", format!("all {} controllers work", diagnostics.len()));
+    }
+    let describe = |controller: &&Diagnostics| {
+        format!(
+            "{} of kind {}: {}",
+            controller.failing,
+            controller.kind,
+            controller.last_error.as_deref().unwrap_or("unknown error")
+        )
+    };
+    let message = format!("failing: {}", failing.iter().map(describe).collect::<Vec<_>>().join("; "));
+    Check::warning("controllers", message, "Hearth retries by itself; see `hearth get all -A`")
+}
+
+pub(super) fn check_manifests(status: &ManifestsStatus) -> Check {
+    let name = &status.folder;
+    let advice = "see `hearth recover status`";
+    if let Some(reason) = &status.unreadable {
+        return Check::failure("manifests", format!("{name} cannot be read completely: {reason}"), advice);
+    }
+    if let Some(problem) = status.problems.first() {
+        let message = format!("{name} has {} problems, the first: {problem}", status.problems.len());
+        return Check::failure("manifests", message, advice);
+    }
+    if let Some(removal) = &status.pending_removal {
+        return Check::warning("manifests", removal.reason.clone(), advice);
+    }
+    if let Some(reason) = &status.watch_error {
+        let message = format!("changes in {name} take up to a minute: {reason}");
+        return Check::warning("manifests", message, "move the folder to a local disk");
+    }
+    Check::ok("manifests", format!("{} declares {} objects in {} files", name, status.objects, status.files))
+}
+
+pub(super) fn check_pauses(store: &Store) -> Vec<Check> {
+    let namespaces = pause::active_pauses(store).into_iter().map(|pause| {
+        let (what, end) = if pause.is_global {
+            ("everything".to_owned(), "hearth resume --all".to_owned())
+        } else {
+            let name = &pause.namespace;
+            (format!("everything in namespace {name}"), format!("hearth resume namespace/{name}"))
+        };
+        let message = format!("{what} is paused until {}: nothing is changed or repaired", pause.until);
+        Check::warning("paused", message, format!("resume with `{end}`"))
+    });
+    let mut checks: Vec<Check> = namespaces.collect();
+    let now = store.clock().now();
+    checks.extend(store.all().iter().filter_map(|object| {
+        let until = (!object.is::<Namespace>()).then(|| pause::of_object(object, now)).flatten()?;
+        let name = format!("{}/{}", object.kind.to_lowercase(), object.name());
+        let message = format!("{name} is paused until {until}");
+        Some(Check::warning(
+            "paused",
+            message,
+            format!("resume with `hearth resume {name}{}`", namespace_flag(object)),
+        ))
+    }));
+    checks
+}
+
+/// Removals of orphans that need a decision.
+pub(super) fn check_orphans(engine: &Engine) -> Vec<Check> {
+    let undecided = engine.orphans().into_iter().filter_map(|orphans| {
+        let (reason, set) = (orphans.reason?, orphans.undecided?);
+        let message =
+            format!("{} orphans of kind {} need a decision: {reason}", set.items.len(), orphans.kind);
+        Some(Check::warning("question", message, "see `hearth recover status`"))
+    });
+    undecided.collect()
+}
+
+/// The `-n` option for a command about this object.
+fn namespace_flag(object: &Object) -> String {
+    resource::namespace_flag(object.metadata.namespace.as_deref(), HOUSEHOLD)
+}
+
+fn text(value: &serde_json::Value) -> &str {
+    value.as_str().unwrap_or_default()
+}
+
+#[cfg(test)]
+mod tests {
+    use super::check_address;
+    use crate::diagnose::doctor::CheckStatus;
+
+    #[test]
+    fn machine_without_address_is_not_reachable() {
+        assert_eq!(check_address(&[], 80).status, CheckStatus::Warning);
+        assert_eq!(check_address(&[[192, 168, 1, 5].into()], 80).status, CheckStatus::Ok);
+    }
+}

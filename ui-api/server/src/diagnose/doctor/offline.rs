@@ -1,0 +1,91 @@
+//! The checks that need no running server.
+
+use std::path::Path;
+use std::sync::Arc;
+
+use hearth_engine::{Clock, SystemClock};
+use hearth_meta::Timestamp;
+
+use super::{Check, backends, certificates, clock, disk_space, store};
+use crate::config::Config;
+use crate::machine;
+use crate::recover::store_condition::check_store;
+
+/// Checks a data directory and, unless its machine is fake, the machine.
+pub async fn check_data_dir(config: &Config) -> Vec<Check> {
+    let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
+    let data_dir = &config.data_dir;
+    // Connecting the backends would create directories on the system's disk.
+    if let Some(missing) = hearth_linux::data_disk::DataDisks::default().find_missing(data_dir) {
+        let next = format!("mount the disk at {}", missing.mount_point.display());
+        return vec![Check::failure("disk", missing.to_string(), next)];
+    }
+    let mut checks = match config.fake {
+        true => Vec::new(),
+        false => check_backends(config, &clock).await,
+    };
+    checks.push(disk_space::check_disk("disk", data_dir));
+    checks.push(clock::check_clock(clock.now(), last_change(data_dir)));
+    checks.push(check_store_files(data_dir).await);
+    checks.push(store::check_copies_in(data_dir));
+    checks.extend(certificates::check_files(data_dir, clock.now()));
+    checks.extend(config.manifests.as_deref().map(check_manifests_dir));
+    checks
+}
+
+async fn check_backends(config: &Config, clock: &Arc<dyn Clock>) -> Vec<Check> {
+    let backends = match machine::connect_backends(config, clock) {
+        Ok(backends) => backends,
+        Err(error) => {
+            let message = format!("the connection to the machine cannot be set up: {error:#}");
+            return vec![Check::failure("docker", message, "correct what the message names")];
+        }
+    };
+    if let Some(socket) = &config.agent
+        && let Err(error) = hearth_agent_client::Client::new(socket).check_health().await
+    {
+        return vec![backends::agent_failure(&error)];
+    }
+    let (docker, observed) = backends::check_docker(&*backends.containers, &**clock).await;
+    let mut checks = vec![docker];
+    // With an agent, the server's account reaches the proxy only from inside its container.
+    if config.agent.is_none() {
+        checks.push(backends::check_proxy(&*backends.proxy, &**clock).await);
+    }
+    checks.extend(disk_space::check_docker_disk(observed, &*backends.file_systems).await);
+    let (volumes, file_systems) = (&*backends.volumes, &*backends.file_systems);
+    checks.extend(disk_space::check_data_disks(volumes, file_systems, &config.data_dir).await);
+    checks
+}
+
+/// The last change of the store. The clock must be later.
+fn last_change(data_dir: &Path) -> Option<Timestamp> {
+    let written = std::fs::metadata(data_dir.join("store.db")).and_then(|found| found.modified());
+    Timestamp::try_from(written.ok()?).ok()
+}
+
+async fn check_store_files(data_dir: &Path) -> Check {
+    let found = check_store(data_dir).await;
+    let at = found
+        .store
+        .as_ref()
+        .map(|store| format!(" (lineage {}, version {})", store.lineage, store.resource_version))
+        .unwrap_or_default();
+    let (message, next) = (format!("{}{at}", found.message), found.next.join("; or: "));
+    match found.state {
+        "Ready" => Check::ok("store", message),
+        "InUse" => Check::warning("store", message, "a server is running; ask it with `hearth doctor`"),
+        "None" => Check::warning("store", message, next),
+        _ => Check::failure("store", message, next),
+    }
+}
+
+fn check_manifests_dir(folder: &Path) -> Check {
+    match std::fs::read_dir(folder) {
+        Ok(_) => Check::ok("manifests", format!("{} can be read", folder.display())),
+        Err(error) => {
+            let message = format!("{} cannot be read: {error}", folder.display());
+            Check::failure("manifests", message, "restore the folder, or remove the setting `manifests`")
+        }
+    }
+}

@@ -1,0 +1,68 @@
+//! The checks of a running server.
+
+use hearth_engine::{Engine, Store};
+
+use super::{
+    Check, CheckStatus, ClockReading, agent, backends, certificates, clock, disk_space, objects, store,
+};
+use crate::machine::MachineAccess;
+use crate::manifests::ManifestsFolder;
+use hearth_backends::Backends;
+
+/// The parts of a running server.
+pub struct ServerParts<'a> {
+    pub store: &'a Store,
+    pub machine: Option<&'a MachineAccess>,
+    /// `None` if no controllers run.
+    pub engine: Option<&'a Engine>,
+    pub manifests: Option<&'a ManifestsFolder>,
+    pub started: ClockReading,
+}
+
+/// Runs every check.
+pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
+    let store = parts.store;
+    let clock = &**store.clock();
+    let data_dir = store.data_dir();
+    let mut checks = Vec::new();
+    if let Some(MachineAccess { agent: Some(client), mirror: Some(mirror), .. }) = parts.machine {
+        checks.push(match client.check_health().await {
+            Ok(()) => agent::check_agent(&mirror.state()),
+            Err(error) => backends::agent_failure(&error),
+        });
+    }
+    // Without the agent, the checks of the machine and of the controllers would only repeat its failure.
+    let is_connected = checks.iter().all(|check| check.status != CheckStatus::Failure);
+    let machine = parts.machine.filter(|_| is_connected);
+    if let Some(MachineAccess { backends, http_port, addresses, .. }) = machine {
+        let (docker, proxy, names) = tokio::join!(
+            backends::check_docker(&*backends.containers, clock),
+            backends::check_proxy(&*backends.proxy, clock),
+            backends::check_names(&*backends.names)
+        );
+        let (docker, observed) = docker;
+        checks.push(docker);
+        checks.extend([proxy, names, objects::check_app_port(store, &addresses.list(), *http_port)]);
+        checks.extend(disk_space::check_docker_disk(observed, &*backends.file_systems).await);
+    }
+    if let Some(machine) = machine {
+        checks.extend(super::firewall::check_firewall(machine, store).await);
+    }
+    checks.push(disk_space::check_disk("disk", data_dir));
+    if let Some(MachineAccess { backends: Backends { volumes, file_systems, .. }, .. }) = machine {
+        checks.extend(disk_space::check_data_disks(&**volumes, &**file_systems, data_dir).await);
+        checks.extend(disk_space::check_folder_disks(store, &**file_systems).await);
+    }
+    checks.push(clock::check_server_clock(store, &parts.started));
+    checks.extend(store::check_running_store(store, parts.started.age(clock)));
+    checks.extend(certificates::check_files(data_dir, clock.now()));
+    checks.extend(parts.manifests.map(|folder| objects::check_manifests(&folder.status())));
+    if is_connected {
+        checks.push(objects::check_objects(store));
+        checks.extend(parts.engine.map(objects::check_controllers));
+    }
+    checks.extend(objects::check_pauses(store));
+    checks.extend(objects::check_reach(store));
+    checks.extend(parts.engine.into_iter().flat_map(objects::check_orphans));
+    checks
+}

@@ -1,0 +1,357 @@
+//! What needs a person and what Hearth is doing: the answer of `GET /hearth/v1/overview`.
+//!
+//! [`summarize`] is a pure function of the objects. It reads the fields that every status has, so a new kind appears without
+//! a change here. [`causes`] finds root causes, `diagnosis` names them, and `fixes` lists what a caller can do.
+//!
+//! Every text has a code and parameters, so that clients can use their own language, and an English fallback.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hearth_engine::Object;
+use hearth_engine::pause::Pause;
+use hearth_kinds::{App, HomeNetwork, Image, SYSTEM};
+use hearth_meta::{ObjectRef, Reason, Summary};
+use hearth_wire::Caller;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use self::causes::{Objects, needs_person, reason_of, summary_of};
+pub use self::diagnosis::Diagnosis;
+pub use self::fixes::Fix;
+use crate::apps::shared_apps::{DISPLAY_NAME, SharedApp};
+use crate::resource::Target;
+
+pub mod causes;
+mod diagnosis;
+mod fixes;
+mod reach;
+mod updates;
+
+pub const PATH: &str = "/hearth/v1/overview";
+
+/// Values for the placeholders of a text.
+pub type Params = BTreeMap<String, String>;
+
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Overview {
+    pub sentence: Sentence,
+    /// Each root cause once, the worst first.
+    pub issues: Vec<Issue>,
+    /// What Hearth is setting up or removing.
+    pub work: Vec<Subject>,
+    /// The apps of others that the caller may open.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub shared_apps: Vec<SharedApp>,
+}
+
+impl Overview {
+    /// A member without apps of their own still has those of the household, so their home is not empty.
+    pub(crate) fn with_shared_apps(mut self, shared_apps: Vec<SharedApp>) -> Self {
+        if !shared_apps.is_empty() && self.issues.is_empty() && self.work.is_empty() {
+            self.sentence =
+                Sentence { code: "NothingToDo".into(), count: 0, text: "Nothing needs you.".into() };
+        }
+        Self { shared_apps, ..self }
+    }
+}
+
+/// The state of the whole home.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+pub struct Sentence {
+    pub code: String,
+    /// The number of issues, or else of running operations, or else of available updates.
+    pub count: usize,
+    pub text: String,
+}
+
+/// A root cause that needs a person.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Issue {
+    /// Stays the same while the cause does.
+    pub id: String,
+    pub severity: Severity,
+    pub reason: Diagnosis,
+    pub params: Params,
+    /// What is wrong, in exact terms.
+    pub message: String,
+    /// What to do on the command line.
+    pub advice: String,
+    pub is_machine_wide: bool,
+    /// The object where it began, if there is one.
+    pub cause: Option<Link>,
+    pub affected: Vec<Subject>,
+    /// The most helpful first; only those that the caller may use.
+    pub fixes: Vec<Fix>,
+}
+
+/// The worst first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Severity {
+    Failed,
+    NeedsYou,
+    Degraded,
+}
+
+/// An object that people know, such as an App, and what it waits for.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+pub struct Subject {
+    pub object: ObjectRef,
+    /// From the object itself to the root cause.
+    pub chain: Vec<Link>,
+}
+
+/// The state of one object in a chain of causes. The fields are those of its status.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct Link {
+    pub object: ObjectRef,
+    pub summary: Option<Summary>,
+    pub reason: Option<Diagnosis>,
+    /// What says more than its name: the name that people gave it, the reference of an Image, or a host name.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub label: Option<String>,
+    /// When it last became ready or not ready.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub since: Option<String>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub next_try_at: Option<String>,
+    #[serde(default, skip_serializing_if = "Value::is_null")]
+    pub progress: Value,
+    #[serde(default, skip_serializing_if = "Value::is_null")]
+    pub differences: Value,
+}
+
+/// The state of the server that no status reports reliably.
+#[derive(Default)]
+pub struct ServerConditions {
+    /// Why the server changes nothing until an admin approves its store.
+    pub observe_only: Option<String>,
+    pub low_disk_space: Option<String>,
+    /// The disk is filling up, but nothing is refused yet.
+    pub disk_space_warning: Option<String>,
+    pub pauses: Vec<Pause>,
+    /// Why the installed version of Hearth does not run.
+    pub failed_upgrade: Option<String>,
+}
+
+/// `objects` must contain only what the caller may read.
+pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) -> Overview {
+    let (mut issues, mut work) = (server_issues(server, caller), Vec::new());
+    let mut explained = BTreeSet::new();
+    let mut unready: Vec<&Object> = objects.iter().filter(|object| is_unready(object)).collect();
+    // Apps and other owners explain their dependents. The proxy explains Routes better than they do.
+    unready.sort_by_key(|object| (!is_system(object), !object.is::<App>(), object.owners().count()));
+    for object in unready {
+        if explained.contains(&object.key().reference()) {
+            continue;
+        }
+        let tree = objects.trace(&object.key().reference());
+        explained.extend(tree.steps.iter().map(|step| step.reference.clone()));
+        let (owner, mut chain) = (objects.top_owner(object), tree.chain());
+        let is_dependent = !std::ptr::eq(owner, object);
+        if is_dependent {
+            chain.insert(0, owner);
+        }
+        if let Some(end) = chain.iter().rposition(|object| needs_person(object)) {
+            let mut issue = Issue::of_chain(&chain[..=end], objects, caller);
+            if let Some(pause) = find_pause(chain[0], chain[end], server) {
+                issue.id = ObjectRef::cluster("Namespace", &pause.namespace).to_string();
+                issue.affected.retain(|_| !is_internal(owner));
+            }
+            merge(&mut issues, issue);
+        } else if !is_dependent && !is_internal(object) {
+            work.push(Subject::new(&chain));
+        }
+    }
+    issues.extend(objects.iter().filter_map(|object| updates::find_issue(object, objects, caller)));
+    issues.extend(objects.iter().filter_map(|object| reach::find_issue(object, objects, caller)));
+    merge_proxy_into_docker(&mut issues);
+    merge_into_agent(&mut issues);
+    issues.sort_by_key(|issue| (issue.severity, !issue.is_machine_wide));
+    Overview { sentence: sentence(objects, &issues, &work), issues, work, shared_apps: Vec::new() }
+}
+
+fn is_unready(object: &Object) -> bool {
+    match summary_of(object) {
+        Some(summary) => object.is_terminating() || !matches!(summary, Summary::Ready | Summary::Paused),
+        None => {
+            Target::from_reference(&object.key().reference()).is_some_and(|target| target.is_reconciled())
+        }
+    }
+}
+
+fn is_system(object: &Object) -> bool {
+    object.metadata.namespace.as_deref() == Some(SYSTEM)
+}
+
+/// Whether its name would tell people nothing.
+fn is_internal(object: &Object) -> bool {
+    is_system(object) || object.is::<Image>() || object.is::<HomeNetwork>()
+}
+
+/// The pause of a namespace or of the server that the cause waits for.
+fn find_pause<'a>(subject: &Object, cause: &Object, server: &'a ServerConditions) -> Option<&'a Pause> {
+    let pause =
+        server.pauses.iter().find(|pause| pause.is_global || subject.key().namespace == pause.namespace);
+    pause.filter(|_| reason_of(cause) == Some(Reason::Paused))
+}
+
+fn server_issues(server: &ServerConditions, caller: &Caller) -> Vec<Issue> {
+    let conditions =
+        [(Reason::ObserveOnly, &server.observe_only), (Reason::DiskFull, &server.low_disk_space)];
+    let conditions = conditions
+        .into_iter()
+        .filter_map(|(reason, message)| Some(Issue::new(Diagnosis::Status(reason), message.clone()?)));
+    let pauses = server.pauses.iter().map(|pause| {
+        let reason = if pause.is_global { Diagnosis::ServerPaused } else { Diagnosis::NamespacePaused };
+        let namespace = ObjectRef::cluster("Namespace", &pause.namespace);
+        Issue {
+            id: namespace.to_string(),
+            severity: Severity::Degraded,
+            params: params([("until", pause.until.to_string()), ("namespace", pause.namespace.clone())]),
+            advice: reason.advice(Some(&namespace)),
+            fixes: fixes::resume(&namespace, caller).into_iter().collect(),
+            ..Issue::new(reason, format!("Repairs are paused until {}", pause.until))
+        }
+    });
+    let upgrade = server.failed_upgrade.clone().map(|message| Issue {
+        severity: Severity::Degraded,
+        ..Issue::new(Diagnosis::UpgradeFailed, message)
+    });
+    let warning = server.disk_space_warning.clone().filter(|_| server.low_disk_space.is_none());
+    let warning = warning.map(|message| Issue {
+        severity: Severity::Degraded,
+        ..Issue::new(Diagnosis::Status(Reason::DiskFull), message)
+    });
+    conditions.chain(warning).chain(pauses).chain(upgrade).collect()
+}
+
+fn merge(issues: &mut Vec<Issue>, issue: Issue) {
+    let Some(known) = issues.iter_mut().find(|known| known.id == issue.id) else { return issues.push(issue) };
+    known.severity = known.severity.min(issue.severity);
+    for subject in issue.affected {
+        let mut links = known.affected.iter().flat_map(|known| &known.chain);
+        if links.all(|link| link.object != subject.object) {
+            known.affected.push(subject);
+        }
+    }
+}
+
+/// The proxy is a container, so it cannot be repaired before Docker is.
+fn merge_proxy_into_docker(issues: &mut Vec<Issue>) {
+    let find = |reason| issues.iter().position(|issue| issue.reason == reason);
+    if let (Some(docker), Some(proxy)) = (find(Diagnosis::DockerUnavailable), find(Diagnosis::ProxyDown)) {
+        let id = issues[docker].id.clone();
+        let proxy = issues.remove(proxy);
+        merge(issues, Issue { id, ..proxy });
+    }
+}
+
+/// The server reaches the whole machine through the agent, so no backend works before the agent does.
+fn merge_into_agent(issues: &mut Vec<Issue>) {
+    let Some(agent) = issues.iter().find(|issue| issue.reason.is_about_agent()) else { return };
+    let (id, message) = (agent.id.clone(), agent.message.clone());
+    let is_consequence = |issue: &mut Issue| match issue.reason {
+        Diagnosis::DockerUnavailable
+        | Diagnosis::ProxyDown
+        | Diagnosis::Status(Reason::BackendUnavailable) => true,
+        _ => issue.id != id && issue.message.contains(&message),
+    };
+    for issue in Vec::from_iter(issues.extract_if(.., is_consequence)) {
+        merge(issues, Issue { id: id.clone(), ..issue });
+    }
+}
+
+fn sentence(objects: &Objects, issues: &[Issue], work: &[Subject]) -> Sentence {
+    let apps = || objects.iter().filter(|object| object.is::<App>());
+    let affected: BTreeSet<_> =
+        issues.iter().flat_map(|issue| &issue.affected).map(|subject| &subject.object).collect();
+    let is_rest_fine = apps().any(|app| !affected.contains(&app.key().reference()))
+        && issues.iter().all(|issue| !issue.is_machine_wide || issue.severity == Severity::Degraded);
+    let updates = apps().filter(|app| app.status()["available"].is_object()).count();
+    let count = [issues.len(), work.len()].into_iter().find(|count| *count > 0).unwrap_or(updates);
+    let (things, need) = if count == 1 { ("thing", "needs") } else { ("things", "need") };
+    let (code, text) = match (issues, work) {
+        ([], []) if apps().next().is_none() => ("Empty", "Your home is ready.".to_owned()),
+        ([], []) if updates > 0 => {
+            let are = if updates == 1 { "update is" } else { "updates are" };
+            ("UpdatesAvailable", format!("Everything works. {updates} {are} available."))
+        }
+        ([], []) => ("Fine", "Everything works.".to_owned()),
+        ([], _) => ("Working", format!("Hearth is working on {count} {things}.")),
+        _ if is_rest_fine => ("PartlyFine", format!("{count} {things} {need} you. The rest is fine.")),
+        _ => ("NeedsYou", format!("{count} {things} {need} you.")),
+    };
+    Sentence { code: code.to_owned(), count, text }
+}
+
+fn params<const N: usize>(pairs: [(&str, String); N]) -> Params {
+    pairs.into_iter().map(|(name, value)| (name.to_owned(), value)).collect()
+}
+
+fn text(value: &Value) -> Option<String> {
+    value.as_str().map(str::to_owned)
+}
+
+impl Issue {
+    fn new(reason: Diagnosis, message: String) -> Self {
+        Self {
+            id: reason.to_string(),
+            severity: Severity::NeedsYou,
+            reason,
+            params: Params::new(),
+            message,
+            advice: reason.advice(None),
+            is_machine_wide: reason.is_machine_wide(),
+            cause: None,
+            affected: Vec::new(),
+            fixes: Vec::new(),
+        }
+    }
+
+    /// `chain` is not empty.
+    fn of_chain(chain: &[&Object], objects: &Objects, caller: &Caller) -> Self {
+        let (subject, cause) = (chain[0], chain[chain.len() - 1]);
+        let reason = Diagnosis::of(cause).unwrap_or(Diagnosis::Status(Reason::StepFailed));
+        let reference = cause.key().reference();
+        let is_known_to_people = !reason.is_machine_wide() || !is_internal(subject);
+        Self {
+            id: if reason.is_machine_wide() { reason.to_string() } else { reference.to_string() },
+            severity: reason.severity(subject, cause),
+            params: diagnosis::params(cause),
+            advice: reason.advice(Some(&reference)),
+            cause: Some(Link::new(cause)),
+            affected: is_known_to_people.then(|| Subject::new(chain)).into_iter().collect(),
+            fixes: fixes::Situation { subject, cause, objects, caller }.fixes(reason),
+            ..Self::new(reason, text(&cause.status()["message"]).unwrap_or_default())
+        }
+    }
+}
+
+impl Subject {
+    /// `chain` is not empty.
+    fn new(chain: &[&Object]) -> Self {
+        Self { object: chain[0].key().reference(), chain: chain.iter().copied().map(Link::new).collect() }
+    }
+}
+
+impl Link {
+    fn new(object: &Object) -> Self {
+        let (spec, status) = (object.spec(), object.status());
+        let given_name = object.annotation(DISPLAY_NAME).map(str::trim).filter(|name| !name.is_empty());
+        let mut conditions = status["conditions"].as_array().into_iter().flatten();
+        let ready = conditions.find(|condition| condition["type"] == "Ready");
+        Self {
+            object: object.key().reference(),
+            summary: if object.is_terminating() { Some(Summary::Removing) } else { summary_of(object) },
+            reason: Diagnosis::of(object),
+            label: given_name.or(spec["reference"].as_str()).or(spec["host"].as_str()).map(str::to_owned),
+            since: ready.and_then(|ready| text(&ready["lastTransitionTime"])),
+            next_try_at: text(&status["nextTryAt"]),
+            progress: status["progress"].clone(),
+            differences: status["differences"].clone(),
+        }
+    }
+}

@@ -1,0 +1,284 @@
+//! What a caller can do about a root cause: a request to the API, or a page to open.
+
+use std::collections::BTreeMap;
+
+use hearth_agent_client::approvals::Grant;
+use hearth_engine::Object;
+use hearth_kinds::Container;
+use hearth_meta::labels::{PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
+use hearth_meta::{ObjectRef, Reason, Timestamp};
+use hearth_wire::{AccessRequest, Caller};
+use serde::{Deserialize, Serialize};
+use serde_json::{Value, json};
+
+use super::causes::Objects;
+use super::diagnosis::memory_limit;
+use super::{Diagnosis, Params, params};
+use crate::apps::update_plan::{self, rollback};
+use crate::paths;
+use crate::resource::{Target, encode};
+
+const MIB: i64 = 1 << 20;
+
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+pub struct Fix {
+    pub id: String,
+    pub params: Params,
+    /// In English.
+    pub title: String,
+    #[serde(flatten)]
+    action: Action,
+}
+
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+enum Action {
+    Request {
+        method: String,
+        path: String,
+        content_type: String,
+        body: Value,
+        input: Option<Input>,
+    },
+    /// `view` is `logs` or `configuration`.
+    Open {
+        object: ObjectRef,
+        plural: String,
+        view: String,
+    },
+}
+
+/// A value that the client adds to the body, and the path of its field.
+#[derive(Debug, PartialEq, Serialize, Deserialize)]
+#[serde(tag = "type", content = "field")]
+enum Input {
+    /// Entered by a person.
+    Secret(Vec<String>),
+    /// The time of the request; the overview may be hours old by then.
+    Now(Vec<String>),
+}
+
+pub(super) struct Situation<'a> {
+    /// The object that people know, such as an App.
+    pub(super) subject: &'a Object,
+    pub(super) cause: &'a Object,
+    pub(super) objects: &'a Objects,
+    pub(super) caller: &'a Caller,
+}
+
+impl Situation<'_> {
+    pub(super) fn fixes(&self, diagnosis: Diagnosis) -> Vec<Fix> {
+        let fixes = match diagnosis {
+            Diagnosis::OutOfMemory => vec![self.more_memory(), self.logs()],
+            Diagnosis::ImageUnknown => vec![self.configure(), self.retry()],
+            Diagnosis::ProxyDown | Diagnosis::PortsUnguarded => vec![self.retry()],
+            Diagnosis::ReachUndecided => vec![
+                self.set_reach("Home", "AnswerAtHome", "Answer only at home"),
+                self.set_reach("Everybody", "AnswerEverybody", "Keep answering everybody"),
+            ],
+            Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked => {
+                vec![self.continue_update(), self.skip_version()]
+            }
+            Diagnosis::DockerUnavailable
+            | Diagnosis::NamesUnavailable
+            | Diagnosis::SambaUnavailable
+            | Diagnosis::ServerPaused
+            | Diagnosis::NamespacePaused
+            | Diagnosis::UpgradeFailed => Vec::new(),
+            Diagnosis::Status(reason) => self.candidates(reason),
+        };
+        fixes.into_iter().flatten().collect()
+    }
+
+    fn candidates(&self, reason: Reason) -> Vec<Option<Fix>> {
+        use Reason as R;
+        match reason {
+            R::SecretNotFound => self.set_secrets().into_iter().chain([self.configure()]).collect(),
+            R::Drifted => vec![self.decide("PutBack", "Put it back"), self.keep_change()],
+            R::ApprovalRequired => vec![self.approve(), self.configure()],
+            R::Paused => vec![self.end_pause()],
+            R::StepFailed | R::StepHadNoEffect | R::Stalled | R::BackendUnavailable | R::Interrupted => vec![self.retry()],
+            R::SandboxWeakened => vec![self.retry()],
+            R::ImagePullFailed => vec![self.retry(), self.configure()],
+            R::JobFailed => vec![self.logs(), self.retry(), self.configure()],
+            R::HealthCheckFailing | R::HealthDeadlineExceeded | R::Restarting | R::CrashLoopBackOff => vec![self.logs(), self.configure()],
+            R::InvalidSpec | R::NameConflict | R::PortUnavailable | R::DeviceMissing | R::FolderMissing | R::DataNotWritable | R::ImageNotPresent => vec![self.configure()],
+            // A person has to act on the machine, or to review more than a button can show.
+            R::ConflictingWriters | R::ObserveOnly | R::NotManaged | R::DataMissing | R::DiskFull | R::UnsafePath
+            | R::AgentUnavailable | R::AgentRefused
+            // Nothing is wrong, or it only takes time.
+            | R::InSync | R::AllServicesHealthy | R::Stopped | R::Completed | R::Applying | R::Pulling | R::Starting
+            | R::DependencyNotReady | R::WaitingForInstallSlot | R::Removing => Vec::new(),
+        }
+    }
+
+    fn retry(&self) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.cause.key().reference(), "")?;
+        let input = Input::Now(["metadata", "annotations", RECONCILE_REQUESTED_AT].map(String::from).into());
+        Some(Fix::new("Retry", "Try again", merge_patch(&target, json!({}), Some(input))))
+    }
+
+    fn set_reach(&self, reach: &str, id: &str, title: &str) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.cause.key().reference(), "")?;
+        Some(Fix::new(id, title, merge_patch(&target, json!({ "spec": { "reach": reach } }), None)))
+    }
+
+    fn continue_update(&self) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.subject.key().reference(), "")?;
+        let update = |body| post(update_plan::path(&target, "update"), body, None);
+        match self.subject.status()["update"]["hazards"].as_array() {
+            None => Some(Fix::new("RetryUpdate", "Try the update again", update(json!({})))),
+            Some(hazards) if hazards.iter().all(|hazard| hazard["canMigrate"] == true) => {
+                Some(Fix::new("MigrateDatabase", "Convert the database", update(json!({ "migrate": true }))))
+            }
+            Some(_) => self.configure(),
+        }
+    }
+
+    /// A rollback to the Revision that runs. The digest keeps a late click from undoing another update.
+    fn skip_version(&self) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.subject.key().reference(), "")?;
+        let revision = self.subject.status()["revision"].as_str()?;
+        let body = json!({ "to": revision, "digest": rollback::digest(revision, revision, None) });
+        Some(Fix::new(
+            "SkipVersion",
+            "Skip this version",
+            post(update_plan::path(&target, "rollback"), body, None),
+        ))
+    }
+
+    /// A dependent inherits the pause of its owner. An annotation stays after its time, so the later one counts.
+    fn end_pause(&self) -> Option<Fix> {
+        let until = |object: &&Object| object.annotation(PAUSED_UNTIL)?.parse::<Timestamp>().ok();
+        let paused = [self.subject, self.cause].into_iter().max_by_key(until)?;
+        resume(&paused.key().reference(), self.caller)
+    }
+
+    fn more_memory(&self) -> Option<Fix> {
+        let target = allowed(self.caller, "patch", &self.subject.key().reference(), "")?;
+        // The limit of an App replaces those of all its services, and none of them may get less than it declares.
+        let services =
+            self.objects.iter().filter(|object| object.owners().any(|uid| uid == self.subject.uid()));
+        let declared = services.filter(|object| object.spec()["resources"]["memoryLimit"].is_string());
+        let bytes =
+            declared.filter_map(memory_limit).fold(memory_limit(self.cause)?.checked_mul(2)?, i64::max);
+        let limit = if bytes % MIB == 0 { format!("{}Mi", bytes / MIB) } else { bytes.to_string() };
+        let action = merge_patch(&target, json!({ "spec": { "resources": { "memoryLimit": limit } } }), None);
+        let fix = Fix::new("MoreMemory", &format!("Give it {limit}"), action);
+        Some(Fix { params: params([("memoryBytes", bytes.to_string())]), ..fix })
+    }
+
+    /// An owner would revert the change, and only fields of the spec can be kept.
+    fn keep_change(&self) -> Option<Fix> {
+        let mut fields =
+            self.cause.status()["differences"].as_array()?.iter().filter_map(|each| each["field"].as_str());
+        let can_keep = self.cause.owners().next().is_none() && fields.all(|field| field.starts_with("spec."));
+        self.decide("Keep", "Keep the change").filter(|_| can_keep)
+    }
+
+    fn decide(&self, decision: &str, title: &str) -> Option<Fix> {
+        let target = allowed(self.caller, "update", &self.cause.key().reference(), "drift")?;
+        let names: Vec<_> = target.namespace.iter().chain([&target.name]).map(|name| encode(name)).collect();
+        let path = format!("/hearth/v1/drift/{}/{}", target.kind.plural, names.join("/"));
+        let body = json!({ "decision": decision, "driftId": self.cause.status()["drift"]["id"].as_str()? });
+        Some(Fix::new(decision, title, post(path, body, None)))
+    }
+
+    /// One password approves all services of an app.
+    fn approve(&self) -> Option<Fix> {
+        let owner = self.objects.top_owner(self.cause).uid();
+        let parts = self.objects.iter().filter(|object| self.objects.top_owner(object).uid() == owner);
+        let grants: Vec<_> = parts.flat_map(Grant::list).filter(|grant| !grant.needs_root()).collect();
+        if grants.is_empty() || !self.caller.is_allowed(&AccessRequest::path("post", paths::APPROVALS)) {
+            return None;
+        }
+        let password = Input::Secret(vec!["password".into()]);
+        let action = post(paths::APPROVALS.into(), json!({ "grants": grants }), Some(password));
+        let sentences = Vec::from_iter(grants.iter().map(Grant::sentence)).join("\n");
+        Some(Fix { params: params([("grants", sentences)]), ..Fix::new("Approve", "Approve", action) })
+    }
+
+    fn set_secrets(&self) -> Vec<Option<Fix>> {
+        let Ok(Container { spec, .. }) = self.cause.typed() else { return Vec::new() };
+        let mut labels = BTreeMap::new();
+        for file in &spec.files {
+            labels.extend(file.secrets().map(|secret| ((&secret.name, &secret.key), &secret.key)));
+        }
+        for variable in &spec.env {
+            // A variable such as DATABASE_URL only contains the secret, so its name would mislead.
+            let is_whole = variable.value_from.as_ref().is_some_and(|source| source.parts.len() <= 1);
+            for secret in variable.secrets() {
+                labels
+                    .insert((&secret.name, &secret.key), if is_whole { &variable.name } else { &secret.key });
+            }
+        }
+        labels.into_iter().map(|((name, key), label)| self.set_secret(name, key, label)).collect()
+    }
+
+    /// Only for a missing key: a replaced password could lock the app out of its database.
+    fn set_secret(&self, name: &str, key: &str, label: &str) -> Option<Fix> {
+        let reference = ObjectRef::namespaced("Secret", self.cause.metadata.namespace.as_deref()?, name);
+        if self.objects.find(&reference).and_then(|secret| secret.body.get("data")?.get(key)).is_some() {
+            return None;
+        }
+        let target = allowed(self.caller, "patch", &reference, "")?;
+        let action = Action::Request {
+            method: "PATCH".into(),
+            // With one field manager for all keys, each would remove the one before.
+            path: format!("{}?fieldManager=fix-{}", target.path(), encode(key)),
+            content_type: "application/apply-patch+yaml".into(),
+            body: json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name, "namespace": target.namespace } }),
+            input: Some(Input::Secret(vec!["stringData".into(), key.into()])),
+        };
+        let fix = Fix::new("SetSecret", &format!("Set {label}"), action);
+        Some(Fix { params: params([("name", label.to_owned())]), ..fix })
+    }
+
+    fn logs(&self) -> Option<Fix> {
+        allowed(self.caller, "get", &self.cause.key().reference(), "log")
+            .filter(|_| self.subject.kind == "App")?;
+        Some(Fix::new("ReadLogs", "Read the logs", self.open("get", "logs")?))
+    }
+
+    fn configure(&self) -> Option<Fix> {
+        Some(Fix::new("Configure", "Change its configuration", self.open("patch", "configuration")?))
+    }
+
+    fn open(&self, verb: &str, view: &str) -> Option<Action> {
+        let object = self.subject.key().reference();
+        let plural = allowed(self.caller, verb, &object, "")?.kind.plural.into();
+        Some(Action::Open { object, plural, view: view.into() })
+    }
+}
+
+pub(super) fn resume(paused: &ObjectRef, caller: &Caller) -> Option<Fix> {
+    let body = json!({ "metadata": { "annotations": { PAUSED_UNTIL: null } } });
+    Some(Fix::new(
+        "Resume",
+        "Resume repairs",
+        merge_patch(&allowed(caller, "patch", paused, "")?, body, None),
+    ))
+}
+
+/// The object, if the caller may do this with it.
+fn allowed(caller: &Caller, verb: &str, object: &ObjectRef, subresource: &str) -> Option<Target> {
+    let target = Target::from_reference(object)?;
+    let namespace = object.namespace.as_deref().unwrap_or_default();
+    let request = AccessRequest::for_kind(verb, &target.kind, namespace, &object.name);
+    caller.is_allowed(&request.subresource(subresource)).then_some(target)
+}
+
+fn post(path: String, body: Value, input: Option<Input>) -> Action {
+    Action::Request { method: "POST".into(), path, content_type: "application/json".into(), body, input }
+}
+
+fn merge_patch(target: &Target, body: Value, input: Option<Input>) -> Action {
+    let content_type = "application/merge-patch+json".into();
+    Action::Request { method: "PATCH".into(), path: target.path(), content_type, body, input }
+}
+
+impl Fix {
+    fn new(id: &str, title: &str, action: Action) -> Self {
+        Self { id: id.into(), params: Params::new(), title: title.into(), action }
+    }
+}

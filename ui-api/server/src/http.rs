@@ -1,0 +1,278 @@
+//! The API server: TLS, the Kubernetes protocol, and Hearth's own endpoints beside it.
+//!
+//! - `routes`: every path on one screen. `state`: the state of the handlers, which they get only after authorization.
+//! - `listen`: accepts connections. `outsiders`: refuses visitors who are not at home.
+//! - `live`: watches of the dashboard. `dashboard`: its files.
+//! - `kubernetes_views`: Pods, a Node and metrics, for programs made for Kubernetes.
+//! - Every other module holds the handlers of the endpoints it is named after.
+
+use std::net::{Ipv4Addr, SocketAddr};
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use hearth_backends::Containers;
+use hearth_engine::{Engine, Store};
+use hearth_wire::{ApiServer, YamlFormat};
+use tokio::net::TcpListener;
+use tokio::task::JoinHandle;
+use tokio_util::sync::CancellationToken;
+
+mod routes;
+mod shares;
+mod listen;
+mod approvals;
+mod app_updates;
+mod outsiders;
+mod live;
+mod dashboard;
+mod proxy_socket;
+mod connection_close;
+mod pause_warnings;
+mod state;
+mod backup;
+mod diff;
+mod disk_usage;
+mod doctor;
+mod drift;
+mod effects;
+mod new_grants;
+mod history;
+mod install;
+mod packages;
+mod logs;
+mod manifests;
+mod monitoring;
+mod orphans;
+mod overview;
+mod recover;
+mod refusals;
+mod resync;
+mod support;
+mod new_token;
+mod usage;
+mod kubernetes_views;
+
+pub(crate) use dashboard::missing_dashboard;
+
+use crate::VERSION;
+use crate::apps::catalog::Catalog;
+use crate::auth::admin_credential::AdminCredential;
+use crate::auth::app_sessions::AppSessions;
+use crate::auth::authentication::Authenticator;
+use crate::auth::limits::Limits;
+use crate::auth::sign_in::SignInState;
+use crate::auth::sign_in::links::DashboardAddress;
+use crate::auth::tokens::Tokens;
+use crate::certificates::{CertificateAuthority, ServerCertificate, home_names, lan_names, local_names};
+use crate::diagnose::doctor::ClockReading;
+use crate::machine::MachineAccess;
+use crate::manifests::{MANAGER, ManifestsFolder};
+use listen::{ConnectionSettings, Listener, Socket, WRITE_TIMEOUT};
+use state::{ServerAuthorizer, ServerState};
+
+/// The UNIX socket in the data directory on which root needs no token.
+pub const SOCKET: &str = "hearth.sock";
+
+/// The settings of a [`Server`] and the parts it serves.
+pub struct ServerOptions {
+    pub store: Store,
+    /// Holds certificates and credentials.
+    pub data_dir: PathBuf,
+    /// Address of the API; port 0 means any free port.
+    pub listen: SocketAddr,
+    /// A second address for other devices on the local network, with its own certificate.
+    pub lan_listen: Option<SocketAddr>,
+    /// Source of container logs.
+    pub containers: Option<Arc<dyn Containers>>,
+    /// `None` if no controllers run.
+    pub engine: Option<Engine>,
+    pub manifests: Option<ManifestsFolder>,
+    /// Access to the machine, for recovery, usage and diagnosis.
+    pub machine: Option<MachineAccess>,
+    /// `None` if no proxy leads to the dashboard.
+    pub proxy: Option<ProxyAccess>,
+    /// A connection is closed if its client reads nothing for this long.
+    pub write_timeout: Duration,
+}
+
+/// How browsers reach the dashboard through the proxy.
+#[derive(Clone, Debug)]
+pub struct ProxyAccess {
+    /// The socket on which the proxy reaches this server. Its folder may be created later.
+    pub socket: PathBuf,
+    pub socket_mode: u32,
+    /// The port of the proxy.
+    pub port: u16,
+}
+
+impl ServerOptions {
+    /// Serves only the store, on a free port of the loopback address.
+    pub fn new(store: Store, data_dir: PathBuf) -> Self {
+        Self {
+            store,
+            data_dir,
+            listen: (Ipv4Addr::LOCALHOST, 0).into(),
+            lan_listen: None,
+            containers: None,
+            engine: None,
+            manifests: None,
+            machine: None,
+            proxy: None,
+            write_timeout: WRITE_TIMEOUT,
+        }
+    }
+}
+
+/// A running server. It continues when dropped; see [`Server::stop`].
+pub struct Server {
+    address: SocketAddr,
+    lan_address: Option<SocketAddr>,
+    socket: Option<PathBuf>,
+    kubeconfig: PathBuf,
+    setup: Option<(String, String)>,
+    closing: CancellationToken,
+    running: Vec<JoinHandle<()>>,
+}
+
+impl Server {
+    /// Starts a server. When this returns, it accepts connections and the kubeconfig file is written.
+    ///
+    /// # Errors
+    /// If the address is in use, or certificates or credentials cannot be read or written.
+    pub async fn start(options: ServerOptions) -> anyhow::Result<Self> {
+        let ServerOptions { store, data_dir, listen, lan_listen, containers, .. } = options;
+        let ServerOptions { engine, manifests, machine, proxy, write_timeout, .. } = options;
+        let (listener, address) = bind(listen, "listen").await?;
+        let authority = Arc::new(CertificateAuthority::open(&data_dir.join("pki"))?);
+        let now = store.clock().now();
+        let certificate = |file: &str, names| ServerCertificate::open(authority.clone(), file, names, now);
+        let own = certificate("server.pem", Box::new(local_names))?;
+        let mut listeners = vec![Listener::Network(listener, Arc::new(own))];
+        let addresses = machine.as_ref().map(|machine| machine.addresses.clone()).unwrap_or_default();
+        let mut lan_address = None;
+        if let Some(listen) = lan_listen {
+            let (listener, address) = bind(listen, "lan-listen").await?;
+            let (addresses, store) = (addresses.clone(), store.clone());
+            let names = Box::new(move || &lan_names(listen.ip(), &addresses) | &home_names(&store));
+            listeners.push(Listener::Network(listener, Arc::new(certificate("lan.pem", names)?)));
+            lan_address = Some(address);
+        }
+        let socket = open_root_socket(&data_dir);
+        let (root_listener, socket) = socket.map(|socket| (socket.listener, socket.path)).unzip();
+        listeners.extend(root_listener.map(Listener::Socket));
+        let kubeconfig = data_dir.join("admin.kubeconfig");
+        let credential = AdminCredential::load_or_create(
+            &data_dir.join("pki"),
+            &kubeconfig,
+            authority.certificate(),
+            address,
+        )?;
+        let closing = CancellationToken::new();
+        let tokens = Tokens::new(store.clone(), credential, closing.clone());
+        tokio::spawn(tokens.clone().watch_revocations());
+        let port = proxy.as_ref().map(|proxy| proxy.port);
+        let app_sessions = AppSessions::open(&store, &tokens, &data_dir, port, addresses.clone())?;
+        let api = ApiServer::new(store.clone(), Arc::new(tokens.clone()), VERSION, closing.clone())
+            .with_yaml(YamlFormat { parse: yaml_documents, write: hearth_charts::yaml::to_string })
+            // Objects that this field manager applied are deleted with their file, so no client may use its name.
+            .with_reserved_managers(&[MANAGER])
+            .with_views(kubernetes_views::views());
+        let dashboard =
+            port.map_or(DashboardAddress::Api(address), |port| DashboardAddress::Proxy(addresses, port));
+        let accounts = machine.as_ref().map(|machine| machine.backends.accounts.clone());
+        let sign_in = SignInState::new(&store, accounts, dashboard.clone(), &data_dir)?;
+        let setup = crate::auth::sign_in::setup::ensure_code(&sign_in).map(|code| (dashboard.url(), code));
+        let state = ServerState {
+            containers,
+            engine,
+            manifests,
+            machine,
+            catalog: Catalog::new(&data_dir),
+            backup: Arc::default(),
+            meter: kubernetes_views::metrics::UsageMeter::default(),
+            node: kubernetes_views::nodes::NodeHealth::default(),
+            started: ClockReading::now(&**store.clock()),
+            closing: closing.clone(),
+        };
+        let limits = Limits::new(store.clock().clone());
+        let authenticator = Authenticator { limits: limits.clone(), tokens, app_sessions };
+        let authorizer = ServerAuthorizer::new(store.clone(), state);
+        let router = routes::router(api, authorizer, store, authenticator, sign_in, &data_dir);
+        let settings = ConnectionSettings { router, limits, write_timeout };
+        let serve = |listener| tokio::spawn(listen::serve(listener, settings.clone(), closing.clone()));
+        let mut running: Vec<JoinHandle<()>> = listeners.into_iter().map(serve).collect();
+        running.extend(
+            proxy.map(|proxy| tokio::spawn(proxy_socket::serve(proxy, settings.clone(), closing.clone()))),
+        );
+        Ok(Self { address, lan_address, socket, kubeconfig, setup, closing, running })
+    }
+
+    /// The address of the API.
+    pub fn address(&self) -> SocketAddr {
+        self.address
+    }
+
+    /// The address for other devices on the local network.
+    pub fn lan_address(&self) -> Option<SocketAddr> {
+        self.lan_address
+    }
+
+    /// The UNIX socket for root on this machine.
+    pub fn socket(&self) -> Option<&Path> {
+        self.socket.as_deref()
+    }
+
+    /// The admin's kubeconfig file.
+    pub fn kubeconfig(&self) -> &Path {
+        &self.kubeconfig
+    }
+
+    /// The address of the dashboard and the setup code, if the server started without an admin.
+    pub fn setup(&self) -> Option<&(String, String)> {
+        self.setup.as_ref()
+    }
+
+    /// Stops accepting connections, ends watches, and waits for requests in progress.
+    pub async fn stop(self) {
+        self.closing.cancel();
+        for running in self.running {
+            if let Err(error) = running.await {
+                tracing::error!(error = %error, "a listener task of the server failed");
+            }
+        }
+        if let Some(socket) = &self.socket
+            && let Err(error) = std::fs::remove_file(socket)
+        {
+            tracing::debug!(error = %error, "cannot remove the socket of the server");
+        }
+    }
+}
+
+/// The network listeners work without it.
+fn open_root_socket(data_dir: &Path) -> Option<Socket> {
+    let opened = listen::open_socket(&data_dir.join(SOCKET), 0o600);
+    let report = |error: &anyhow::Error| {
+        let error = format!("{error:#}");
+        tracing::warn!(error, "cannot open the socket for root; commands on this machine need a token");
+    };
+    opened.inspect_err(report).ok()
+}
+
+/// Parses request bodies with the parser of the manifests folder.
+fn yaml_documents(text: &str) -> Result<Vec<serde_json::Value>, Vec<hearth_meta::Problem>> {
+    let documents = hearth_charts::yaml::parse_documents("the body", text)?;
+    Ok(documents.into_iter().map(|document| document.value).collect())
+}
+
+async fn bind(listen: SocketAddr, setting: &str) -> anyhow::Result<(TcpListener, SocketAddr)> {
+    let listener = TcpListener::bind(listen).await.with_context(|| {
+        format!(
+            "listening on {listen}; choose another with --{setting}, or `{setting}` in {}",
+            crate::config::FILE
+        )
+    })?;
+    let address = listener.local_addr().context("reading the address of the listener")?;
+    Ok((listener, address))
+}

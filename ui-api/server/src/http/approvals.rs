@@ -1,0 +1,29 @@
+//! Approving grants with a password, which only the agent can check.
+
+use axum::Json;
+use axum::body::Bytes;
+use axum::http::StatusCode;
+use hearth_agent_client::approvals::Approval;
+use hearth_backends::BackendError;
+use hearth_wire::ApiError;
+
+use super::state::Authorized;
+use crate::auth::sign_in::{invalid, unavailable};
+
+/// `POST /hearth/v1/approvals`. The fix `Approve` of the overview has the grants for its body.
+pub(super) async fn create(Authorized(access): Authorized, body: Bytes) -> Result<StatusCode, ApiError> {
+    let Ok(Json(Approval { grants, password: Some(password) })) = Json::from_bytes(&body) else {
+        return Err(ApiError::bad_request("expected the fields grants and password"));
+    };
+    let Some(mirror) = access.state().mirror() else {
+        return Err(ApiError::bad_request("this server has no agent, so its grants need no approval"));
+    };
+    match mirror.approve(grants, password).await {
+        Ok(()) => Ok(StatusCode::NO_CONTENT),
+        Err(BackendError::Rejected(message)) => Err(invalid("password", &message)),
+        Err(BackendError::Conflict(message) | BackendError::ApprovalRequired(message)) => {
+            Err(ApiError::new(StatusCode::CONFLICT, "Conflict", message))
+        }
+        Err(error) => Err(unavailable(error.to_string())),
+    }
+}

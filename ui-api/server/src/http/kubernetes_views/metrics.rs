@@ -1,0 +1,282 @@
+//! CPU and memory use of Pods and the machine, as `metrics.k8s.io`.
+//!
+//! CPU load needs two readings. The last ones are kept in memory, so only the first request has to wait for a second reading.
+
+use std::collections::HashMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use axum::Extension;
+use axum::extract::State;
+use axum::http::{HeaderMap, StatusCode, Uri};
+use axum::response::Response;
+use futures::StreamExt;
+use hearth_backends::containers::Usage;
+use hearth_engine::{Object, Query};
+use hearth_kinds::Container;
+use hearth_meta::resource::Column;
+use hearth_meta::{KindInfo, Scope, Timestamp};
+use hearth_wire::{ApiError, Caller, ComputedObjects, serve_computed};
+use serde_json::{Value, json};
+
+use super::{age, nodes, pods};
+use crate::capacity::Capacity;
+use crate::http::state::{ServerAccess, ServerAuthorizer};
+
+const GROUP: &str = "metrics.k8s.io";
+/// Concurrent requests to Docker.
+const CONCURRENCY: usize = 16;
+/// The minimum time between two readings.
+const MIN_WINDOW: Duration = Duration::from_secs(1);
+/// The maximum time between two readings.
+const MAX_WINDOW: Duration = Duration::from_secs(120);
+/// The key of the machine's readings, which no container has.
+const MACHINE: &str = "";
+/// The unit of `/proc/stat` on all architectures.
+const TICK_MS: u64 = 10;
+
+pub(in super::super) fn kind_of_pods() -> KindInfo {
+    kind("PodMetrics", "pods", Scope::Namespaced, ".containers[0].usage")
+}
+
+pub(in super::super) fn kind_of_nodes() -> KindInfo {
+    kind("NodeMetrics", "nodes", Scope::Cluster, ".usage")
+}
+
+fn kind(kind: &'static str, plural: &'static str, scope: Scope, usage: &str) -> KindInfo {
+    KindInfo {
+        version: "v1beta1",
+        columns: vec![
+            Column::new("CPU", "string", &format!("{usage}.cpu"), 0, "CPU use"),
+            Column::new("Memory", "string", &format!("{usage}.memory"), 0, "Memory use"),
+            age(),
+        ],
+        ..KindInfo::new(GROUP, kind, (plural, ""), scope)
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct Reading {
+    /// By the monotonic clock.
+    at: Duration,
+    /// CPU time since the start.
+    cpu_time: Duration,
+    memory_bytes: u64,
+}
+
+/// The use between two readings.
+#[derive(Clone, Copy, Debug, PartialEq)]
+struct ResourceUse {
+    nanocores: u128,
+    memory_bytes: u64,
+    window: Duration,
+}
+
+impl Reading {
+    /// `None` if the time between them is too short or too long, or if the counter was reset.
+    fn since(&self, before: &Self) -> Option<ResourceUse> {
+        let window =
+            self.at.checked_sub(before.at).filter(|window| (MIN_WINDOW..MAX_WINDOW).contains(window))?;
+        let busy = self.cpu_time.checked_sub(before.cpu_time)?;
+        let nanocores = busy.as_nanos().saturating_mul(1_000_000_000) / window.as_nanos();
+        Some(ResourceUse { nanocores, memory_bytes: self.memory_bytes, window })
+    }
+}
+
+/// The last reading of each container and of the machine.
+#[derive(Clone, Default)]
+pub(in super::super) struct UsageMeter(Arc<Mutex<HashMap<String, Reading>>>);
+
+impl UsageMeter {
+    /// Records a reading. Returns the use since the last one.
+    fn record(&self, of: &str, reading: Reading) -> Option<ResourceUse> {
+        let mut last = self.0.lock().unwrap_or_else(PoisonError::into_inner);
+        last.retain(|_, known| reading.at.saturating_sub(known.at) < MAX_WINDOW);
+        let before = last.get(of).copied();
+        let used = before.and_then(|before| reading.since(&before));
+        // A lower CPU time means that the container was restarted.
+        if used.is_some() || before.is_none_or(|before| reading.cpu_time < before.cpu_time) {
+            last.insert(of.to_owned(), reading);
+        }
+        used
+    }
+}
+
+/// `/apis/metrics.k8s.io/v1beta1/...`.
+pub(in super::super) async fn serve(
+    State(authorizer): State<ServerAuthorizer>,
+    Extension(caller): Extension<Caller>,
+    uri: Uri,
+    headers: HeaderMap,
+) -> Result<Response, ApiError> {
+    let path = uri.path().trim_start_matches("/apis/metrics.k8s.io/v1beta1/").trim_end_matches('/');
+    let is_node_request = path.split('/').next() == Some("nodes");
+    let kind = if is_node_request { kind_of_nodes() } else { kind_of_pods() };
+    let request = nodes::access_request(&kind, path, &uri)?;
+    let access = authorizer.authorize(&caller, &request)?;
+    let objects =
+        if is_node_request { node_metrics(&access).await? } else { pod_metrics(&access, path).await? };
+    let comparable = Object::to_value;
+    let current = ComputedObjects { kind: &kind, cells: |_| Vec::new(), objects, updates: None, comparable };
+    serve_computed(&access, current, path, (&uri, &headers), access.state().closing.clone())
+}
+
+/// The metrics of all running containers. Unreadable ones are omitted, as in Kubernetes, unless all of them are: an empty list
+/// would mean that none runs.
+async fn pod_metrics(access: &ServerAccess, path: &str) -> Result<Vec<Object>, ApiError> {
+    let (namespace, _, name) = nodes::split_path(path).ok_or_else(ApiError::path_not_found)?;
+    let query = Query {
+        namespace: Some(namespace.to_owned()).filter(|it| !it.is_empty()),
+        ..Query::of::<Container>()
+    };
+    let objects = access.store().list(&query).items;
+    let running = objects.into_iter().filter_map(|object| {
+        let id = object.status()["containerId"].as_str()?.to_owned();
+        (name.is_empty() || object.name() == name).then_some((object, id))
+    });
+    let read = running.map(|(object, id)| async move {
+        let used = usage_of(access, &id).await?;
+        Ok(used.map(|used| of_pod(&object, used, access.store().clock().now())))
+    });
+    let read: Vec<Result<_, String>> = futures::stream::iter(read).buffered(CONCURRENCY).collect().await;
+    let (mut found, mut failed) = (Vec::new(), None);
+    for one in read {
+        match one {
+            Ok(one) => found.extend(one),
+            Err(reason) => failed = Some(reason),
+        }
+    }
+    match failed {
+        Some(reason) if found.is_empty() => Err(usage_unavailable(&reason)),
+        _ => Ok(found),
+    }
+}
+
+async fn node_metrics(access: &ServerAccess) -> Result<Vec<Object>, ApiError> {
+    let now = access.store().clock().now();
+    let used = usage_of(access, MACHINE).await.map_err(|reason| usage_unavailable(&reason))?;
+    Ok(used.map(|used| of_node(used, now)).into_iter().collect())
+}
+
+fn usage_unavailable(reason: &str) -> ApiError {
+    let message = format!("the metrics cannot be read: {reason}; see `hearth doctor`");
+    ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable", message)
+}
+
+/// The use since the last reading; `None` if the container does not run.
+async fn usage_of(access: &ServerAccess, of: &str) -> Result<Option<ResourceUse>, String> {
+    let meter = &access.state().meter;
+    let clock = access.store().clock();
+    // More than two readings, since another request may have recorded one within the last second.
+    for attempt in 0..3 {
+        if attempt > 0 {
+            clock.sleep_until(clock.elapsed() + MIN_WINDOW).await;
+        }
+        let Some(reading) = read(access, of).await? else { return Ok(None) };
+        if let Some(used) = meter.record(of, reading) {
+            return Ok(Some(used));
+        }
+    }
+    Ok(None)
+}
+
+async fn read(access: &ServerAccess, of: &str) -> Result<Option<Reading>, String> {
+    if of == MACHINE {
+        return read_machine(access)
+            .map(Some)
+            .ok_or_else(|| "/proc/stat or /proc/meminfo cannot be read".to_owned());
+    }
+    let containers = access.state().containers.as_ref().ok_or("this server has no machine")?;
+    let usage = containers.usage(of).await.map_err(|error| error.to_string())?;
+    let at = access.store().clock().elapsed();
+    let reading = |usage: Usage| Reading { at, cpu_time: usage.cpu_time, memory_bytes: usage.memory_bytes };
+    Ok(usage.map(reading))
+}
+
+fn read_machine(access: &ServerAccess) -> Option<Reading> {
+    let at = access.store().clock().elapsed();
+    let cpu_time = busy_cpu_time(&std::fs::read_to_string("/proc/stat").ok()?)?;
+    let memory_bytes = Capacity::of_memory()?.used_bytes();
+    Some(Reading { at, cpu_time, memory_bytes })
+}
+
+/// Busy CPU time of all CPUs, from `/proc/stat`.
+fn busy_cpu_time(stat: &str) -> Option<Duration> {
+    let all = stat.lines().find_map(|line| line.strip_prefix("cpu "))?;
+    let counts: Vec<u64> = all.split_whitespace().map_while(|count| count.parse().ok()).collect();
+    // The columns are user, nice, system, idle, iowait, irq, softirq and steal.
+    let ticks: u64 = [0, 1, 2, 5, 6, 7].iter().filter_map(|at| counts.get(*at)).sum();
+    Some(Duration::from_millis(ticks.saturating_mul(TICK_MS)))
+}
+
+fn usage(used: ResourceUse) -> Value {
+    json!({ "cpu": format!("{}n", used.nanocores), "memory": format!("{}Ki", used.memory_bytes / 1024) })
+}
+
+fn window(used: ResourceUse) -> String {
+    format!("{:.3}s", used.window.as_secs_f64())
+}
+
+fn of_pod(container: &Object, used: ResourceUse, now: Timestamp) -> Object {
+    let metadata = &container.metadata;
+    object(json!({
+        "apiVersion": "metrics.k8s.io/v1beta1", "kind": "PodMetrics",
+        "metadata": {
+            "name": metadata.name, "namespace": metadata.namespace, "labels": metadata.labels,
+            "creationTimestamp": metadata.creation_timestamp,
+        },
+        "timestamp": now, "window": window(used),
+        "containers": [{ "name": pods::container_name(container), "usage": usage(used) }],
+    }))
+}
+
+fn of_node(used: ResourceUse, now: Timestamp) -> Object {
+    object(json!({
+        "apiVersion": "metrics.k8s.io/v1beta1", "kind": "NodeMetrics",
+        "metadata": { "name": nodes::name() },
+        "timestamp": now, "window": window(used), "usage": usage(used),
+    }))
+}
+
+fn object(value: Value) -> Object {
+    Object::from_value(value).expect("it is an object")
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::{Reading, UsageMeter, busy_cpu_time};
+
+    fn at(seconds: u64, busy_ms: u64) -> Reading {
+        Reading {
+            at: Duration::from_secs(seconds),
+            cpu_time: Duration::from_millis(busy_ms),
+            memory_bytes: 7,
+        }
+    }
+
+    #[test]
+    fn calculates_use_since_last_reading() {
+        let meter = UsageMeter::default();
+        assert_eq!(meter.record("a", at(10, 0)), None, "there is only one reading");
+        assert_eq!(meter.record("a", at(10, 5)), None, "both readings are from the same moment");
+        let used = meter.record("a", at(20, 5000)).unwrap();
+        assert_eq!((used.nanocores, used.window.as_secs()), (500_000_000, 10));
+        assert_eq!(meter.record("a", at(30, 100)), None, "the container was restarted");
+        assert_eq!(
+            meter.record("a", at(40, 5100)).unwrap().nanocores,
+            500_000_000,
+            "the use since the restart"
+        );
+        assert_eq!(meter.record("b", at(30, 100)), None);
+        assert_eq!(meter.record("a", at(400, 999_999)), None, "the last reading is too old");
+    }
+
+    #[test]
+    fn parses_proc_files() {
+        let stat = "cpu  100 20 30 4000 50 6 7 8 0 0\ncpu0 1 2 3 4\nintr 9\n";
+        assert_eq!(busy_cpu_time(stat), Some(Duration::from_millis(1710)));
+        assert_eq!(busy_cpu_time(""), None);
+    }
+}

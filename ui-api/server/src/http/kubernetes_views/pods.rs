@@ -1,0 +1,253 @@
+//! Converts a Container to a Pod with one container.
+
+use hearth_engine::Object;
+use hearth_kinds::Container;
+use hearth_kinds::container::{ContainerStatus, EnvVar, Restart};
+use hearth_kinds::fields::Limits;
+use hearth_kinds::policy::Power;
+use hearth_meta::resource::Column;
+use hearth_meta::{KindInfo, Reason, Scope, Summary, labels};
+use serde_json::{Map, Value, json};
+
+use super::{age, core, nodes, text};
+
+/// The kind for API discovery and tables.
+pub(in super::super) fn kind() -> KindInfo {
+    KindInfo {
+        short_names: &["po"],
+        columns: vec![
+            Column::new("Ready", "string", "", 0, "Ready containers and all containers"),
+            Column::new("Status", "string", "", 0, "Its state"),
+            Column::new(
+                "Restarts",
+                "integer",
+                ".status.containerStatuses[0].restartCount",
+                0,
+                "Number of restarts",
+            ),
+            age(),
+            Column::new("IP", "string", ".status.podIP", 1, "Its address in its first network"),
+            Column::new("Node", "string", ".spec.nodeName", 1, "The machine it runs on"),
+            Column::new("Image", "string", ".spec.containers[0].image", 1, "Its Image"),
+        ],
+        ..core("Pod", ("pods", "pod"), Scope::Namespaced)
+    }
+}
+
+/// The name of the container within its Pod: the compose service, or the name of the Container.
+pub(super) fn container_name(object: &Object) -> String {
+    let service = object.metadata.labels.as_ref().and_then(|labels| labels.get(labels::SERVICE));
+    service.cloned().unwrap_or_else(|| object.name().to_owned())
+}
+
+/// Converts a Container.
+pub(super) fn from_container(object: &Object) -> Object {
+    let mut metadata = object.metadata.clone();
+    // They concern the Container, not the Pod.
+    (metadata.managed_fields, metadata.finalizers) = (None, None);
+    let name = container_name(object);
+    let body = match object.typed::<Container>() {
+        Ok(container) => body(&name, &container),
+        // Another version of Hearth may have written it.
+        Err(_) => Map::from_iter([
+            ("spec".into(), json!({ "securityContext": {}, "containers": [{ "name": name, "image": "" }] })),
+            ("status".into(), json!({ "phase": "Unknown" })),
+        ]),
+    };
+    Object { api_version: "v1".into(), kind: "Pod".into(), metadata, body }
+}
+
+/// The cells of columns without a path.
+pub(super) fn cells(pod: &Value) -> Vec<Value> {
+    let containers = pod["status"]["containerStatuses"].as_array().map_or(&[][..], Vec::as_slice);
+    let ready = containers.iter().filter(|container| container["ready"] == true).count();
+    let state = containers.first().map_or(&Value::Null, |container| &container["state"]);
+    let word = [
+        &pod["status"]["reason"],
+        &state["waiting"]["reason"],
+        &state["terminated"]["reason"],
+        &pod["status"]["phase"],
+    ]
+    .into_iter()
+    .map(text)
+    .find(|word| !word.is_empty());
+    let word = if pod["metadata"]["deletionTimestamp"].is_string() { Some("Terminating") } else { word };
+    vec![format!("{ready}/{}", containers.len().max(1)).into(), word.unwrap_or("Unknown").into()]
+}
+
+fn body(name: &str, container: &Container) -> Map<String, Value> {
+    let status = container.status.clone().unwrap_or_default();
+    let state = State::of(container, &status);
+    let is_ready = state.phase == "Running" && status.common.summary == Some(Summary::Ready);
+    let spec = json!({
+        "nodeName": nodes::name(),
+        "restartPolicy": match container.spec.restart {
+            Restart::UnlessStopped => "Always",
+            Restart::OnFailure => "OnFailure",
+            Restart::Never => "Never",
+        },
+        "enableServiceLinks": false,
+        "automountServiceAccountToken": false,
+        "terminationGracePeriodSeconds": container.spec.stop.grace_seconds,
+        // Always set in Kubernetes, so programs such as `kubectl debug` expect it.
+        "securityContext": {},
+        "containers": [container_spec(name, container)],
+    });
+    let mut pod_status = json!({
+        "phase": state.phase,
+        "conditions": conditions(container, is_ready, &status),
+        "startTime": container.metadata.creation_timestamp,
+        "qosClass": "BestEffort",
+        "containerStatuses": [{
+            "name": name,
+            "image": container.spec.image.image,
+            "imageID": status.image_id.as_deref().unwrap_or(&container.spec.image.digest),
+            "ready": is_ready,
+            "started": state.phase == "Running",
+            "restartCount": status.restarts.unwrap_or(0),
+            "state": state.state,
+            "lastState": state.last,
+        }],
+    });
+    if let Some(id) = &status.container_id {
+        pod_status["containerStatuses"][0]["containerID"] = format!("docker://{id}").into();
+    }
+    if let Some(message) = &status.common.message {
+        pod_status["message"] = message.as_str().into();
+    }
+    let ips: Vec<Value> = status.addresses.iter().map(|address| json!({ "ip": address.ip })).collect();
+    if let Some(first) = status.addresses.first() {
+        pod_status["podIP"] = first.ip.as_str().into();
+        pod_status["podIPs"] = ips.into();
+    }
+    Map::from_iter([("spec".into(), spec), ("status".into(), pod_status)])
+}
+
+fn container_spec(name: &str, container: &Container) -> Value {
+    let spec = &container.spec;
+    let mut value = json!({
+        "name": name,
+        "image": spec.image.image,
+        "imagePullPolicy": "IfNotPresent",
+        "resources": resources(&spec.resources),
+        "env": spec.env.iter().map(variable).collect::<Vec<_>>(),
+    });
+    // In Kubernetes `command` is the entry point and `args` what Docker calls the command.
+    let words = [("command", &spec.entrypoint), ("args", &spec.command)];
+    for (field, words) in words.into_iter().filter_map(|(field, words)| Some((field, words.as_ref()?))) {
+        value[field] = words.clone().into();
+    }
+    if let Some(folder) = &spec.working_dir {
+        value["workingDir"] = folder.as_str().into();
+    }
+    value
+}
+
+/// Kubernetes has no equivalent for composed values, so these have only a name.
+fn variable(variable: &EnvVar) -> Value {
+    let mut shown = json!({ "name": variable.name });
+    match (&variable.value, &variable.value_from) {
+        (Some(value), _) => shown["value"] = value.as_str().into(),
+        (None, Some(source)) => {
+            if let Some(key) = &source.secret_key_ref {
+                shown["valueFrom"] = json!({ "secretKeyRef": key });
+            }
+        }
+        (None, None) => {}
+    }
+    shown
+}
+
+fn resources(limits: &Limits) -> Value {
+    let limits_by_name = [("memory", &limits.memory_limit), ("cpu", &limits.cpu_limit)];
+    let limits_by_name: Map<String, Value> = limits_by_name
+        .into_iter()
+        .filter_map(|(name, limit)| Some((name.to_owned(), limit.clone()?.into())))
+        .collect();
+    if limits_by_name.is_empty() { json!({}) } else { json!({ "limits": limits_by_name }) }
+}
+
+fn conditions(container: &Container, is_ready: bool, status: &ContainerStatus) -> Value {
+    let ready = status.common.conditions.iter().find(|condition| condition.type_ == "Ready");
+    let since = ready.map(|condition| condition.last_transition_time.clone());
+    let since = since.or_else(|| container.metadata.creation_timestamp.clone());
+    let holds = |holds: bool| if holds { "True" } else { "False" };
+    let condition = |name: &str, status: bool| json!({ "type": name, "status": holds(status), "lastTransitionTime": since });
+    let mut conditions = vec![condition("PodScheduled", true), condition("Initialized", true)];
+    for name in ["ContainersReady", "Ready"] {
+        let mut one = condition(name, is_ready);
+        if let Some(reason) = status.common.reason.filter(|_| !is_ready) {
+            one["reason"] = reason.as_str().into();
+            one["message"] = status.common.message.clone().unwrap_or_default().into();
+        }
+        conditions.push(one);
+    }
+    conditions.into()
+}
+
+/// Reason and exit code that Kubernetes uses if the real ones are unknown.
+const UNKNOWN_EXIT: (&str, i64) = ("ContainerStatusUnknown", 137);
+
+/// Phase and container state of a Pod.
+struct State {
+    phase: &'static str,
+    state: Value,
+    last: Value,
+}
+
+impl State {
+    fn of(container: &Container, status: &ContainerStatus) -> Self {
+        let terminated = |word: &str, code: i64| {
+            let mut value = json!({ "exitCode": code, "reason": word });
+            if let Some(started) = &status.started_at {
+                value["startedAt"] = json!(started);
+            }
+            if let Some(last) = status.completed_at.as_ref().or(status.recent_deaths.last()) {
+                value["finishedAt"] = json!(last);
+            }
+            json!({ "terminated": value })
+        };
+        let (word, code) = match status.exit_code {
+            Some(0) => ("Completed", 0),
+            Some(code) => ("Error", code),
+            None => UNKNOWN_EXIT,
+        };
+        let has_died = status.restarts.unwrap_or(0) > 0 || !status.recent_deaths.is_empty();
+        // The exit code is 0 after a restart, so the last one is unknown.
+        let (last_word, last_code) = if code == 0 { UNKNOWN_EXIT } else { (word, code) };
+        let last = if has_died { terminated(last_word, last_code) } else { json!({}) };
+        let known = |phase, state| Self { phase, state, last: last.clone() };
+        match status.state.as_deref() {
+            _ if status.crash_loop.as_ref().is_some_and(|looping| !looping.recovering) => {
+                known("Running", waiting("CrashLoopBackOff", status))
+            }
+            Some("running" | "paused") => {
+                known("Running", json!({ "running": { "startedAt": status.started_at } }))
+            }
+            Some("restarting") => known("Running", waiting("CrashLoopBackOff", status)),
+            Some("exited" | "dead") => {
+                let phase = if code == 0 { "Succeeded" } else { "Failed" };
+                Self { phase, state: terminated(word, code), last: json!({}) }
+            }
+            // The container of a completed job may have been removed.
+            _ if status.completed_at.is_some() => {
+                Self { phase: "Succeeded", state: terminated("Completed", 0), last: json!({}) }
+            }
+            _ if container.spec.power == Power::Stopped && status.common.summary == Some(Summary::Ready) => {
+                Self { phase: "Succeeded", state: terminated("Stopped", 0), last: json!({}) }
+            }
+            _ => known(
+                "Pending",
+                waiting(status.common.reason.map_or("ContainerCreating", Reason::as_str), status),
+            ),
+        }
+    }
+}
+
+fn waiting(word: &str, status: &ContainerStatus) -> Value {
+    let message = status.common.message.as_deref().unwrap_or_default();
+    json!({ "waiting": { "reason": word, "message": message } })
+}
+
+#[cfg(test)]
+mod tests;

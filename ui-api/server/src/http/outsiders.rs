@@ -1,0 +1,78 @@
+//! Refuses visitors who are not at home at the server's own ports, and records those whom the proxy has refused.
+
+use std::net::IpAddr;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use axum::extract::{Request, State};
+use axum::http::StatusCode;
+use axum::http::header::{CONNECTION, HeaderValue};
+use axum::middleware::Next;
+use axum::response::{IntoResponse, Response};
+use hearth_controllers::home_network;
+use hearth_engine::Store;
+use hearth_engine::store::{EventKind, NewEvent};
+use hearth_kinds::home_network::{VISITOR_REFUSED, is_private};
+use hearth_wire::ApiError;
+
+use crate::auth::limits::Peer;
+
+/// Scanners try every public address all day, and must not fill the events or keep the disk awake.
+const EVENT_INTERVAL: Duration = Duration::from_secs(10 * 60);
+
+/// Clones share the time of the last event.
+#[derive(Clone)]
+pub(super) struct Outsiders {
+    store: Store,
+    last_event: Arc<Mutex<Option<Duration>>>,
+}
+
+impl Outsiders {
+    pub(super) fn new(store: Store) -> Self {
+        Self { store, last_event: Arc::default() }
+    }
+
+    fn find_outsider(&self, request: &Request) -> Option<IpAddr> {
+        let Peer::Network(address) = request.extensions().get::<Peer>()? else { return None };
+        let address = address.to_canonical();
+        (!is_private(address) && !home_network::load(&self.store).admits(address)).then_some(address)
+    }
+
+    fn is_event_due(&self) -> bool {
+        let now = self.store.clock().elapsed();
+        let mut last = self.last_event.lock().unwrap_or_else(PoisonError::into_inner);
+        let is_due = last.is_none_or(|last| now >= last + EVENT_INTERVAL);
+        if is_due {
+            *last = Some(now);
+        }
+        is_due
+    }
+
+    async fn record(&self, visitor: IpAddr) {
+        let Some(home) = self.store.get(&home_network::key()).filter(|_| self.is_event_due()) else { return };
+        let event = NewEvent {
+            about: home.key().reference(),
+            uid: home.uid().to_owned(),
+            kind: EventKind::Warning,
+            reason: VISITOR_REFUSED.to_owned(),
+            message: format!(
+                "Refused a visitor from {visitor}, which is not at home. To admit a network, add it to spec.networks \
+                 of homenetwork/home"
+            ),
+            reporter: "server".to_owned(),
+        };
+        self.store.record_event(event).await;
+    }
+}
+
+/// Comes before all paths, also the one at which the proxy reports a refusal.
+pub(super) async fn refuse(State(outsiders): State<Outsiders>, request: Request, next: Next) -> Response {
+    let Some(visitor) = outsiders.find_outsider(&request) else { return next.run(request).await };
+    outsiders.record(visitor).await;
+    let message = format!(
+        "this server answers only at home, and {visitor} is not; an admin can add it to spec.networks of homenetwork/home"
+    );
+    let mut response = ApiError::new(StatusCode::FORBIDDEN, "Forbidden", message).into_response();
+    response.headers_mut().insert(CONNECTION, HeaderValue::from_static("close"));
+    response
+}

@@ -1,0 +1,187 @@
+//! Reports what does not match between the store and the machine, and lets a person accept the store or adopt resources.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use axum::Json;
+use axum::http::StatusCode;
+use axum::response::{IntoResponse, Response};
+use hearth_engine::{Query, Store, WriteOptions};
+use hearth_kinds::{App, SYSTEM, Volume};
+use hearth_meta::Reason;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::pause_warnings::describe;
+use super::state::{Authorized, ServerAccess};
+use crate::auth::tokens;
+use crate::machine::MachineAccess;
+use crate::recover::adopt::{Adoption, system_resources};
+use crate::recover::inventory::{Inventory, qualified_name, read_inventory};
+use crate::recover::restore::has_secret;
+use crate::system::bundle;
+
+/// The reasons of Volumes whose data is missing or not theirs.
+const LOST_DATA_REASONS: [Reason; 3] = [Reason::DataMissing, Reason::NotManaged, Reason::UnsafePath];
+
+/// `GET /hearth/v1/recover`
+pub(super) async fn status(Authorized(access): Authorized) -> Json<Value> {
+    Json(recovery_status(&access).await)
+}
+
+async fn recovery_status(access: &ServerAccess) -> Value {
+    let (store, state) = (access.store(), access.state());
+    let controllers = state.engine.as_ref().map(|engine| engine.diagnostics()).unwrap_or_default();
+    let orphans: Vec<Value> = controllers
+        .iter()
+        .filter(|controller| controller.orphans > 0 || controller.breaker.is_some())
+        .map(|controller| json!({"kind": controller.kind, "orphans": controller.orphans, "breaker": controller.breaker}))
+        .collect();
+    let copies = store.copy_status();
+    let mut status = json!({
+        "observeOnly": store.observe_only(),
+        "lineage": store.lineage(),
+        "resourceVersion": store.resource_version().to_string(),
+        "orphans": orphans,
+        "questions": state.engine.as_ref().map(|engine| engine.orphans()).unwrap_or_default(),
+        "paused": hearth_engine::pause::active_pauses(store).iter().map(describe).collect::<Vec<_>>(),
+        "volumes": lost_volumes(store),
+        "secrets": missing_secrets(store),
+        "disk": store.low_disk_space(),
+        "copies": { "newest": copies.newest.map(|at| at.to_string()), "failing": copies.error },
+    });
+    if store.observe_only().is_some() {
+        status["tokens"] = tokens::valid_token_names(store).into();
+    }
+    let Some(machine) = &state.machine else { return status };
+    match read_inventory(&machine.backends, &machine.naming).await {
+        Ok(inventory) => {
+            status["foreign"] = foreign(store, &inventory).into();
+            status["instances"] = instances(store, &inventory).into();
+            status["kept"] = kept(store, &inventory).into();
+            status["systemResources"] = system_resources(store, &inventory).len().into();
+        }
+        Err(error) => status["unavailable"] = error.to_string().into(),
+    }
+    status
+}
+
+/// Resources of other servers by lineage, which Hearth never changes.
+fn foreign(store: &Store, inventory: &Inventory) -> Vec<Value> {
+    let mut homes: BTreeMap<&str, Vec<String>> = BTreeMap::new();
+    for resource in &inventory.resources {
+        let is_ours = resource.lineage == store.lineage()
+            || store.is_adopted(&resource.lineage) && store.by_uid(&resource.uid).is_some();
+        if !is_ours {
+            let what = format!("{} {}", resource.kind, resource.name);
+            homes.entry(&resource.lineage).or_default().push(what);
+        }
+    }
+    homes.into_iter().map(|(lineage, resources)| json!({ "lineage": lineage, "things": resources })).collect()
+}
+
+/// Folders of apps without an object.
+fn instances(store: &Store, inventory: &Inventory) -> Vec<Value> {
+    let volumes = store.list(&Query::of::<Volume>()).items;
+    let used: BTreeSet<&str> =
+        volumes.iter().filter_map(|volume| volume.spec()["instance"].as_str()).collect();
+    let without = inventory.instances.iter().filter(|instance| {
+        instance.name != bundle::INSTANCE
+            && store.by_uid(&instance.name).is_none()
+            && !used.contains(instance.name.as_str())
+    });
+    let shown = |instance: &crate::recover::inventory::Instance| {
+        let record = instance.valid_record();
+        let unreadable = instance.record.as_ref().and_then(|record| record.as_ref().err());
+        json!({
+            "name": instance.name,
+            "app": record.map(|_| instance.qualified_name()),
+            "deleted": record.is_some_and(|record| record.is_deleted),
+            "lineage": record.and_then(|record| record.lineage.as_ref()),
+            "folders": instance.data_dirs.iter().map(|data_dir| &data_dir.data_dir.path).collect::<Vec<_>>(),
+            "unreadable": unreadable,
+        })
+    };
+    without.map(shown).collect()
+}
+
+/// Resources that are kept for an object until it is created again.
+fn kept(store: &Store, inventory: &Inventory) -> Vec<Value> {
+    let store_condition = |uid: &str| {
+        inventory.resources.iter().any(|resource| resource.uid == uid)
+            || inventory.instances.iter().flat_map(|i| &i.data_dirs).any(|data_dir| data_dir.marker == uid)
+    };
+    let remembered = store
+        .reserved_uids()
+        .into_iter()
+        .filter(|(key, uid)| key.namespace != SYSTEM && store_condition(uid));
+    remembered
+        .map(|(key, uid)| json!({ "kind": key.kind, "name": qualified_name(&key), "uid": uid }))
+        .collect()
+}
+
+fn lost_volumes(store: &Store) -> Vec<Value> {
+    let volumes = store.list(&Query::of::<Volume>()).items;
+    let is_lost = |reason: &str| LOST_DATA_REASONS.iter().any(|lost| lost.as_str() == reason);
+    volumes
+        .iter()
+        .filter(|volume| volume.status()["reason"].as_str().is_some_and(is_lost))
+        .map(|volume| {
+            let status = volume.status();
+            json!({ "name": qualified_name(&volume.key()), "reason": status["reason"], "message": status["message"] })
+        })
+        .collect()
+}
+
+/// Secrets that apps refer to and that do not exist.
+fn missing_secrets(store: &Store) -> Vec<Value> {
+    let mut missing = BTreeMap::new();
+    for app in store.list(&Query::of::<App>()).items {
+        let namespace = app.metadata.namespace.clone().unwrap_or_default();
+        let Ok(typed) = app.typed::<App>() else { continue };
+        for secret in typed.spec.values.into_iter().filter_map(|value| Some(value.value_from?.secret_key_ref))
+        {
+            if !has_secret(store, &namespace, &secret.name, &secret.key) {
+                missing.insert((namespace.clone(), secret.name, secret.key), qualified_name(&app.key()));
+            }
+        }
+    }
+    let shown = |((namespace, name, key), app): ((String, String, String), String)| json!({ "name": format!("{namespace}/{name}"), "key": key, "app": app });
+    missing.into_iter().map(shown).collect()
+}
+
+/// `POST /hearth/v1/recover`: accepts the store, so that the controllers may change the machine.
+pub(super) async fn accept(Authorized(access): Authorized) -> Response {
+    if let Err(error) = access.store().accept(&access.caller().audit_name()).await {
+        return (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response();
+    }
+    if let Some(engine) = &access.state().engine {
+        engine.reconcile_all();
+    }
+    Json(recovery_status(&access).await).into_response()
+}
+
+#[derive(Debug, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub(super) struct AdoptRequest {
+    /// See [`Adoption::run`].
+    items: Vec<String>,
+}
+
+/// `POST /hearth/v1/recover/adopt`
+pub(super) async fn adopt(Authorized(access): Authorized, Json(request): Json<AdoptRequest>) -> Response {
+    let Some(MachineAccess { backends, naming, .. }) = &access.state().machine else {
+        return (StatusCode::NOT_FOUND, "this server has no machine").into_response();
+    };
+    let options = WriteOptions { source: "adopt".into(), ..access.write_options(false) };
+    let adoption = Adoption { store: access.store(), backends, naming, options };
+    let report = match adoption.run(&request.items).await {
+        Ok(report) => report,
+        Err(reason) => return (StatusCode::SERVICE_UNAVAILABLE, reason).into_response(),
+    };
+    if let Some(engine) = &access.state().engine {
+        engine.reconcile_all();
+    }
+    let refused: Vec<Value> =
+        report.refused.iter().map(|(item, reason)| json!({ "item": item, "reason": reason })).collect();
+    Json(json!({ "adopted": report.adopted, "refused": refused, "missing": report.missing })).into_response()
+}

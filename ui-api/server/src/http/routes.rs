@@ -1,0 +1,185 @@
+//! Every path of the server on one screen. Resources are served by `hearth_wire`; the other paths are here, each with the
+//! reason why it is no resource.
+
+use std::path::Path;
+
+use axum::middleware::{from_fn, from_fn_with_state};
+use axum::routing::{delete, get, post};
+use axum::{Extension, Router};
+use hearth_backends::proxy::CHECK_PATH;
+use hearth_engine::Store;
+use hearth_wire::{ApiServer, multi_watch};
+
+use super::kubernetes_views::{metrics, nodes, pod_logs};
+use super::live::{self, LiveState};
+use super::outsiders::{self, Outsiders};
+use super::refusals::{self, Refusals};
+use super::state::{ProbeState, ServerAuthorizer};
+use super::{
+    app_updates, approvals, backup, connection_close, dashboard, diff, doctor, drift, history, install, logs,
+    manifests, monitoring, new_token, orphans, overview, packages, pause_warnings, recover, resync, shares,
+    support, usage,
+};
+use crate::auth::app_sessions::{check, codes};
+use crate::auth::authentication::{self, Authenticator};
+use crate::auth::sessions;
+use crate::auth::sign_in::{SignInState, account, invites, links, passkeys, passwords, recovery, setup};
+use crate::certificates::web_authority::{self, WebAuthority};
+use crate::paths;
+
+/// Every path, behind authentication. Handlers that are not resources take [`Authorized`](super::state::Authorized), which
+/// checks the right to their method and path, or ask `authorizer` for the right they need.
+pub(super) fn router(
+    api: ApiServer,
+    authorizer: ServerAuthorizer,
+    store: Store,
+    authenticator: Authenticator,
+    sign_in: SignInState,
+    data_dir: &Path,
+) -> Router {
+    let probe_state = ProbeState { store: store.clone(), closing: api.shutdown.clone() };
+    let outsiders = Outsiders::new(store.clone());
+    let probes = Router::new()
+        // Liveness checks nothing on purpose: a restart repairs no disk and no Docker.
+        .route("/healthz", get(monitoring::alive))
+        .route("/livez", get(monitoring::alive))
+        .route("/readyz", get(monitoring::ready))
+        .with_state(probe_state);
+    // Browsers allow few connections per host, so one stream carries all watches of a page.
+    let multi_watch = Router::new().route("/hearth/v1/watch", get(multi_watch)).with_state(api.clone());
+    // Both check the caller themselves: a sign-in has none yet, and browsers send no headers with a WebSocket.
+    let clock = store.clock().clone();
+    let live = LiveState {
+        api: api.clone(),
+        authorizer: authorizer.clone(),
+        authenticator: authenticator.clone(),
+        clock,
+    };
+    let own_authentication = sign_in_endpoints()
+        .with_state(sign_in.clone())
+        .route("/hearth/v1/live", get(live::connect))
+        .with_state(live);
+    let endpoints = own_endpoints()
+        .with_state(authorizer.clone())
+        // A part of objects that the caller may not read.
+        .route(shares::SHARED_PATH, get(shares::list_shared).with_state(store.clone()))
+        .merge(account_endpoints().with_state(sign_in))
+        .merge(probes)
+        .merge(multi_watch)
+        .fallback_service(hearth_wire::router(api));
+    // A file made of the responses of the other paths.
+    let support_bundle = get(support::download).with_state(authorizer).layer(Extension(endpoints.clone()));
+    let app_sessions = authenticator.app_sessions.clone();
+    endpoints
+        .route("/hearth/v1/support-bundle", support_bundle)
+        // A secret, short-lived code with which a session opens an app.
+        .route("/hearth/v1/app-codes", post(codes::create).with_state(app_sessions.clone()))
+        .layer(from_fn_with_state(Refusals::new(store.clone()), refusals::record))
+        .layer(from_fn_with_state(store, pause_warnings::add))
+        .layer(from_fn_with_state(authenticator, authentication::authenticate))
+        .merge(own_authentication)
+        // The proxy asks about a visitor of an app.
+        .route(&format!("{CHECK_PATH}{{route}}"), get(check::answer).with_state(app_sessions))
+        // A public file, for devices that never sign in.
+        .route(
+            "/hearth/v1/authority.crt",
+            get(web_authority::download).with_state(WebAuthority::new(data_dir)),
+        )
+        .layer(from_fn(dashboard::serve))
+        .layer(from_fn(connection_close::close_after_early_refusal))
+        .layer(from_fn_with_state(outsiders, outsiders::refuse))
+}
+
+fn own_endpoints() -> Router<ServerAuthorizer> {
+    Router::new()
+        // Prometheus reads only its own text format.
+        .route("/metrics", get(monitoring::metrics))
+        // Logs are streams that Hearth does not store.
+        .route("/hearth/v1/namespaces/{namespace}/containers/{name}/logs", get(logs::stream))
+        // In a status, everybody who sees the container could read it.
+        .route("/hearth/v1/namespaces/{namespace}/containers/{name}/health", get(logs::health))
+        // The audit log is append-only, so it is no resource that clients could change.
+        .route("/hearth/v1/history", get(history::of_all_objects))
+        .route("/hearth/v1/history/{plural}/{name}", get(history::of_cluster_object))
+        .route("/hearth/v1/history/{plural}/{namespace}/{name}", get(history::of_namespaced_object))
+        // The effects of a change that may never be stored.
+        .route("/hearth/v1/diff", post(diff::preview))
+        // What an installation would create; and the same carried out, with the data of a removed app.
+        .route("/hearth/v1/plan", post(install::preview))
+        .route("/hearth/v1/install", post(install::create))
+        // What an update or a rollback would do; and the same started, by a write to the App.
+        .route("/hearth/v1/namespaces/{namespace}/apps/{name}/update", post(app_updates::update))
+        .route("/hearth/v1/namespaces/{namespace}/apps/{name}/rollback", post(app_updates::roll_back))
+        // The agent keeps approvals, and checks the password.
+        .route(paths::APPROVALS, post(approvals::create))
+        // A read-only kind that is not stored.
+        .route("/apis/hearth.dev/v1/packages", get(packages::serve))
+        .route("/apis/hearth.dev/v1/packages/{name}", get(packages::serve))
+        // Decisions about one observed change, valid only while that change still exists.
+        .route("/hearth/v1/drift/{plural}/{name}", post(drift::of_cluster_object))
+        .route("/hearth/v1/drift/{plural}/{namespace}/{name}", post(drift::of_namespaced_object))
+        // Counters of the controllers that are kept in memory only, and a resync of every object.
+        .route("/hearth/v1/controllers", get(monitoring::controllers).post(resync::reconcile_all))
+        // Derived from all objects, and different for each caller.
+        .route("/hearth/v1/overview", get(overview::show))
+        // Diagnosis runs on request; its result is not stored.
+        .route("/hearth/v1/doctor", get(doctor::diagnose))
+        .route("/hearth/v1/doctor/time", post(doctor::confirm_time))
+        // Current CPU and memory use; in a status it would cause constant writes.
+        .route("/hearth/v1/usage", get(usage::list))
+        // What takes up the disk is measured on request.
+        .route(crate::diagnose::disk_usage::PATH, get(super::disk_usage::show))
+        // Who is connected changes too often for a status.
+        .route(paths::SHARE_CONNECTIONS, get(shares::list_connections))
+        // Whether the store can be trusted concerns all objects at once.
+        .route("/hearth/v1/recover", get(recover::status).post(recover::accept))
+        .route("/hearth/v1/recover/adopt", post(recover::adopt))
+        // Orphans have no object that could carry the decision.
+        .route("/hearth/v1/recover/orphans", post(orphans::decide))
+        // The manifests folder is no object, and its removals concern many objects at once.
+        .route("/hearth/v1/manifests", get(manifests::status).post(manifests::decide))
+        // Read-only views for programs made for Kubernetes; nothing of them is stored.
+        .route("/api/v1/namespaces/{namespace}/pods/{name}/log", get(pod_logs::stream))
+        .route("/api/v1/nodes", get(nodes::serve))
+        .route("/api/v1/nodes/{name}", get(nodes::serve))
+        .route("/apis/metrics.k8s.io/v1beta1/{*path}", get(metrics::serve))
+        // A backup of the whole server as one file, which contains every secret; and the copies of its store.
+        .route("/hearth/v1/backup", get(backup::download))
+        .route("/hearth/v1/copies", get(backup::list_copies))
+        // Creates a Token and returns its secret, which the object never contains.
+        .route("/hearth/v1/tokens", post(new_token::create))
+}
+
+/// The ways in, for visitors without a session. Passwords and codes are secret, and no objects that others could read.
+fn sign_in_endpoints() -> Router<SignInState> {
+    Router::new()
+        .route("/hearth/v1/sign-in", get(setup::status))
+        .route("/hearth/v1/setup", post(setup::create_first_admin))
+        .route("/hearth/v1/session", post(passwords::sign_in))
+        .route("/hearth/v1/login", post(passwords::log_in))
+        .route("/hearth/v1/invite", post(invites::show))
+        .route("/hearth/v1/invite/accept", post(invites::accept))
+        .route("/hearth/v1/recovery", post(recovery::redeem))
+        .route("/hearth/v1/passkey/challenge", post(passkeys::begin_sign_in))
+        .route("/hearth/v1/passkey/session", post(passkeys::sign_in))
+}
+
+/// Credentials, and what belongs to the caller whatever their role. Each handler checks the caller itself.
+fn account_endpoints() -> Router<SignInState> {
+    Router::new()
+        .route(paths::WHO_AM_I, get(account::who_am_i))
+        .route("/hearth/v1/people", get(account::list_people))
+        .route(
+            "/hearth/v1/account",
+            get(account::show).patch(account::change).post(setup::create_own_account),
+        )
+        .route("/hearth/v1/account/password", post(passwords::change))
+        .route("/hearth/v1/account/recovery-code", post(recovery::replace))
+        .route("/hearth/v1/account/passkey-challenge", post(passkeys::begin_adding))
+        .route("/hearth/v1/account/passkeys", post(passkeys::add))
+        .route("/hearth/v1/account/passkeys/{id}", delete(passkeys::remove))
+        .route("/hearth/v1/sessions", get(sessions::list))
+        .route("/hearth/v1/sessions/{id}", delete(sessions::end))
+        .route("/hearth/v1/sign-in-links", post(links::create))
+        .route("/hearth/v1/users/{name}/invite", post(invites::create))
+}

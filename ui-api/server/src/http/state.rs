@@ -1,0 +1,73 @@
+//! The state of the request handlers. A handler gets it only from the authorizer, after the caller's right was checked.
+
+use std::sync::Arc;
+
+use axum::extract::FromRequestParts;
+use axum::http::request::Parts;
+use hearth_agent_client::mirror::Mirror;
+use hearth_agent_client::mirror::copy::is_run_by_agent;
+use hearth_backends::Containers;
+use hearth_engine::{Engine, Store};
+use hearth_wire::{Access, AccessRequest, ApiError, Authorizer, Caller};
+use tokio::sync::Mutex;
+use tokio_util::sync::CancellationToken;
+
+use super::kubernetes_views::metrics::UsageMeter;
+use super::kubernetes_views::nodes::NodeHealth;
+use crate::apps::catalog::Catalog;
+use crate::diagnose::doctor::ClockReading;
+use crate::machine::MachineAccess;
+use crate::manifests::ManifestsFolder;
+
+/// What handlers need besides the store. Clones share their state.
+#[derive(Clone)]
+pub(super) struct ServerState {
+    pub(super) containers: Option<Arc<dyn Containers>>,
+    pub(super) engine: Option<Engine>,
+    pub(super) manifests: Option<ManifestsFolder>,
+    pub(super) machine: Option<MachineAccess>,
+    pub(super) catalog: Catalog,
+    /// Held during a backup, so that only one runs at a time.
+    pub(super) backup: Arc<Mutex<()>>,
+    pub(super) meter: UsageMeter,
+    pub(super) node: NodeHealth,
+    pub(super) started: ClockReading,
+    /// Cancelled when the server stops.
+    pub(super) closing: CancellationToken,
+}
+
+impl ServerState {
+    pub(super) fn mirror(&self) -> Option<&Mirror> {
+        self.machine.as_ref()?.mirror.as_ref()
+    }
+
+    /// The mirror, if the controller of this kind runs in the agent.
+    pub(super) fn mirror_of(&self, kind: &str) -> Option<&Mirror> {
+        self.mirror().filter(|_| is_run_by_agent(kind))
+    }
+}
+
+pub(super) type ServerAuthorizer = Authorizer<ServerState>;
+/// The store and the state, after authorization.
+pub(super) type ServerAccess = Access<ServerState>;
+
+/// Extractor for paths that are no resources: the caller needs the right to the method and the path.
+pub(super) struct Authorized(pub(super) ServerAccess);
+
+impl FromRequestParts<ServerAuthorizer> for Authorized {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, authorizer: &ServerAuthorizer) -> Result<Self, ApiError> {
+        let caller = parts.extensions.get::<Caller>();
+        let caller = caller.ok_or_else(|| ApiError::unauthorized("the request has no caller"))?;
+        let request = AccessRequest::path(&parts.method.as_str().to_lowercase(), parts.uri.path());
+        authorizer.authorize(caller, &request).map(Self)
+    }
+}
+
+/// State of the probes, which need no authentication and reveal no object.
+#[derive(Clone)]
+pub(super) struct ProbeState {
+    pub(super) store: Store,
+    pub(super) closing: CancellationToken,
+}

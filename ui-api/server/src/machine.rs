@@ -1,0 +1,154 @@
+//! Connects the backends of the real machine, of an agent or of a simulation. It is the only place that chooses them.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use anyhow::Context;
+use hearth_agent_client::Client;
+use hearth_agent_client::mirror::Mirror;
+use hearth_backends::Backends;
+use hearth_backends::remote::Remote;
+use hearth_caddy::render::Listen;
+use hearth_controllers::Naming;
+use hearth_engine::Clock;
+use hearth_fake::Machine;
+
+use crate::addresses::Addresses;
+use crate::certificates::web_authority::WebAuthority;
+use crate::config::Config;
+use crate::system::bundle;
+
+mod port_conflicts;
+
+use port_conflicts::PortConflicts;
+
+/// The backends of the machine, and the names of Hearth's resources there.
+#[derive(Clone)]
+pub struct MachineAccess {
+    pub backends: Backends,
+    /// `None` if the server accesses the machine itself.
+    pub agent: Option<hearth_agent_client::Client>,
+    pub addresses: Addresses,
+    /// `None` without an agent.
+    pub mirror: Option<Mirror>,
+    pub naming: Naming,
+    /// The HTTP port of the apps.
+    pub http_port: u16,
+    pub https_port: u16,
+}
+
+/// Connects the backends of the real machine, or with `--fake` those of a simulated one.
+///
+/// # Errors
+/// If an address is invalid or a folder cannot be created.
+pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Result<Backends> {
+    if config.fake {
+        let machine = Machine::new(clock.clone());
+        machine.persist_to(config.data_dir.join("fake.json")).context("loading the fake machine")?;
+        return Ok(Backends::of(machine));
+    }
+    let docker = hearth_docker::Docker::connect(&config.docker)?;
+    let socket = proxy_folder(config).join(bundle::SOCKET_NAME);
+    let admin = bundle::admin_address(config);
+    let listen = Listen {
+        host: String::new(),
+        http_port: config.edge_http_port,
+        https_port: config.edge_https_port,
+        admin,
+    };
+    let certificates = Arc::new(WebAuthority::new(&config.data_dir));
+    let caddy = hearth_caddy::Caddy::new(socket, listen, certificates)?;
+    if let Some(socket) = &config.agent {
+        return Ok(backends_of_agent(config, Client::new(socket), docker, caddy));
+    }
+    let host = Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses });
+    let volumes = Arc::new(hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?);
+    Ok(Backends {
+        containers: Arc::new(docker.clone()),
+        probes: Arc::new(docker.clone()),
+        networks: Arc::new(docker.clone()),
+        images: Arc::new(docker.clone()),
+        events: Arc::new(docker),
+        proxy: Arc::new(PortConflicts(Arc::new(caddy), host.clone())),
+        names: Arc::new(hearth_avahi::Avahi::new(None)),
+        volumes: volumes.clone(),
+        instance_files: volumes.clone(),
+        snapshots: volumes,
+        folders: Arc::new(hearth_linux::LinuxFolders::new(config.data_dir.clone(), folder_mounts(config))),
+        accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir)),
+        shares: Arc::new(hearth_linux::Samba),
+        host,
+        file_systems: Arc::new(hearth_linux::LinuxFileSystems),
+        host_config: Arc::new(hearth_linux::LinuxHostConfig),
+        perimeter: Arc::new(hearth_linux::LinuxPerimeter::new(
+            &config.name_prefix,
+            hearth_avahi::interface_addresses,
+        )),
+    })
+}
+
+/// The backends that the agent offers, if there is one.
+pub(crate) fn remote_backends(config: &Config) -> Option<Remote> {
+    config.agent.as_ref().map(|socket| Remote::new(Client::new(socket), folder_mounts(config)))
+}
+
+/// The backends of a server that reaches the machine only through the agent and its gate.
+fn backends_of_agent(
+    config: &Config,
+    client: Client,
+    docker: hearth_docker::Docker,
+    caddy: hearth_caddy::Caddy,
+) -> Backends {
+    let agent = Remote::new(client.clone(), folder_mounts(config));
+    let host = Arc::new(agent.clone());
+    let docker = Arc::new(docker.with_host_routes(Arc::new(move || {
+        let client = client.clone();
+        Box::pin(async move { client.interface_ranges().await })
+    })));
+    Backends {
+        containers: docker.clone(),
+        networks: docker.clone(),
+        images: docker.clone(),
+        events: docker,
+        proxy: Arc::new(PortConflicts(Arc::new(caddy.with_host(host.clone())), host)),
+        ..Backends::of(agent)
+    }
+}
+
+/// Completes deletions of data that a crash interrupted. It runs in the background, since it may take long.
+pub(crate) fn finish_deletions(config: &Config) {
+    if config.fake || config.agent.is_some() {
+        return;
+    }
+    let folder = instances(&config.data_dir);
+    std::thread::spawn(move || {
+        let volumes = hearth_linux::LinuxVolumes::new(folder).map_err(|error| vec![error]);
+        for error in volumes.and_then(|volumes| volumes.finish_deletions()).err().into_iter().flatten() {
+            tracing::warn!(error = %error, "cannot complete an interrupted deletion of data; the next start retries");
+        }
+    });
+}
+
+/// Empties recycle bins in the background, unless the agent does.
+pub(crate) fn start_share_upkeep(config: &Config) {
+    if !config.fake && config.agent.is_none() {
+        hearth_linux::shares::Upkeep::new(folder_mounts(config)).start();
+    }
+}
+
+/// The directory in which shared folders are mounted for containers.
+pub fn folder_mounts(config: &Config) -> PathBuf {
+    Path::new("/run/hearth-folders").join(&config.name_prefix)
+}
+
+/// The folder with the data of all apps.
+pub(crate) fn instances(data_dir: &Path) -> PathBuf {
+    data_dir.join("instances")
+}
+
+/// The folder with the sockets that this process shares with the proxy.
+pub(crate) fn proxy_folder(config: &Config) -> PathBuf {
+    // The agent keeps the data of apps beside the server's directory.
+    let data_dir = config.data_dir.parent().filter(|_| config.agent.is_some()).unwrap_or(&config.data_dir);
+    instances(data_dir).join(bundle::INSTANCE).join("data").join(bundle::SOCKET_DATA_DIR)
+}

@@ -1,0 +1,255 @@
+//! `hearth serve`: opens the store, starts the API and the controllers, and stops them in order.
+
+use std::io::{IsTerminal, Write};
+use std::process::ExitCode;
+use std::sync::Arc;
+use std::time::Duration;
+
+use anyhow::Context;
+use hearth_agent_client::Client;
+use hearth_backends::Backends;
+use hearth_controllers::app::{RECORD, Record};
+use hearth_engine::store::OpenError;
+use hearth_engine::{Clock, Engine, Store, SystemClock};
+use tokio::signal::unix::{SignalKind, signal};
+use tokio::task::JoinHandle;
+use tokio_util::sync::CancellationToken;
+
+use crate::apps::catalog::Catalog;
+use crate::certificates::web_authority::WebAuthority;
+use crate::config::{Config, ServeOptions};
+use crate::http::{Server, ServerOptions};
+use crate::machine;
+use crate::store::{self, create_namespaces};
+use crate::system::{home_network, standard_folders};
+
+mod disk;
+pub mod wiring;
+
+/// Runs `hearth serve`.
+pub fn run(options: ServeOptions) -> ExitCode {
+    let config = match Config::resolve(options) {
+        Ok(config) => config,
+        Err(problems) => {
+            problems.iter().for_each(|problem| print_error(&format!("error: {problem}")));
+            return ExitCode::from(2);
+        }
+    };
+    let data_dir = config.data_dir.clone();
+    let runtime = tokio::runtime::Builder::new_multi_thread().enable_all().build();
+    let ended = runtime.context("starting the runtime").and_then(|runtime| runtime.block_on(serve(config)));
+    match ended {
+        Ok(()) => ExitCode::SUCCESS,
+        Err(error) => {
+            print_error(&format!("error: {error:#}"));
+            if error
+                .downcast_ref::<OpenError>()
+                .is_some_and(|error| !matches!(error, OpenError::DiskFull { .. }))
+            {
+                print_error(&format!("  hearth recover status --data-dir {}", data_dir.display()));
+            }
+            ExitCode::FAILURE
+        }
+    }
+}
+
+/// Serves until SIGTERM or SIGINT.
+async fn serve(config: Config) -> anyhow::Result<()> {
+    let filter = tracing_subscriber::EnvFilter::try_new(&config.log).with_context(|| {
+        format!("log: {:?} is not understood; write info, or hearth_engine=debug", config.log)
+    })?;
+    let logging = tracing_subscriber::fmt()
+        .with_env_filter(filter)
+        .with_ansi(std::io::stderr().is_terminal())
+        .with_writer(std::io::stderr)
+        .try_init();
+    if let Err(error) = logging {
+        tracing::debug!(error = %error, "logging was set up before");
+    }
+    // Heard from here on, so that a signal during the start is not lost.
+    let (mut terminated, mut interrupted) =
+        (signal(SignalKind::terminate())?, signal(SignalKind::interrupt())?);
+    tokio::select! { biased;
+        () = disk::wait_for_disk(&config) => {}
+        _ = terminated.recv() => return Ok(()),
+        _ = interrupted.recv() => return Ok(()),
+    }
+    let running = RunningServer::start(&config).await?;
+    disk::keep_reserve(&running.store, &config).await;
+    tracing::info!(address = %running.server.address(), data_dir = %config.data_dir.display(), "serving");
+    announce(&running, &config)?;
+    tokio::select! {
+        _ = terminated.recv() => {}
+        _ = interrupted.recv() => {}
+    }
+    tracing::info!("stopping");
+    running.stop().await;
+    Ok(())
+}
+
+/// The running server: API, store and controllers.
+pub struct RunningServer {
+    pub server: Server,
+    pub store: Store,
+    controllers: wiring::Controllers,
+    copies: CopyTask,
+}
+
+/// The task that makes the scheduled copies of the store.
+struct CopyTask {
+    stop: CancellationToken,
+    running: JoinHandle<()>,
+}
+
+impl CopyTask {
+    fn start(store: &Store) -> Self {
+        let (store, stop) = (store.clone(), CancellationToken::new());
+        let stopped = stop.clone();
+        Self { stop, running: tokio::spawn(async move { store.run_scheduled_copies(stopped).await }) }
+    }
+
+    /// Completes a copy in progress.
+    async fn stop(self) {
+        self.stop.cancel();
+        if let Err(error) = self.running.await {
+            tracing::error!(error = %error, "the task that copies the store failed");
+        }
+    }
+}
+
+impl RunningServer {
+    /// Opens the store and starts the controllers and the API. When this returns, the API accepts requests.
+    ///
+    /// # Errors
+    /// If the store cannot be opened, a backend cannot be connected, or the address is in use.
+    pub async fn start(config: &Config) -> anyhow::Result<Self> {
+        let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
+        let backends = machine::connect_backends(config, &clock)?;
+        let running = Self::start_with(config, clock, backends).await?;
+        machine::start_share_upkeep(config);
+        tokio::spawn(home_network::keep_existing(running.store.clone()));
+        // Until it is accepted, a store that may be wrong deletes no data.
+        if running.store.observe_only().is_none() {
+            machine::finish_deletions(config);
+            if let Err(error) = standard_folders::ensure_all(&running.store).await {
+                tracing::warn!(error = format!("{error:#}"), "cannot create the standard folders");
+            }
+        }
+        Ok(running)
+    }
+
+    /// Starts with the given clock and backends.
+    ///
+    /// # Errors
+    /// If the store cannot be opened, or the address is in use.
+    pub async fn start_with(
+        config: &Config,
+        clock: Arc<dyn Clock>,
+        backends: Backends,
+    ) -> anyhow::Result<Self> {
+        let store = store::open(config, clock).await?;
+        if let Some(socket) = config.agent.as_ref().filter(|_| store.initial_resource_version() == 0) {
+            wait_for_agent(&Client::new(socket)).await;
+        }
+        observe_only_if_store_lost(&store, &backends).await?;
+        create_namespaces(&store).await?;
+        // A full disk must not keep the server from starting.
+        if let Err(error) = home_network::keep_earlier_reach(&store).await {
+            tracing::warn!(error = format!("{error:#}"), "cannot keep the reach of the earlier version");
+        }
+        if let Err(error) = WebAuthority::new(&config.data_dir).ensure_root() {
+            tracing::warn!(error = format!("{error:#}"), "apps are served without HTTPS");
+        }
+        let catalog = Arc::new(Catalog::new(&config.data_dir).with_agent(machine::remote_backends(config)));
+        let controllers = wiring::start_controllers(&store, backends, catalog, config).await?;
+        let options = ServerOptions {
+            listen: config.listen,
+            lan_listen: config.lan_listen,
+            containers: controllers.containers(),
+            engine: Some(controllers.engine()),
+            manifests: controllers.manifests(),
+            machine: Some(controllers.machine(config).await),
+            proxy: wiring::proxy_access(config),
+            ..ServerOptions::new(store.clone(), config.data_dir.clone())
+        };
+        match Server::start(options).await {
+            Ok(server) => {
+                let copies = CopyTask::start(&store);
+                Ok(Self { server, store, controllers, copies })
+            }
+            Err(error) => {
+                controllers.stop().await;
+                store.close().await;
+                Err(error)
+            }
+        }
+    }
+
+    pub fn engine(&self) -> Engine {
+        self.controllers.engine()
+    }
+
+    /// Stops the API first and the store last, so that no request meets stopped parts.
+    pub async fn stop(self) {
+        self.server.stop().await;
+        self.controllers.stop().await;
+        self.copies.stop().await;
+        self.store.close().await;
+    }
+}
+
+/// Only the agent can tell a new store from a lost one, so the very first start fails if it stays away.
+async fn wait_for_agent(agent: &Client) {
+    let answers = async {
+        while let Err(error) = agent.check_health().await {
+            tracing::warn!(error = %error, "a new store waits for the agent");
+            tokio::time::sleep(Duration::from_secs(1)).await;
+        }
+    };
+    // The next call reports the failure.
+    let _ = tokio::time::timeout(Duration::from_secs(20), answers).await;
+}
+
+/// If the store is empty but the machine has apps, the old store was probably lost. Then the server only observes until a
+/// person decides. This runs before the first write to the store, so that it is repeated after a crash.
+async fn observe_only_if_store_lost(store: &Store, backends: &Backends) -> anyhow::Result<()> {
+    if store.initial_resource_version() > 0 || store.observe_only().is_some() {
+        return Ok(());
+    }
+    let context = "searching for apps of an earlier store";
+    let mut apps = 0;
+    for instance in backends.instance_files.list_instances().await.context(context)? {
+        let files = backends.instance_files.load_files(&instance).await.context(context)?.unwrap_or_default();
+        let record = files.get(RECORD).map(|bytes| Record::parse(bytes));
+        // An unreadable record may belong to an existing app.
+        apps += usize::from(record.is_some_and(|record| record.map_or(true, |record| !record.is_deleted)));
+    }
+    if apps > 0 {
+        let reason = format!("The store is new, but this machine has {apps} apps of an earlier store");
+        store.enter_observe_only(&reason, 0).await.context("switching the store to observe-only")?;
+    }
+    Ok(())
+}
+
+/// Prints `ready` to standard output for scripts, and the address to standard error for people.
+fn announce(running: &RunningServer, config: &Config) -> anyhow::Result<()> {
+    let mut out = std::io::stdout().lock();
+    writeln!(out, "ready").and_then(|()| out.flush()).context("writing to standard output")?;
+    // On the host of an agent, the address is another, and root must use the file that the agent writes.
+    if config.agent.is_none() {
+        print_error(&format!("https://{}", running.server.address()));
+        print_error(&format!("export HEARTH_KUBECONFIG={}", running.server.kubeconfig().display()));
+    }
+    if let Some(advice) = crate::http::missing_dashboard() {
+        print_error(advice);
+    }
+    if let Some((url, code)) = running.server.setup() {
+        print_error(&format!("To create the first admin, open {url} and enter the setup code {code}"));
+    }
+    Ok(())
+}
+
+fn print_error(line: &str) {
+    // Ignored if standard error is closed: the log has the same information.
+    let _ = writeln!(std::io::stderr().lock(), "{line}");
+}

@@ -1,0 +1,158 @@
+//! Starts the controllers, and the tasks that write objects beside them.
+
+use std::sync::Arc;
+
+use hearth_agent_client::Client;
+use hearth_agent_client::mirror::Mirror;
+use hearth_backends::{Backends, Containers};
+use hearth_controllers::app::{Findings, INSTALL_SLOTS};
+use hearth_controllers::catalog_source::{CatalogCopies, CatalogSourceController};
+use hearth_controllers::{
+    AppController, ContainerController, ImageController, Naming, NetworkController, RouteController,
+    SnapshotController, UserController, VolumeController,
+};
+use hearth_engine::{Engine, Store};
+use tokio::task::JoinHandle;
+use tokio_util::sync::CancellationToken;
+
+use crate::addresses::Addresses;
+use crate::app_settings;
+use crate::apps::updates::Updater;
+use crate::certificates::dashboard_hosts;
+use crate::config::Config;
+use crate::http::ProxyAccess;
+use crate::machine::MachineAccess;
+use crate::machine::proxy_folder;
+use crate::manifests::ManifestsFolder;
+use crate::system::bundle::{self, API_SOCKET_IN_CONTAINER, Bundle};
+
+/// The running controllers.
+pub struct Controllers {
+    backends: Backends,
+    engine: Engine,
+    mirror: Option<Mirror>,
+    manifests: Option<ManifestsFolder>,
+    stop: CancellationToken,
+    running: Vec<JoinHandle<()>>,
+}
+
+impl Controllers {
+    pub fn containers(&self) -> Option<Arc<dyn Containers>> {
+        Some(self.backends.containers.clone())
+    }
+
+    pub async fn machine(&self, config: &Config) -> MachineAccess {
+        let agent = config.agent.as_ref().map(Client::new);
+        MachineAccess {
+            addresses: Addresses::follow(agent.clone()).await,
+            agent,
+            backends: self.backends.clone(),
+            mirror: self.mirror.clone(),
+            naming: Naming::new(&config.name_prefix),
+            http_port: config.edge_http_port,
+            https_port: config.edge_https_port,
+        }
+    }
+
+    pub fn engine(&self) -> Engine {
+        self.engine.clone()
+    }
+
+    pub fn manifests(&self) -> Option<ManifestsFolder> {
+        self.manifests.clone()
+    }
+
+    /// Stops the controllers after their current reconciles.
+    pub async fn stop(self) {
+        self.stop.cancel();
+        for task in self.running {
+            if let Err(error) = task.await {
+                tracing::error!(error = %error, "a task of the controllers failed");
+            }
+        }
+    }
+}
+
+/// How the proxy reaches the API. A simulated one serves no browsers.
+pub(super) fn proxy_access(config: &Config) -> Option<ProxyAccess> {
+    let socket = proxy_folder(config).join(bundle::API_SOCKET_NAME);
+    (!config.fake).then_some(ProxyAccess {
+        socket,
+        socket_mode: bundle::socket_mode(config),
+        port: config.edge_http_port,
+    })
+}
+
+/// Starts the controllers, and the tasks that apply Hearth's own resources and the manifests folder.
+///
+/// # Errors
+/// If Hearth's own resources cannot be written to the store.
+pub async fn start_controllers(
+    store: &Store,
+    mut backends: Backends,
+    catalog: Arc<dyn CatalogCopies>,
+    config: &Config,
+) -> anyhow::Result<Controllers> {
+    let agent = config.agent.as_ref().map(Client::new);
+    let mirror = agent.map(|agent| Mirror::new(store.clone(), agent));
+    if let Some(mirror) = &mirror {
+        backends = backends.with_layer(mirror.clone());
+    }
+    let findings = Findings::default();
+    let mut engine = build_engine(store, &backends, config, findings.clone());
+    engine.add(CatalogSourceController::new(catalog));
+    let bundle = Bundle::new(config);
+    bundle.apply(store).await?;
+    let stop = CancellationToken::new();
+    let controllers = tokio::spawn({
+        let (engine, stop) = (engine.clone(), stop.clone());
+        async move { engine.run(stop).await }
+    });
+    let bundle = tokio::spawn(bundle.keep_applied(store.clone(), stop.clone()));
+    let manifests = config.manifests.clone().map(ManifestsFolder::new);
+    let folder = manifests.clone().map(|folder| tokio::spawn(folder.run(store.clone(), stop.clone())));
+    let mirroring = mirror.clone().map(|mirror| tokio::spawn(mirror.run(stop.clone())));
+    let updater = Updater::new(store.clone(), backends.clone(), findings, config);
+    let running = [controllers, bundle, tokio::spawn(updater.run(stop.clone()))]
+        .into_iter()
+        .chain(folder)
+        .chain(mirroring)
+        .collect();
+    Ok(Controllers { backends, engine, mirror, manifests, stop, running })
+}
+
+/// Creates the engine with the controllers of the machine, except those that an agent runs.
+fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: Findings) -> Engine {
+    let (naming, pool) = (Naming::new(&config.name_prefix), config.network_pool);
+    let mut engine = Engine::new(store.clone(), store.epoch().unsigned_abs());
+    engine.add(ImageController::new(store.clone(), backends.images.clone(), backends.events.clone()));
+    engine.add(VolumeController::new(
+        store.clone(),
+        backends.volumes.clone(),
+        backends.images.clone(),
+        backends.file_systems.clone(),
+    ));
+    engine.add(SnapshotController::new(store.clone(), backends.snapshots.clone()));
+    engine.add(NetworkController::new(
+        store.clone(),
+        backends.networks.clone(),
+        backends.events.clone(),
+        naming.clone(),
+        pool,
+    ));
+    engine.add(ContainerController::new(store.clone(), backends.clone(), naming));
+    let routes = RouteController::new(store.clone(), backends.proxy.clone(), backends.host.clone(), pool);
+    let routes = routes.with_http_port(config.edge_http_port);
+    engine.add(match config.fake {
+        true => routes,
+        false => routes.with_dashboard(dashboard_hosts(), API_SOCKET_IN_CONTAINER),
+    });
+    let apps = AppController::new(store.clone(), backends.instance_files.clone(), backends.snapshots.clone());
+    let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
+    engine.add_with_slots(apps, INSTALL_SLOTS);
+    engine.add(UserController::new(store.clone(), backends.accounts.clone()));
+    if config.agent.is_none() {
+        hearth_controllers::machine::add_controllers(&mut engine, store, backends, Vec::new());
+    }
+    engine
+}
