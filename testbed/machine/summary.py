@@ -25,7 +25,7 @@ REAL_SUITES = {
     "accounts": r"\S+ \S*real_accounts",
     "samba": r"\S+ \S*real_samba",
     "full disk": r"hearth-engine\S* \S*real_full_disk",
-    BOX_SUITE: r"box\S*\.e2e\.ts ",
+    BOX_SUITE: r"\S*installed/\S+\.e2e\.ts ",
     "browser, real machine": r"real\S*\.e2e\.ts ",
     "browser, fake machine": r"\S+\.e2e\.ts ",
 }

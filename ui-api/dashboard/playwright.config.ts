@@ -5,6 +5,7 @@ const PATIENCE = 30_000;
 
 export default defineConfig({
   testDir: 'e2e',
+  projects: [{ name: 'dashboard' }, { name: 'installed', testDir: '../../testbed/installed' }],
   testMatch: '*.e2e.ts',
   workers: 1,
   timeout: 6 * PATIENCE,

@@ -82,8 +82,8 @@ const DECLARATION_EXCEPTIONS: &[(&str, &str)] =
 
 /// Uses of banned words that are correct, as `file: word`, and why.
 const WORD_EXCEPTIONS: &[(&str, &str)] = &[
-    ("agent/linux/src/tree.rs: beneath", "`openat2` calls its flag `BENEATH`"),
-    ("agent/linux/src/volumes/deletion.rs: beneath", "`openat2` calls its flag `BENEATH`"),
+    ("agent/backends/linux/src/tree.rs: beneath", "`openat2` calls its flag `BENEATH`"),
+    ("agent/backends/linux/src/volumes/deletion.rs: beneath", "`openat2` calls its flag `BENEATH`"),
     ("charts/src/admit/mounted_files.rs: world", "mode 0444 is called world-readable"),
 ];
 

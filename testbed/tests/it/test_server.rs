@@ -38,7 +38,7 @@ mod process;
 mod background_writers;
 mod faulty_docker;
 mod dockerd;
-#[path = "../../../agent/avahi/tests/it/device.rs"]
+#[path = "../../../agent/backends/avahi/tests/it/device.rs"]
 mod device;
 
 pub(crate) use apps::{app, sample_services, web_app};

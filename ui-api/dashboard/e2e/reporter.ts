@@ -1,5 +1,5 @@
 /** Prints what tests measure, and of each failure only the error and its place. */
-import { basename } from 'node:path';
+import { relative } from 'node:path';
 import { stripVTControlCharacters } from 'node:util';
 import type { Reporter, TestCase, TestError, TestResult } from '@playwright/test/reporter';
 
@@ -18,6 +18,6 @@ export default class ShortReporter implements Reporter {
   onError({ message, value, location }: TestError): void {
     const lines = stripVTControlCharacters(message ?? value ?? '').split(/\n+/);
     for (const line of lines.slice(0, ERROR_LINES)) console.error(line.slice(0, 400));
-    if (location) console.error(`  at e2e/${basename(location.file)}:${location.line}`);
+    if (location) console.error(`  at ${relative('.', location.file)}:${location.line}`);
   }
 }

@@ -1,6 +1,6 @@
 //! The server's backends through the agent's socket: their contracts, and what a connection adds to them.
 
-#[path = "../../../linux/tests/it/real_linux/fixture.rs"]
+#[path = "../../../backends/linux/tests/it/real_linux/fixture.rs"]
 mod disk;
 
 use std::os::unix::fs::MetadataExt;
