@@ -22,10 +22,10 @@ use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::registry::app_parts;
 use hearth_kinds::{App, AppStatus};
 use hearth_meta::labels;
+use update::observe::NotesByApp;
 
 use crate::route::app_access::has_new_host;
 use crate::typed::TypedObjects;
-use update::observe::NotesByApp;
 
 mod admission;
 mod address;

@@ -15,6 +15,8 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
+use disk_space::LowSpace;
+use first_owner::FirstOwner;
 use hearth_backends::volumes::{DataDir, DataDirState, ObservedDataDir};
 use hearth_backends::{FileSystems, Images, Volumes};
 use hearth_engine::accept_change::{CANNOT_ACCEPT, accept_field};
@@ -30,8 +32,7 @@ use serde_json::Value;
 
 use crate::errors::{step_error, unavailable};
 use crate::ready::ready_condition;
-use disk_space::LowSpace;
-use first_owner::FirstOwner;
+
 pub use first_owner::ImageDirectory;
 
 mod disk_space;

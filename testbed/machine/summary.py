@@ -30,7 +30,7 @@ REAL_SUITES = {
     "browser, fake machine": r"\S+\.e2e\.ts ",
 }
 OTHER_SUITES = {
-    "house rules": r"hearth-testbed::it (layering|licences|machine|names|parity|schemas|tidy)::",
+    "house rules": r"hearth-testbed::it (floor_plan|interface|layering|licences|machine|manual|names|parity|reference|schemas|tidy)::",
     "fake backends": r"(hearth-fake|hearth-testbed)\b",
     "units and the rest": r"",
 }

@@ -7,10 +7,9 @@ use std::time::Duration;
 use async_trait::async_trait;
 use futures::StreamExt;
 use futures::stream::BoxStream;
-use hearth_engine::controller::DEFAULT_STEP_TIMEOUT;
 use hearth_engine::controller::{
-    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
-    StepError, Trigger, Unavailable, Wait, Watch, Watches,
+    Comparison, Controller, DEFAULT_STEP_TIMEOUT, Desired, ExternalResource, Outcome, Plan, StatusReport,
+    Step, StepContext, StepError, Trigger, Unavailable, Wait, Watch, Watches,
 };
 use hearth_engine::{Key, Object, Query, Store, accept_change};
 use hearth_meta::{Condition, FieldDiff, Progress, Reason, Timestamp};

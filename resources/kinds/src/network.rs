@@ -10,11 +10,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::Settings;
 use crate::baseline::Baseline;
 use crate::kind::{AppPart, Kind, Placement, Rights};
 use crate::policy::DriftPolicy;
-use crate::{HOUSEHOLD, SYSTEM};
+use crate::{HOUSEHOLD, SYSTEM, Settings};
 
 mod subnet;
 

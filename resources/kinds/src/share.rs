@@ -7,11 +7,10 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::Settings;
 use crate::folder::check_reference;
 use crate::kind::{Kind, Placement, Rights};
 use crate::user::check_people;
-use crate::{DriftPolicy, HOUSEHOLD};
+use crate::{DriftPolicy, HOUSEHOLD, Settings};
 
 /// Sections with a special meaning in Samba's configuration.
 pub(crate) const RESERVED_NAMES: [&str; 4] = ["global", "globals", "homes", "printers"];

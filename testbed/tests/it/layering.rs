@@ -11,6 +11,7 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
     ("hearth-engine", &["hearth-meta"], &[]),
     ("hearth-wire", &["hearth-meta", "hearth-engine"], &[]),
     ("hearth-charts", &["hearth-meta"], &[]),
+    ("hearth-api", &["hearth-meta", "hearth-kinds", "hearth-charts"], &[]),
     ("hearth-backend-macros", &[], &[]),
     ("hearth-backends", &["hearth-meta", "hearth-kinds", "hearth-backend-macros"], &[]),
     (
@@ -63,6 +64,7 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
     (
         "hearth-cli",
         &[
+            "hearth-api",
             "hearth-meta",
             "hearth-kinds",
             "hearth-engine",
@@ -80,6 +82,7 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
 const BACKEND: &[&str] = &["hearth-meta", "hearth-kinds", "hearth-backends"];
 
 const LIBRARIES: &[&str] = &[
+    "hearth-api",
     "hearth-meta",
     "hearth-kinds",
     "hearth-engine",
@@ -124,7 +127,7 @@ const RESTRICTED: &[(&str, &[&str])] = &[
 ];
 
 /// Crates that only contain data types and pure functions.
-const PURE: &[&str] = &["hearth-meta", "hearth-kinds", "hearth-charts"];
+const PURE: &[&str] = &["hearth-meta", "hearth-kinds", "hearth-charts", "hearth-api"];
 const ASYNC_RUNTIMES: &[&str] = &["async-trait", "futures", "tokio", "tokio-util", "tower"];
 
 #[test]

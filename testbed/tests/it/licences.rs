@@ -1,7 +1,5 @@
 //! Rules for dependencies: licence, source, banned crates, and no unused ones.
 
-use std::collections::BTreeMap;
-
 use cargo_metadata::{Dependency, DependencyKind, Package};
 
 use crate::repository::{assert_none, bench_metadata, files, folder, metadata};
@@ -192,16 +190,4 @@ fn has_word(line: &str, word: &str) -> bool {
     let is_part = |letter: char| letter.is_alphanumeric() || letter == '_';
     line.match_indices(word)
         .any(|(at, _)| !line[..at].ends_with(is_part) && !line[at + word.len()..].starts_with(is_part))
-}
-
-/// Two versions of one crate cost build time, but cannot always be avoided.
-#[test]
-fn prints_duplicate_crates() {
-    let mut versions: BTreeMap<&str, Vec<String>> = BTreeMap::new();
-    for package in &metadata().packages {
-        versions.entry(&package.name).or_default().push(package.version.to_string());
-    }
-    for (name, versions) in versions.iter().filter(|(_, versions)| versions.len() > 1) {
-        eprintln!("duplicate: {name} {}", versions.join(", "));
-    }
 }

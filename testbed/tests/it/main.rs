@@ -6,6 +6,7 @@
 #![expect(clippy::unwrap_used, clippy::panic, reason = "this crate contains only tests")]
 
 mod repository;
+mod generated;
 mod machine;
 mod test_server;
 mod stories;
@@ -13,10 +14,13 @@ mod third_party_controller;
 
 mod advice;
 mod floor_plan;
+mod interface;
 mod layering;
 mod licences;
+mod manual;
 mod names;
 mod parity;
+mod reference;
 mod scenarios;
 mod schemas;
 mod tidy;

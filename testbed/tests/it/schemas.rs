@@ -32,6 +32,7 @@ fn crds_and_json_schemas_are_up_to_date() {
     // Test cases for `hearth test` are not a kind of the API, but editors need their schema too.
     expected
         .insert(folder().join("json/v1/case.json"), pretty(&hearth_simulation::cases::schema::published()));
+    expected.insert(folder().join("api/v1.json"), pretty(&hearth_api::schema::schemas()));
     let existing: BTreeSet<PathBuf> = ["crds/v1", "json/v1"]
         .iter()
         .flat_map(|sub| std::fs::read_dir(folder().join(sub)).into_iter().flatten())

@@ -3,8 +3,7 @@
 use std::sync::Arc;
 
 use futures::FutureExt;
-use hearth_backends::Backends;
-use hearth_backends::Networks;
+use hearth_backends::{Backends, Networks};
 use hearth_controllers::app::AppStep;
 use hearth_controllers::{AppController, ContainerController, Naming, NetworkController};
 use hearth_engine::Clock;

@@ -6,16 +6,14 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use hearth_charts::yaml::{Document, parse_documents};
+use hearth_charts::yaml::{self, Document, parse_documents};
 use hearth_meta::Problem;
 use hearth_server::validation::{identify, validate};
 use serde_json::Value;
 
 use super::exit::{Exit, Failure};
 use super::resource::Target;
-use crate::output::caret;
-use crate::output::prompt;
-use hearth_charts::yaml;
+use crate::output::{caret, prompt};
 
 /// The file name of standard input in messages.
 const STDIN: &str = "stdin";

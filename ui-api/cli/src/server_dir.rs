@@ -6,8 +6,8 @@
 use std::os::unix::fs::MetadataExt;
 use std::path::{Path, PathBuf};
 
-use hearth_server::config::Config;
-use hearth_server::config::ServeOptions;
+use hearth_server::config::{Config, ServeOptions};
+
 pub(crate) use hearth_server::installation::is_server_dir;
 
 use super::exit::Failure;

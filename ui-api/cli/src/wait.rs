@@ -2,17 +2,17 @@
 
 use std::time::Duration;
 
+use hearth_api::update::Requests;
 use hearth_meta::Summary;
-use hearth_server::apps::update_plan::Requests;
+use progress::ProgressDisplay;
 use serde_json::Value;
 use tokio::time::Instant;
+use tree::load_tree;
 
 use super::client::{Client, ClientError, JSON};
 use super::exit::{Exit, Failure, Outcome};
 use super::output::Output;
 use super::resource::Target;
-use progress::ProgressDisplay;
-use tree::load_tree;
 
 pub(crate) mod follow;
 pub(crate) mod last_output;

@@ -12,17 +12,17 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 use std::time::Duration;
 
+use data::Data;
 use hearth_backends::containers::ObservedContainer;
 use hearth_controllers::Naming;
 use hearth_engine::store::Query;
 use hearth_engine::{Key, Object, Store};
 use hearth_fake::{Machine, Op};
 use hearth_meta::labels;
+use status::matches_machine;
 
 use super::scheduler::{Fault, Operation};
 use super::{Observation, Simulation};
-use data::Data;
-use status::matches_machine;
 
 mod status;
 mod data;

@@ -6,12 +6,11 @@ use async_trait::async_trait;
 use hearth_backends::accounts::{
     AccountRef, AccountSettings, AccountState, FIRST_UID, ObservedAccount, Reservation, check_password,
 };
-use hearth_backends::{Accounts, BackendError};
+use hearth_backends::{Accounts, BackendError, Op};
 use serde::{Deserialize, Serialize};
 
 use crate::machine::Machine;
 use crate::state::fingerprint;
-use hearth_backends::Op;
 
 /// The accounts that the machine was installed with.
 const FOREIGN_ACCOUNTS: [&str; 2] = ["root", "debian"];

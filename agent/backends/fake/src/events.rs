@@ -2,14 +2,13 @@
 
 use async_trait::async_trait;
 use futures::stream::{self, BoxStream, StreamExt as _};
-use hearth_backends::BackendError;
 use hearth_backends::containers::ObservedContainer;
 use hearth_backends::events::{BackendEvent, Events};
+use hearth_backends::{Backend, BackendError, Op};
 use hearth_kinds::container::ExitCause;
 use tokio::sync::mpsc::UnboundedReceiver;
 
 use crate::machine::Machine;
-use hearth_backends::{Backend, Op};
 
 type Item = Result<BackendEvent, BackendError>;
 

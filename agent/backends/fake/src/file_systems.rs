@@ -3,10 +3,9 @@
 use async_trait::async_trait;
 use hearth_backends::containers::ObservedContainer;
 use hearth_backends::file_systems::Space;
-use hearth_backends::{BackendError, FileSystems};
+use hearth_backends::{Backend, BackendError, FileSystems};
 
 use crate::machine::Machine;
-use hearth_backends::Backend;
 
 pub(crate) const DISK_BYTES: u64 = 1 << 40;
 

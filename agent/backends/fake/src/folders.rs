@@ -5,11 +5,10 @@ use std::path::Path;
 
 use async_trait::async_trait;
 use hearth_backends::folders::{FileSystem, FolderRef, FolderState, ObservedFolder};
-use hearth_backends::{BackendError, Folders};
+use hearth_backends::{Backend, BackendError, Folders};
 use serde::{Deserialize, Serialize};
 
 use crate::machine::Machine;
-use hearth_backends::Backend;
 
 pub(crate) const MOUNT_DIR: &str = "/run/hearth-folders/";
 

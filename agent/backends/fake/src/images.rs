@@ -9,14 +9,13 @@ use async_trait::async_trait;
 use hearth_backends::archive::{Archive, empty_directory};
 use hearth_backends::containers::ImageDefaults;
 use hearth_backends::images::{Images, ObservedImage, PullProgress, RegistryCredentials, RunUser};
-use hearth_backends::{BackendError, BackendEvent};
+use hearth_backends::{Backend, BackendError, BackendEvent, Op};
 use hearth_kinds::container::HealthCheck;
 use serde::{Deserialize, Serialize};
 
 use crate::families::{Family, find_account};
 use crate::machine::Machine;
 use crate::state::{State, fingerprint};
-use hearth_backends::{Backend, Op};
 
 mod registry;
 mod store;

@@ -6,7 +6,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use hearth_backends::containers::NewContainer;
-use hearth_backends::{BackendError, BackendEvent};
+use hearth_backends::{Backend, BackendError, BackendEvent, Op};
 use hearth_engine::Clock;
 use hearth_meta::Time;
 use tokio::sync::{Notify, mpsc, watch};
@@ -14,7 +14,6 @@ use tokio::sync::{Notify, mpsc, watch};
 use crate::containers::lifecycle;
 use crate::faults::{Delay, Delivery, Faults};
 use crate::state::{Moment, State};
-use hearth_backends::{Backend, Op};
 
 /// A fake machine. Clones share its state.
 #[derive(Clone)]

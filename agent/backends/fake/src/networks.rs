@@ -6,7 +6,7 @@ use std::net::Ipv4Addr;
 use async_trait::async_trait;
 use hearth_backends::containers::NetworkAttachment;
 use hearth_backends::networks::{ListedNetwork, Networks, NewNetwork, ObservedNetwork, RangeUser, UsedRange};
-use hearth_backends::{BackendError, BackendEvent};
+use hearth_backends::{BackendError, BackendEvent, Op};
 use hearth_kinds::network;
 use hearth_meta::labels;
 use serde::{Deserialize, Serialize};
@@ -15,7 +15,6 @@ use crate::containers::record::{Endpoint, sorted};
 use crate::containers::{check_name, no_container};
 use crate::machine::Machine;
 use crate::state::State;
-use hearth_backends::Op;
 
 #[derive(Clone, Serialize, Deserialize)]
 pub(crate) struct Network {

@@ -3,17 +3,16 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use async_trait::async_trait;
-use hearth_backends::BackendError;
 use hearth_backends::proxy::{
     AccessCheck, AllowedHosts, HomeOnly, Listeners, ObservedProxy, ObservedRoute, PortRoute, Proxy,
     ProxyRoute, RouteAction,
 };
+use hearth_backends::{BackendError, Op};
 use hearth_kinds::permissions::Protocol;
 use serde::{Deserialize, Serialize};
 
 use crate::machine::Machine;
 use crate::state::State;
-use hearth_backends::Op;
 
 /// The id of the route for all hosts that have no route of their own.
 const CATCH_ALL: &str = "hearth-catchall";

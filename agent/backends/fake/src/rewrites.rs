@@ -2,12 +2,12 @@
 
 use std::sync::Arc;
 
+use hearth_backends::Op;
 use hearth_backends::containers::ObservedContainer;
 
 use crate::containers::observe_container;
 use crate::machine::Machine;
 use crate::state::State;
-use hearth_backends::Op;
 
 type Rewrite = Arc<dyn Fn(&mut ObservedContainer) + Send + Sync>;
 

@@ -7,12 +7,11 @@ use hearth_backends::folders::{FileSystem, SHARE_MOUNT_PREFIX};
 use hearth_backends::shares::{
     ChangedSetting, Connection, ObservedShare, ObservedShares, SambaState, ShareConfig,
 };
-use hearth_backends::{BackendError, Shares};
+use hearth_backends::{BackendError, Op, Shares};
 use serde::{Deserialize, Serialize};
 
 use crate::folders::MOUNT_DIR;
 use crate::machine::Machine;
-use hearth_backends::Op;
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]

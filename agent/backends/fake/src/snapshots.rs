@@ -9,7 +9,7 @@ use hearth_backends::snapshots::{
     CopyProgress, Creation, Estimate, NewSnapshot, ObservedSnapshot, RestoreSource, SnapshotId, SnapshotState,
 };
 use hearth_backends::volumes::{DataDir, DataDirState};
-use hearth_backends::{BackendError, Snapshots};
+use hearth_backends::{BackendError, Op, Snapshots};
 use hearth_kinds::snapshot::SnapshotMethod;
 use serde::{Deserialize, Serialize};
 
@@ -17,7 +17,6 @@ use crate::file_systems::DISK_BYTES;
 use crate::machine::Machine;
 use crate::state::State;
 use crate::volumes::{Disk, Node, check_data_dir, check_instance, host_path, parse_host_path};
-use hearth_backends::Op;
 
 /// The size that every data directory appears to have.
 const DIRECTORY_BYTES: u64 = 48_000_000;

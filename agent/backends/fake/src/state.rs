@@ -4,7 +4,7 @@ use std::collections::BTreeMap;
 use std::net::Ipv4Addr;
 use std::time::Duration;
 
-use hearth_backends::{BackendError, BackendEvent};
+use hearth_backends::{BackendError, BackendEvent, Op};
 use hearth_meta::{Time, Timestamp};
 use serde::{Deserialize, Serialize};
 
@@ -19,7 +19,6 @@ use crate::networks::Network;
 use crate::proxy::ProxyState;
 use crate::shares::Samba;
 use crate::volumes::Disk;
-use hearth_backends::Op;
 
 /// Everything on the machine. All maps are ordered, so that each run is the same.
 #[derive(Clone, Default, Serialize, Deserialize)]

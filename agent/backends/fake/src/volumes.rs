@@ -4,10 +4,10 @@ use std::collections::{BTreeMap, BTreeSet};
 
 use async_trait::async_trait;
 use futures::TryStreamExt as _;
-use hearth_backends::BackendError;
 use hearth_backends::archive::{Archive, owner_and_mode};
 use hearth_backends::instance_files::{InstanceFiles, MountedFiles};
 use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, ObservedDataDir, Volumes};
+use hearth_backends::{BackendError, Op};
 use serde::{Deserialize, Serialize};
 
 use crate::folders::{MOUNT_DIR, SharedFolders};
@@ -15,7 +15,6 @@ use crate::machine::Machine;
 use crate::mounted_files;
 use crate::snapshots::StoredSnapshot;
 use crate::state::fingerprint;
-use hearth_backends::Op;
 
 /// Where the instances appear to be.
 pub(crate) const ROOT: &str = "/srv/fake/instances";

@@ -1,3 +1,4 @@
+use hearth_backends::Backends;
 use hearth_backends::accounts::{AccountRef, AccountSettings};
 use hearth_backends::folders::{FolderRef, FolderState};
 use hearth_engine::store::{Deletion, Preconditions};
@@ -9,7 +10,6 @@ use tempfile::TempDir;
 
 use super::*;
 use crate::{Config, policy};
-use hearth_backends::Backends;
 
 const KEY: &str = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
 

@@ -1,6 +1,7 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use hearth_backends::Backends;
 use hearth_backends::instance_files::{MountedFile, MountedFiles};
 use hearth_backends::networks::NewNetwork;
 use hearth_backends::volumes::DataDir;
@@ -13,7 +14,6 @@ use tempfile::TempDir;
 
 use super::{StoredDeclarations, proxy};
 use crate::{Agent, Config};
-use hearth_backends::Backends;
 
 /// An agent with real data directories on a fake machine.
 async fn start() -> (StoredDeclarations, TempDir) {

@@ -5,11 +5,10 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
-use hearth_backends::Backends;
 use hearth_backends::containers::{BindMount, ImageDefaults};
 use hearth_backends::proxy::{ObservedRoute, RouteAction};
 use hearth_backends::volumes::DataDir;
-use hearth_backends::{Containers, Networks};
+use hearth_backends::{Backends, Containers, Networks};
 use hearth_fake::{Machine, Op};
 use hearth_server::config::Config;
 

@@ -5,8 +5,7 @@ use std::fs::OpenOptions;
 use std::process::{Child, Command, Stdio};
 use std::time::{Duration, Instant};
 
-use hearth_server::config::Config;
-use hearth_server::config::ServeOptions;
+use hearth_server::config::{Config, ServeOptions};
 use serde_json::{Value, json};
 
 use super::TestServer;

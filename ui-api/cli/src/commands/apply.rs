@@ -17,8 +17,7 @@ use crate::exit::{Exit, Failure, Outcome};
 use crate::manifest::{Manifest, Manifests};
 use crate::output::{Output, Style, paint};
 use crate::resource::{Target, collection};
-use crate::wait::follow;
-use crate::wait::{self, Goal};
+use crate::wait::{self, Goal, follow};
 
 const DEFAULT_TIMEOUT: Duration = Duration::from_secs(300);
 

@@ -3,9 +3,8 @@
 use clap::{Args, Subcommand};
 use hearth_meta::problem::nearest;
 
-use crate::client::ConnectionOptions;
-use crate::client::kubeconfig;
 use crate::client::kubeconfig::file::File;
+use crate::client::{ConnectionOptions, kubeconfig};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::output::table::Table;

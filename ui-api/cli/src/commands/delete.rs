@@ -11,8 +11,7 @@ use crate::client::{Client, JSON};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::manifest::Manifests;
-use crate::output::Output;
-use crate::output::prompt;
+use crate::output::{Output, prompt};
 use crate::resource::{Selection, Target, collection, encode, kind_by_name, parse_selection};
 use crate::wait::{self, Goal};
 

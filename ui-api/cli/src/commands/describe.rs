@@ -6,19 +6,17 @@ use hearth_meta::Timestamp;
 use hearth_server::duration;
 use serde_json::Value;
 
-use super::drift;
-use super::events;
+use super::{drift, events};
 use crate::client::Client;
 use crate::complete;
 use crate::exit::{Exit, Outcome};
 use crate::output::table::{Table, age};
 use crate::output::{Output, Style, paint};
 use crate::resource::{Target, kind_by_name, parse_one};
-use crate::wait::current_summary;
 use crate::wait::last_output::read_excerpts;
 use crate::wait::progress::progress_text;
-use crate::wait::status_text;
 use crate::wait::tree::load_tree;
+use crate::wait::{current_summary, status_text};
 
 const MAX_EVENTS: usize = 10;
 

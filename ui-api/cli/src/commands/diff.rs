@@ -3,6 +3,7 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use hearth_charts::yaml;
 use http::Method;
 use serde_json::{Value, json};
 
@@ -12,12 +13,10 @@ use super::get::DocumentFormat;
 use crate::client::{Client, ClientError, JSON};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::manifest::Manifests;
-use crate::output::text_diff;
-use crate::output::{Output, Style, display_width, paint};
+use crate::output::{Output, Style, display_width, paint, text_diff};
 use crate::resource::{Target, parse_one};
 use crate::wait::current_summary;
 use crate::wait::tree::load_tree;
-use hearth_charts::yaml;
 
 /// Show how an object differs from its desired state, or what applying files would change.
 ///

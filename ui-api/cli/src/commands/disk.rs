@@ -2,9 +2,9 @@
 
 use clap::{Args, ValueEnum};
 use hearth_agent::disk::{DataDisks, MissingDisk};
-use hearth_server::config::Config;
-use hearth_server::config::ServeOptions;
-use hearth_server::diagnose::disk_usage::{DiskUsage, Item, ItemKind, PATH};
+use hearth_api::usage::{DiskUsage, Item, ItemKind};
+use hearth_server::config::{Config, ServeOptions};
+use hearth_server::diagnose::disk_usage::PATH;
 
 use crate::client::Client;
 use crate::exit::{Exit, Failure, Outcome};

@@ -4,9 +4,10 @@ use std::path::PathBuf;
 use std::time::Instant;
 
 use clap::{Args, ValueEnum};
+use hearth_api::doctor::{Check, CheckStatus, Report};
 use hearth_server::VERSION;
 use hearth_server::config::ServeOptions;
-use hearth_server::diagnose::doctor::{Check, CheckStatus, check_data_dir, to_value};
+use hearth_server::diagnose::doctor::check_data_dir;
 use hearth_server::installation::Installation;
 use http::Method;
 use serde_json::{Value, json};
@@ -50,7 +51,7 @@ pub(super) async fn run(args: Doctor, connection: &ConnectionOptions<'_>, out: &
         None => check_server(&args, connection).await?,
     };
     match args.output {
-        Some(OutputFormat::Json) => out.json(&to_value(&checks)),
+        Some(OutputFormat::Json) => out.json(&serde_json::json!(Report::from(checks.clone()))),
         None => {
             lines(&checks, out).iter().for_each(|line| out.line(line));
             out.note(&totals(&checks));

@@ -10,9 +10,8 @@ use super::describe::differences;
 use crate::client::{Client, JSON};
 use crate::complete;
 use crate::exit::{Exit, Outcome};
-use crate::output::prompt;
 use crate::output::table::age;
-use crate::output::{Output, Style, paint};
+use crate::output::{Output, Style, paint, prompt};
 use crate::resource::{Target, collection, encode, kinds, parse_one};
 
 /// Review changes that were made outside of Hearth, and revert or keep them.

@@ -14,8 +14,7 @@ use crate::client::{Client, ClientError, JSON};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::manifest::Manifest;
-use crate::output::Output;
-use crate::output::prompt;
+use crate::output::{Output, prompt};
 use crate::resource::{Target, parse_one};
 
 mod buffer;

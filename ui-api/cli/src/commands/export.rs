@@ -6,6 +6,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use hearth_charts::yaml;
 use hearth_kinds::{HOUSEHOLD, SYSTEM};
 use hearth_meta::labels::{DECLARED_IN, is_user_request};
 use hearth_meta::{KindInfo, Scope};
@@ -20,7 +21,6 @@ use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::{Selection, Target, collection, kinds, parse_selection};
-use hearth_charts::yaml;
 
 /// Export objects as manifests that `hearth apply` accepts.
 ///

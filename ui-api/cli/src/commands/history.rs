@@ -7,8 +7,7 @@ use crate::client::Client;
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::table::age;
-use crate::output::text_diff;
-use crate::output::{Output, Style, paint};
+use crate::output::{Output, Style, paint, text_diff};
 use crate::resource::{Target, encode, parse_one};
 
 /// Differences shown per change without `--full`.

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{ArgGroup, Args};
+use hearth_charts::yaml;
 use hearth_meta::name::check_dns_label;
 use serde_json::{Value, json};
 
@@ -16,10 +17,8 @@ use crate::client::Client;
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::manifest::Manifests;
-use crate::output::Output;
-use crate::output::prompt;
+use crate::output::{Output, prompt};
 use crate::resource::{Target, find_kind, parse_one};
-use hearth_charts::yaml;
 
 pub(crate) mod planned;
 pub(crate) mod dialog;

@@ -15,13 +15,11 @@ use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 use serde_json::json;
 
-use crate::client::kubeconfig;
-use crate::client::kubeconfig::address;
 use crate::client::kubeconfig::file::{Entry, File};
+use crate::client::kubeconfig::{self, address};
 use crate::client::{Client, ConnectionOptions, JSON, to_pem};
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::Output;
-use crate::output::prompt;
+use crate::output::{Output, prompt};
 
 pub(crate) mod trust;
 

@@ -10,8 +10,7 @@ use hearth_server::apps::install::{Files, Package};
 use serde_json::Value;
 
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::Output;
-use crate::output::caret;
+use crate::output::{Output, caret};
 
 /// Check, test and publish packages.
 ///

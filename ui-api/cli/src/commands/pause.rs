@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use clap::Args;
+use hearth_charts::yaml;
 use hearth_meta::Timestamp;
 use hearth_meta::labels::{PAUSED_UNTIL, SYSTEM};
 use hearth_server::duration;
@@ -13,7 +14,6 @@ use crate::client::Client;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::{Target, find_kind, parse_one};
-use hearth_charts::yaml;
 
 /// Pause automatic changes to an object, a namespace or everything.
 ///

@@ -1,6 +1,7 @@
 //! `hearth start` and `hearth stop`: set `spec.state` of an app.
 
 use clap::Args;
+use hearth_charts::yaml;
 use hearth_meta::Summary;
 use serde_json::json;
 
@@ -11,7 +12,6 @@ use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::{Target, parse_one};
 use crate::wait::{self, Goal};
-use hearth_charts::yaml;
 
 /// Start or stop an app.
 #[derive(Debug, Args)]

@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use clap::Args;
+use hearth_charts::yaml;
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
 use http::Method;
 use serde_json::json;
@@ -12,7 +13,6 @@ use crate::client::{Client, JSON};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::parse_one;
-use hearth_charts::yaml;
 
 const CONTROLLERS_PATH: &str = "/hearth/v1/controllers";
 

@@ -6,8 +6,7 @@ use std::time::Duration;
 
 use clap::{Args, Subcommand, ValueEnum};
 use hearth_engine::{Clock, SystemClock};
-use hearth_server::config::Config;
-use hearth_server::config::ServeOptions;
+use hearth_server::config::{Config, ServeOptions};
 use hearth_server::machine;
 use hearth_server::recover::rebuild::{RebuildReport, rebuild};
 use hearth_server::recover::store_condition::check_store;

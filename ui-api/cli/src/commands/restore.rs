@@ -12,8 +12,7 @@ use hearth_server::recover::backup::unpack;
 
 use super::backup::{file_error, store_error};
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::Output;
-use crate::output::prompt;
+use crate::output::{Output, prompt};
 
 /// The first bytes of every SQLite file; a backup is a tar file instead.
 const SQLITE_HEADER: &[u8] = b"SQLite format 3\0";

@@ -1,6 +1,7 @@
 //! `hearth set`: sets single fields of an object, with the types of the kind's schema.
 
 use clap::Args;
+use hearth_charts::yaml;
 use hearth_meta::labels::DECLARED_IN;
 use hearth_meta::{FieldDiff, Summary};
 use hearth_server::object_diff;
@@ -16,7 +17,6 @@ use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::{Target, parse_one};
 use crate::wait::{self, Goal};
-use hearth_charts::yaml;
 
 mod path;
 mod assign;

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use clap::Args;
+use hearth_charts::yaml;
 use hearth_kinds::HOUSEHOLD;
 use hearth_kinds::folder::split_reference;
 use hearth_kinds::user::OWN_FOLDER;
@@ -15,7 +16,6 @@ use crate::client::Client;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::parse_one;
-use hearth_charts::yaml;
 
 /// Let people open a folder from their devices. Those who are not named keep their rights.
 #[derive(Debug, Args)]

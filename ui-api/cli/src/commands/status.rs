@@ -3,23 +3,22 @@
 use std::collections::BTreeMap;
 
 use clap::Args;
+use hearth_api::doctor::{Check, CheckStatus};
+use hearth_api::overview::{Issue, Overview};
 use hearth_meta::Summary;
-use hearth_server::diagnose::doctor::{Check, CheckStatus};
-use hearth_server::diagnose::overview::{self, Issue, Overview};
+use hearth_server::diagnose::overview;
 use hearth_server::resource::namespace_flag;
 use serde_json::Value;
 
-use super::confirm_setup;
 use super::describe::section;
-use super::doctor;
 use super::why::name_of;
+use super::{confirm_setup, doctor};
 use crate::client::{Client, ClientError, JSON};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, Style, display_width, paint};
 use crate::resource::{Target, find_kind, kinds};
-use crate::wait::current_summary;
 use crate::wait::progress::state_of;
-use crate::wait::status_text;
+use crate::wait::{current_summary, status_text};
 
 const MAX_LISTED: usize = 8;
 const MAX_CAUSES: usize = 4;

@@ -3,17 +3,15 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use hearth_server::diagnose::doctor::CheckStatus;
+use hearth_api::doctor::CheckStatus;
 use hearth_server::diagnose::support::{Bundle, LOG_LINES, file_name};
 use hearth_server::private_file;
 use serde_json::Value;
 
-use super::doctor;
-use super::status;
+use super::{doctor, status};
 use crate::client::{Client, ConnectionOptions};
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::prompt;
-use crate::output::{Output, Style, paint};
+use crate::output::{Output, Style, paint, prompt};
 
 /// Create a support bundle for somebody who helps you, or read one.
 #[derive(Debug, Args)]

@@ -7,9 +7,7 @@ use hearth_simulation::cases::{self, Check, Outcome, Suite, SuiteError};
 
 use super::why::answer_why;
 use crate::exit::{Exit, Failure, Outcome as CommandOutcome};
-use crate::output::Output;
-use crate::output::caret;
-use crate::output::text_diff;
+use crate::output::{Output, caret, text_diff};
 
 mod junit;
 mod report;

@@ -1,8 +1,11 @@
 //! `hearth upgrade`: shows the server's plan of an update, asks for approval, starts it, and reports how it ended.
 
 use clap::{ArgGroup, Args};
-use hearth_server::apps::update_plan::{self, UpdateOptions, UpdatePlan};
+use hearth_api::update::{UpdateOptions, UpdatePlan};
+use hearth_charts::yaml;
+use hearth_server::apps::update_plan;
 use http::Method;
+use new_version::NewVersion;
 use serde_json::{Value, json};
 
 use super::apply::ApplyOptions;
@@ -14,12 +17,9 @@ use super::rollback::undo_hint;
 use crate::client::{Client, JSON};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::Output;
-use crate::output::prompt;
+use crate::output::{Output, prompt};
 use crate::resource::Target;
 use crate::wait::{follow, status_text};
-use hearth_charts::yaml;
-use new_version::NewVersion;
 
 mod available;
 mod new_version;

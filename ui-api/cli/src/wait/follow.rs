@@ -3,10 +3,10 @@
 use std::convert::Infallible;
 use std::time::Duration;
 
+use hearth_api::update::Requests;
 use hearth_kinds::app::{UpdatePhase, UpdateStatus, UpdateTrigger};
 use hearth_meta::labels::{PULL_REQUESTED_AT, RECONCILE_REQUESTED_AT};
 use hearth_meta::{Reason, Summary};
-use hearth_server::apps::update_plan::Requests;
 use serde_json::Value;
 use tokio::time::Instant;
 

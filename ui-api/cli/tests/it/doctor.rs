@@ -8,8 +8,7 @@ use std::sync::Arc;
 
 use hearth_cli::exit::Exit;
 use hearth_engine::{Clock, Key, ManualClock, Object, OpenOptions, Store, WriteOptions};
-use hearth_fake::Backend;
-use hearth_fake::Op;
+use hearth_fake::{Backend, Op};
 use hearth_meta::Timestamp;
 use hearth_server::http::{Server, ServerOptions};
 use serde_json::{Value, json};

@@ -8,7 +8,6 @@ use hearth_fake::Backend;
 use http_body_util::BodyExt;
 use kube::client::Body;
 use kube::config::{KubeConfigOptions, Kubeconfig};
-
 use serde_json::{Value, json};
 
 use super::full_server::FullServer;

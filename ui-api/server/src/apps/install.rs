@@ -8,17 +8,13 @@
 
 use std::collections::BTreeMap;
 
-use hearth_charts::package::{COMPOSE_FILE, FirstSignIn, Need, PACKAGE_FILE, PackageFile, Question};
+use hearth_api::install::PlanRequest;
+use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE, PackageFile};
 use hearth_engine::{Object, Store, WriteError, WriteOptions};
-use hearth_kinds::App;
-use hearth_kinds::access::Access;
 use hearth_kinds::core::Secret;
-use hearth_kinds::permissions::Permissions;
 use hearth_meta::{Problem, labels};
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
-
-use crate::capacity::Capacity;
 
 pub(crate) mod source;
 pub(crate) mod observe;
@@ -46,102 +42,6 @@ pub type Files = BTreeMap<String, Vec<u8>>;
 pub struct Package {
     pub file: PackageFile,
     pub compose: String,
-}
-
-/// What to install, and a person's decisions. Exactly one of `package`, `compose` and `url` is set.
-#[derive(Clone, Default, Serialize, Deserialize)]
-#[serde(default, deny_unknown_fields)]
-pub struct PlanRequest {
-    /// Name of a package in the catalogue.
-    pub package: Option<String>,
-    /// Text of a compose file.
-    pub compose: Option<String>,
-    /// Name of that file.
-    pub file: Option<String>,
-    /// The files next to it by relative path, such as `.env` or `package.yaml`.
-    pub files: BTreeMap<String, String>,
-    /// Name of its folder, which names an app that has no name of its own.
-    pub folder: Option<String>,
-    /// URL of a compose file.
-    pub url: Option<String>,
-    /// Name of the app; by default that of the package, with a number if it is taken.
-    pub name: Option<String>,
-    pub namespace: Option<String>,
-    /// By the name of the question.
-    pub answers: BTreeMap<String, String>,
-    /// Decisions by the id of the grant.
-    pub grants: BTreeMap<String, bool>,
-    /// Who may open the app; by default it follows from the package and the namespace.
-    pub access: Option<Access>,
-    /// The digest of the plan that a person has approved. The request fails if the package has changed since.
-    pub digest: Option<String>,
-    /// Plans a new version of the installed app `name`. The caller writes the Secret and the App itself.
-    pub upgrade: bool,
-}
-
-/// What an installation creates. It contains passwords, so it is never logged.
-#[derive(Clone, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct InstallPlan {
-    pub title: String,
-    /// Identifies the content of the package.
-    pub digest: String,
-    /// Memory that the app needs, if the catalogue knows it.
-    pub memory: Option<String>,
-    /// `None` if it is unknown.
-    pub memory_capacity: Option<Capacity>,
-    /// `None` if it is unknown. The size of images is known only after they are pulled.
-    pub disk_capacity: Option<Capacity>,
-    /// What the controllers would do for a new app.
-    pub effects: Vec<String>,
-    /// Why `effects` could not be computed.
-    pub effects_unknown: Option<String>,
-    pub app: App,
-    /// Created before the app. Each plan generates other values, unless the Secret exists.
-    pub secrets: Vec<Secret>,
-    pub questions: Vec<Question>,
-    pub grants: Vec<Grant>,
-    /// Their proposals are already part of `app`.
-    pub conflicts: Vec<Conflict>,
-    pub notes: Vec<String>,
-    /// With the password itself instead of its name.
-    pub first_sign_in: Option<FirstSignIn>,
-    /// Why the app cannot be installed like this.
-    pub problems: Vec<Problem>,
-}
-
-/// Access outside the sandbox that the package requests.
-#[derive(Clone, Debug, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Grant {
-    /// Kind and subject, such as `folder:media`. Requests with the same id are decided together.
-    pub id: String,
-    /// What it allows, in Hearth's words.
-    pub sentence: String,
-    /// Why the app requests it, in the package's words.
-    pub reason: String,
-    /// What it adds to `spec.permissions`.
-    pub permissions: Permissions,
-    pub need: Need,
-    pub is_granted: bool,
-    /// Why it would not work now.
-    pub obstacle: Option<String>,
-}
-
-/// Something that is taken, and what the app gets instead.
-#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Conflict {
-    pub kind: ConflictKind,
-    pub requested: String,
-    pub holder: String,
-    pub proposed: String,
-}
-
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub enum ConflictKind {
-    Name,
-    Address,
-    Port,
 }
 
 impl Package {
@@ -187,12 +87,6 @@ impl Package {
             return Err(plan.problems);
         }
         Ok(plan.secrets.iter().map(|secret| json!(secret)).chain([app]).collect())
-    }
-}
-
-impl PlanRequest {
-    pub(crate) fn namespace(&self) -> &str {
-        self.namespace.as_deref().unwrap_or(hearth_kinds::HOUSEHOLD)
     }
 }
 

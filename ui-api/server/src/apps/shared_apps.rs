@@ -2,30 +2,16 @@
 //!
 //! An App, its Containers and its events may contain passwords, so members get only a [`SharedApp`] of them.
 
+use hearth_api::overview::SharedApp;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::access::{Access, Audience};
 use hearth_kinds::{App, HOUSEHOLD, Route, User};
 use hearth_meta::labels;
 use hearth_wire::{AccessRequest, Caller};
-use serde::{Deserialize, Serialize};
+use serde::Deserialize;
 
 /// Annotation: the name that a household gave an object.
 pub(crate) const DISPLAY_NAME: &str = "hearth.dev/display-name";
-
-/// Enough to show an app and to open it. The fields are those of the App.
-#[derive(Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct SharedApp {
-    pub namespace: String,
-    pub name: String,
-    pub display_name: Option<String>,
-    pub url: String,
-    pub port: Option<u64>,
-    pub secure_context: bool,
-    pub name_unpublished: bool,
-    /// Whether the app answers at its address, and not a status page.
-    pub is_serving: bool,
-}
 
 /// The setting of an App or a Route; `None` if it is unreadable.
 pub(crate) fn access_of(object: &Object) -> Option<Access> {

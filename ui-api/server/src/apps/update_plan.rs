@@ -5,151 +5,21 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hearth_charts::package::Question;
-use hearth_kinds::app::{AppData, DataClass, UpdateHazard, UpdateStatus};
+use hearth_api::update::ImageChange;
+use hearth_kinds::app::UpdateStatus;
 use hearth_kinds::revision::RevisionImage;
 use hearth_kinds::{App, AppStatus, Revision, Snapshot};
-use hearth_meta::{FieldDiff, Problem, Time};
 use kube::ResourceExt;
-use serde::{Deserialize, Serialize};
-use serde_json::Value;
 
-use super::install::Grant;
 use crate::resource::{Target, encode};
 
 pub(crate) mod rollback;
 pub(crate) mod update;
 
-/// Annotations that start an update or a rollback. `status.observedRequests` repeats them once it has begun.
-pub type Requests = BTreeMap<String, String>;
-
 /// The path to which the `action` "update" or "rollback" of an app is posted.
 pub fn path(app: &Target, action: &str) -> String {
     let namespace = encode(app.namespace.as_deref().unwrap_or_default());
     format!("/hearth/v1/namespaces/{namespace}/apps/{}/{action}", encode(&app.name))
-}
-
-/// By default an update takes what is new in the catalogue and behind the tags, or else the version that is held back.
-#[derive(Clone, Default, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
-pub struct UpdateOptions {
-    pub dry_run: bool,
-    /// The digest of the plan that a person has approved. The request fails if App or package have changed since.
-    pub digest: Option<String>,
-    /// The new spec of the App.
-    pub spec: Option<Value>,
-    /// Takes the package of the catalogue even if it is not newer.
-    pub catalog: bool,
-    /// By the name of the question.
-    pub answers: BTreeMap<String, String>,
-    /// Decisions by the id of the grant.
-    pub grants: BTreeMap<String, bool>,
-    /// Agrees that databases are dumped and restored.
-    pub migrate: bool,
-}
-
-#[derive(Debug, Default, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub struct UpdatePlan {
-    #[serde(flatten)]
-    pub change: VersionChange,
-    /// The generation of the App before the update.
-    pub generation: i64,
-    /// The spec after the update.
-    pub spec: Value,
-    /// Whether a change is known. A tag may have moved since the last check.
-    pub has_changes: bool,
-    /// Whether it installs the version that is held back.
-    pub is_retry: bool,
-    /// An older Revision with the same images. Only a rollback to it would also restore its data.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub earlier_revision: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub release_notes: Option<String>,
-    /// Size of the State before compression, if it could be measured in time.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub snapshot_bytes: Option<u64>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub free_bytes: Option<u64>,
-    pub hazards: Vec<UpdateHazard>,
-    /// New requests of the package. Each needs a decision.
-    pub grants: Vec<Grant>,
-    /// New questions of the package.
-    pub questions: Vec<Question>,
-    pub differences: Vec<FieldDiff>,
-}
-
-impl UpdatePlan {
-    /// Whether it is more than an ordinary edit.
-    pub fn is_update(&self) -> bool {
-        !self.change.requests.is_empty()
-            || self.change.images.iter().any(|image| image.from.is_some() && image.to.is_some())
-    }
-}
-
-#[derive(Clone, Debug, Default, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default, deny_unknown_fields)]
-pub struct RollbackOptions {
-    pub dry_run: bool,
-    /// The digest of the plan that a person has approved. The request fails if it would now restore something else.
-    pub digest: Option<String>,
-    /// Name of a Revision or a Snapshot. By default the last update or rollback is undone.
-    pub to: Option<String>,
-    /// Runs that version on the present data.
-    pub keep_data: bool,
-}
-
-#[derive(Debug, Default, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub struct RollbackPlan {
-    #[serde(flatten)]
-    pub change: VersionChange,
-    /// The Revision that runs afterwards.
-    pub revision: String,
-    /// Whether version and data stay, so that it only declines a newer version.
-    pub is_current: bool,
-    /// `None` if no data is restored.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub snapshot: Option<String>,
-    /// State that was written after this time is replaced, and kept aside.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub data_from: Option<Time>,
-}
-
-/// What both kinds of plans have.
-#[derive(Debug, Default, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", default)]
-pub struct VersionChange {
-    pub digest: String,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub from_version: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub to_version: Option<String>,
-    pub images: Vec<ImageChange>,
-    pub data: Vec<AppData>,
-    pub notes: Vec<String>,
-    /// Why it cannot be carried out like this.
-    pub problems: Vec<Problem>,
-    /// A changed image needs none.
-    pub requests: Requests,
-}
-
-impl VersionChange {
-    pub fn paths_of(&self, class: DataClass) -> Vec<String> {
-        self.data.iter().filter(|data| data.class == class).map(|data| data.path.clone()).collect()
-    }
-}
-
-/// The image references of a service. They are equal for another build of the same tag.
-#[derive(Debug, PartialEq, Eq, Serialize, Deserialize)]
-pub struct ImageChange {
-    pub service: String,
-    /// `None` if the service is added.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub from: Option<String>,
-    /// `None` if the service is removed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub to: Option<String>,
 }
 
 /// An App with the versions and the data that it can return to.

@@ -10,6 +10,7 @@ use std::path::Path;
 use std::time::Duration;
 
 use futures::StreamExt;
+use hearth_backends::Backends;
 use hearth_controllers::app::Findings;
 use hearth_engine::store::Watch;
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions, pause};
@@ -18,15 +19,14 @@ use hearth_linux::host::TIME_ZONES;
 use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, PULL_REQUESTED_AT, RETRY_REQUESTED_AT};
 use k8s_openapi::jiff::tz::TimeZone;
 use kube::ResourceExt;
+use policy::Action;
+use search::{Packages, Search};
 use tokio_util::sync::CancellationToken;
 
 use super::catalog::Catalog;
 use super::install::upgrade;
 use crate::app_settings;
 use crate::config::Config;
-use hearth_backends::Backends;
-use policy::Action;
-use search::{Packages, Search};
 
 mod baseline;
 mod policy;

@@ -12,6 +12,8 @@ use axum::http::header::{SET_COOKIE, USER_AGENT};
 use axum::http::{HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
 use axum::{Extension, Json};
+use hearth_api::List;
+use hearth_api::people::Session;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Clock, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::Token;
@@ -211,19 +213,16 @@ fn is_own(caller: &Caller, token: &Object) -> bool {
 pub(crate) async fn list(
     State(state): State<SignInState>,
     Extension(caller): Extension<Caller>,
-) -> Json<Value> {
-    let item = |token: &Arc<Object>| {
-        json!({
-            "id": token.name(),
-            "name": token.annotation(BROWSER),
-            "user": token.spec()["user"],
-            "createdAt": token.metadata.creation_timestamp,
-            "lastSeenAt": last_seen_at(token),
-            "current": caller.token.as_deref() == Some(token.name()),
-        })
+) -> Json<List<Session>> {
+    let item = |token: &Arc<Object>| Session {
+        id: token.name().to_owned(),
+        name: token.annotation(BROWSER).unwrap_or_default().to_owned(),
+        user: token.spec()["user"].as_str().unwrap_or_default().to_owned(),
+        created_at: token.metadata.creation_timestamp.clone(),
+        last_seen_at: last_seen_at(token).unwrap_or_default(),
+        current: caller.token.as_deref() == Some(token.name()),
     };
-    let items: Value = list_sessions(&state.store, |token| is_own(&caller, token)).iter().map(item).collect();
-    Json(json!({ "items": items }))
+    Json(list_sessions(&state.store, |token| is_own(&caller, token)).iter().map(item).collect())
 }
 
 /// `DELETE /hearth/v1/sessions/{id}`: also ends the open connections of the session. Admins may end any.

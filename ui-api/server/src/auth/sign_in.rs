@@ -23,15 +23,15 @@ use hearth_backends::Accounts;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Store, WriteError};
 use hearth_wire::ApiError;
+use links::{DashboardAddress, SignInLinks};
 use serde::de::DeserializeOwned;
-use serde_json::{Value, json};
+use serde_json::json;
 use tokio::sync::Mutex;
 
 use super::browser;
 use super::limits::Peer;
 use super::person::Person;
 use super::sessions::other_origin;
-use links::{DashboardAddress, SignInLinks};
 
 pub(crate) mod account;
 mod codes;
@@ -161,7 +161,7 @@ async fn run_to_end<T: Send + 'static>(
 }
 
 /// A response that contains a secret.
-pub(crate) fn uncached(body: Value) -> Response {
+pub(crate) fn uncached(body: impl serde::Serialize) -> Response {
     ([(CACHE_CONTROL, "no-store")], Json(body)).into_response()
 }
 

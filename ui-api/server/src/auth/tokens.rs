@@ -11,6 +11,7 @@ use hearth_engine::{Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::{Token, User};
 use hearth_meta::{SignedDuration, Timestamp};
 use hearth_wire::{Caller, Users};
+use rights::Rights;
 use serde_json::json;
 use subtle::ConstantTimeEq;
 use tokio::sync::Notify;
@@ -20,7 +21,6 @@ use super::admin_credential::AdminCredential;
 use super::person::{self, Person, USER_UID};
 use super::{roles, sessions};
 use crate::credentials;
-use rights::Rights;
 
 mod rights;
 

@@ -5,20 +5,19 @@
 //!
 //! Every text has a code and parameters, so that clients can use their own language, and an English fallback.
 
-use std::collections::{BTreeMap, BTreeSet};
+use std::collections::BTreeSet;
 
+use hearth_api::overview::{Diagnosis, Issue, Link, Overview, Params, Sentence, Severity, Subject};
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
 use hearth_kinds::{App, HomeNetwork, Image, SYSTEM};
 use hearth_meta::{ObjectRef, Reason, Summary};
 use hearth_wire::Caller;
-use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use self::causes::{Objects, needs_person, reason_of, summary_of};
-pub use self::diagnosis::Diagnosis;
-pub use self::fixes::Fix;
-use crate::apps::shared_apps::{DISPLAY_NAME, SharedApp};
+pub use self::diagnosis::diagnose;
+use crate::apps::shared_apps::DISPLAY_NAME;
 use crate::resource::Target;
 
 pub mod causes;
@@ -28,100 +27,6 @@ mod reach;
 mod updates;
 
 pub const PATH: &str = "/hearth/v1/overview";
-
-/// Values for the placeholders of a text.
-pub type Params = BTreeMap<String, String>;
-
-#[derive(Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Overview {
-    pub sentence: Sentence,
-    /// Each root cause once, the worst first.
-    pub issues: Vec<Issue>,
-    /// What Hearth is setting up or removing.
-    pub work: Vec<Subject>,
-    /// The apps of others that the caller may open.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub shared_apps: Vec<SharedApp>,
-}
-
-impl Overview {
-    /// A member without apps of their own still has those of the household, so their home is not empty.
-    pub(crate) fn with_shared_apps(mut self, shared_apps: Vec<SharedApp>) -> Self {
-        if !shared_apps.is_empty() && self.issues.is_empty() && self.work.is_empty() {
-            self.sentence =
-                Sentence { code: "NothingToDo".into(), count: 0, text: "Nothing needs you.".into() };
-        }
-        Self { shared_apps, ..self }
-    }
-}
-
-/// The state of the whole home.
-#[derive(Debug, PartialEq, Serialize, Deserialize)]
-pub struct Sentence {
-    pub code: String,
-    /// The number of issues, or else of running operations, or else of available updates.
-    pub count: usize,
-    pub text: String,
-}
-
-/// A root cause that needs a person.
-#[derive(Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Issue {
-    /// Stays the same while the cause does.
-    pub id: String,
-    pub severity: Severity,
-    pub reason: Diagnosis,
-    pub params: Params,
-    /// What is wrong, in exact terms.
-    pub message: String,
-    /// What to do on the command line.
-    pub advice: String,
-    pub is_machine_wide: bool,
-    /// The object where it began, if there is one.
-    pub cause: Option<Link>,
-    pub affected: Vec<Subject>,
-    /// The most helpful first; only those that the caller may use.
-    pub fixes: Vec<Fix>,
-}
-
-/// The worst first.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
-pub enum Severity {
-    Failed,
-    NeedsYou,
-    Degraded,
-}
-
-/// An object that people know, such as an App, and what it waits for.
-#[derive(Debug, PartialEq, Serialize, Deserialize)]
-pub struct Subject {
-    pub object: ObjectRef,
-    /// From the object itself to the root cause.
-    pub chain: Vec<Link>,
-}
-
-/// The state of one object in a chain of causes. The fields are those of its status.
-#[derive(Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase")]
-pub struct Link {
-    pub object: ObjectRef,
-    pub summary: Option<Summary>,
-    pub reason: Option<Diagnosis>,
-    /// What says more than its name: the name that people gave it, the reference of an Image, or a host name.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub label: Option<String>,
-    /// When it last became ready or not ready.
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub since: Option<String>,
-    #[serde(skip_serializing_if = "Option::is_none")]
-    pub next_try_at: Option<String>,
-    #[serde(default, skip_serializing_if = "Value::is_null")]
-    pub progress: Value,
-    #[serde(default, skip_serializing_if = "Value::is_null")]
-    pub differences: Value,
-}
 
 /// The state of the server that no status reports reliably.
 #[derive(Default)]
@@ -155,14 +60,14 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
             chain.insert(0, owner);
         }
         if let Some(end) = chain.iter().rposition(|object| needs_person(object)) {
-            let mut issue = Issue::of_chain(&chain[..=end], objects, caller);
+            let mut issue = issue_of_chain(&chain[..=end], objects, caller);
             if let Some(pause) = find_pause(chain[0], chain[end], server) {
                 issue.id = ObjectRef::cluster("Namespace", &pause.namespace).to_string();
                 issue.affected.retain(|_| !is_internal(owner));
             }
             merge(&mut issues, issue);
         } else if !is_dependent && !is_internal(object) {
-            work.push(Subject::new(&chain));
+            work.push(subject_of(&chain));
         }
     }
     issues.extend(objects.iter().filter_map(|object| updates::find_issue(object, objects, caller)));
@@ -203,7 +108,7 @@ fn server_issues(server: &ServerConditions, caller: &Caller) -> Vec<Issue> {
         [(Reason::ObserveOnly, &server.observe_only), (Reason::DiskFull, &server.low_disk_space)];
     let conditions = conditions
         .into_iter()
-        .filter_map(|(reason, message)| Some(Issue::new(Diagnosis::Status(reason), message.clone()?)));
+        .filter_map(|(reason, message)| Some(new_issue(Diagnosis::Status(reason), message.clone()?)));
     let pauses = server.pauses.iter().map(|pause| {
         let reason = if pause.is_global { Diagnosis::ServerPaused } else { Diagnosis::NamespacePaused };
         let namespace = ObjectRef::cluster("Namespace", &pause.namespace);
@@ -211,19 +116,19 @@ fn server_issues(server: &ServerConditions, caller: &Caller) -> Vec<Issue> {
             id: namespace.to_string(),
             severity: Severity::Degraded,
             params: params([("until", pause.until.to_string()), ("namespace", pause.namespace.clone())]),
-            advice: reason.advice(Some(&namespace)),
+            advice: diagnosis::advice(reason, Some(&namespace)),
             fixes: fixes::resume(&namespace, caller).into_iter().collect(),
-            ..Issue::new(reason, format!("Repairs are paused until {}", pause.until))
+            ..new_issue(reason, format!("Repairs are paused until {}", pause.until))
         }
     });
     let upgrade = server.failed_upgrade.clone().map(|message| Issue {
         severity: Severity::Degraded,
-        ..Issue::new(Diagnosis::UpgradeFailed, message)
+        ..new_issue(Diagnosis::UpgradeFailed, message)
     });
     let warning = server.disk_space_warning.clone().filter(|_| server.low_disk_space.is_none());
     let warning = warning.map(|message| Issue {
         severity: Severity::Degraded,
-        ..Issue::new(Diagnosis::Status(Reason::DiskFull), message)
+        ..new_issue(Diagnosis::Status(Reason::DiskFull), message)
     });
     conditions.chain(warning).chain(pauses).chain(upgrade).collect()
 }
@@ -295,63 +200,57 @@ fn text(value: &Value) -> Option<String> {
     value.as_str().map(str::to_owned)
 }
 
-impl Issue {
-    fn new(reason: Diagnosis, message: String) -> Self {
-        Self {
-            id: reason.to_string(),
-            severity: Severity::NeedsYou,
-            reason,
-            params: Params::new(),
-            message,
-            advice: reason.advice(None),
-            is_machine_wide: reason.is_machine_wide(),
-            cause: None,
-            affected: Vec::new(),
-            fixes: Vec::new(),
-        }
-    }
-
-    /// `chain` is not empty.
-    fn of_chain(chain: &[&Object], objects: &Objects, caller: &Caller) -> Self {
-        let (subject, cause) = (chain[0], chain[chain.len() - 1]);
-        let reason = Diagnosis::of(cause).unwrap_or(Diagnosis::Status(Reason::StepFailed));
-        let reference = cause.key().reference();
-        let is_known_to_people = !reason.is_machine_wide() || !is_internal(subject);
-        Self {
-            id: if reason.is_machine_wide() { reason.to_string() } else { reference.to_string() },
-            severity: reason.severity(subject, cause),
-            params: diagnosis::params(cause),
-            advice: reason.advice(Some(&reference)),
-            cause: Some(Link::new(cause)),
-            affected: is_known_to_people.then(|| Subject::new(chain)).into_iter().collect(),
-            fixes: fixes::Situation { subject, cause, objects, caller }.fixes(reason),
-            ..Self::new(reason, text(&cause.status()["message"]).unwrap_or_default())
-        }
+fn new_issue(reason: Diagnosis, message: String) -> Issue {
+    Issue {
+        id: reason.to_string(),
+        severity: Severity::NeedsYou,
+        reason,
+        params: Params::new(),
+        message,
+        advice: diagnosis::advice(reason, None),
+        is_machine_wide: reason.is_machine_wide(),
+        cause: None,
+        affected: Vec::new(),
+        fixes: Vec::new(),
     }
 }
 
-impl Subject {
-    /// `chain` is not empty.
-    fn new(chain: &[&Object]) -> Self {
-        Self { object: chain[0].key().reference(), chain: chain.iter().copied().map(Link::new).collect() }
+/// `chain` is not empty.
+fn issue_of_chain(chain: &[&Object], objects: &Objects, caller: &Caller) -> Issue {
+    let (subject, cause) = (chain[0], chain[chain.len() - 1]);
+    let reason = diagnose(cause).unwrap_or(Diagnosis::Status(Reason::StepFailed));
+    let reference = cause.key().reference();
+    let is_known_to_people = !reason.is_machine_wide() || !is_internal(subject);
+    Issue {
+        id: if reason.is_machine_wide() { reason.to_string() } else { reference.to_string() },
+        severity: diagnosis::severity(reason, subject, cause),
+        params: diagnosis::params(cause),
+        advice: diagnosis::advice(reason, Some(&reference)),
+        cause: Some(link_of(cause)),
+        affected: is_known_to_people.then(|| subject_of(chain)).into_iter().collect(),
+        fixes: fixes::Situation { subject, cause, objects, caller }.fixes(reason),
+        ..new_issue(reason, text(&cause.status()["message"]).unwrap_or_default())
     }
 }
 
-impl Link {
-    fn new(object: &Object) -> Self {
-        let (spec, status) = (object.spec(), object.status());
-        let given_name = object.annotation(DISPLAY_NAME).map(str::trim).filter(|name| !name.is_empty());
-        let mut conditions = status["conditions"].as_array().into_iter().flatten();
-        let ready = conditions.find(|condition| condition["type"] == "Ready");
-        Self {
-            object: object.key().reference(),
-            summary: if object.is_terminating() { Some(Summary::Removing) } else { summary_of(object) },
-            reason: Diagnosis::of(object),
-            label: given_name.or(spec["reference"].as_str()).or(spec["host"].as_str()).map(str::to_owned),
-            since: ready.and_then(|ready| text(&ready["lastTransitionTime"])),
-            next_try_at: text(&status["nextTryAt"]),
-            progress: status["progress"].clone(),
-            differences: status["differences"].clone(),
-        }
+/// `chain` is not empty.
+fn subject_of(chain: &[&Object]) -> Subject {
+    Subject { object: chain[0].key().reference(), chain: chain.iter().copied().map(link_of).collect() }
+}
+
+fn link_of(object: &Object) -> Link {
+    let (spec, status) = (object.spec(), object.status());
+    let given_name = object.annotation(DISPLAY_NAME).map(str::trim).filter(|name| !name.is_empty());
+    let mut conditions = status["conditions"].as_array().into_iter().flatten();
+    let ready = conditions.find(|condition| condition["type"] == "Ready");
+    Link {
+        object: object.key().reference(),
+        summary: if object.is_terminating() { Some(Summary::Removing) } else { summary_of(object) },
+        reason: diagnose(object),
+        label: given_name.or(spec["reference"].as_str()).or(spec["host"].as_str()).map(str::to_owned),
+        since: ready.and_then(|ready| text(&ready["lastTransitionTime"])),
+        next_try_at: text(&status["nextTryAt"]),
+        progress: status["progress"].clone(),
+        differences: status["differences"].clone(),
     }
 }

@@ -7,6 +7,8 @@ use axum::body::Bytes;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
+use hearth_api::install::{InstallPlan, PlanRequest};
+use hearth_api::update::{RollbackOptions, RollbackPlan, UpdateOptions, UpdatePlan, VersionChange};
 use hearth_engine::controller::spec_hash;
 use hearth_engine::{Key, Object, WriteError};
 use hearth_kinds::App;
@@ -19,11 +21,9 @@ use serde_json::json;
 use super::install::{check_right_to_secrets, observer, parse_body, rejection, unavailable, write_error};
 use super::state::{ServerAccess, ServerAuthorizer};
 use crate::apps::install::source::Source;
-use crate::apps::install::{InstallPlan, PlanRequest, upgrade};
+use crate::apps::install::upgrade;
 use crate::apps::update_plan::update::Update;
-use crate::apps::update_plan::{
-    InstalledApp, RollbackOptions, RollbackPlan, UpdateOptions, UpdatePlan, VersionChange, rollback,
-};
+use crate::apps::update_plan::{InstalledApp, rollback};
 use crate::object_diff;
 
 /// A plan does not wait for millions of files. The update measures them in any case.

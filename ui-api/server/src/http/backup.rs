@@ -9,8 +9,8 @@ use axum::http::StatusCode;
 use axum::http::header::{CONTENT_DISPOSITION, CONTENT_TYPE};
 use axum::response::{IntoResponse, Response};
 use bytes::Bytes;
+use hearth_api::recover::{StoreCopies, StoreCopy};
 use hearth_wire::ApiError;
-use serde_json::{Value, json};
 use tokio::sync::mpsc;
 
 use super::state::Authorized;
@@ -60,15 +60,16 @@ pub(super) async fn download(Authorized(access): Authorized) -> Result<Response,
 }
 
 /// The rolling copies, oldest first.
-pub(super) async fn list_copies(Authorized(access): Authorized) -> Result<Json<Value>, ApiError> {
+pub(super) async fn list_copies(Authorized(access): Authorized) -> Result<Json<StoreCopies>, ApiError> {
     let copies = access.store().copies().map_err(|error| ApiError::internal(error.to_string()))?;
-    let items = copies.iter().map(|copy| {
-        json!({
-            "path": copy.path, "time": copy.at.to_string(), "interval": copy.interval.as_str(),
-            "resourceVersion": copy.resource_version.to_string(), "bytes": copy.bytes,
-        })
+    let copies = copies.iter().map(|copy| StoreCopy {
+        path: copy.path.display().to_string(),
+        time: copy.at.to_string(),
+        interval: copy.interval.as_str().to_owned(),
+        resource_version: copy.resource_version.to_string(),
+        bytes: copy.bytes,
     });
-    Ok(Json(json!({ "copies": items.collect::<Vec<_>>() })))
+    Ok(Json(StoreCopies { copies: copies.collect() }))
 }
 
 /// A file that is deleted on drop. One that a crash left is deleted by the next backup.

@@ -3,10 +3,11 @@
 use axum::body::Bytes;
 use axum::extract::State;
 use axum::{Extension, Json};
+use hearth_api::changes::Preview;
 use hearth_engine::{Key, Object};
 use hearth_meta::{KindInfo, Problem, Scope};
 use hearth_wire::{AccessRequest, ApiError, Caller};
-use serde_json::{Value, json};
+use serde_json::Value;
 
 use super::state::ServerAuthorizer;
 use super::{effects, new_grants};
@@ -20,7 +21,7 @@ pub(super) async fn preview(
     State(authorizer): State<ServerAuthorizer>,
     Extension(caller): Extension<Caller>,
     body: Bytes,
-) -> Result<Json<Value>, ApiError> {
+) -> Result<Json<Preview>, ApiError> {
     let body: Value = serde_json::from_slice(&body)
         .map_err(|error| ApiError::bad_request(format!("the body is not JSON: {error}")))?;
     let kind = kind_of(&authorizer, &body)?;
@@ -41,7 +42,7 @@ pub(super) async fn preview(
     let (mut before, mut after) = (old.as_ref().map_or(Value::Null, |old| old.to_value()), new.to_value());
     [&mut before, &mut after].into_iter().for_each(|value| kind.remove_write_only_fields(value));
     let differences = object_diff::diff(&before, &after, kind);
-    let mut answer = json!({ "exists": old.is_some(), "differences": differences });
+    let mut effects_unknown = None;
     let mut sentences = new_grants::sentences(old.as_deref(), &new);
     let mut results = vec![new_grants::conflicts(&access, old.as_deref(), &new).await];
     if old.is_some() && !differences.is_empty() {
@@ -50,12 +51,10 @@ pub(super) async fn preview(
     for result in results {
         match result {
             Ok(effects) => sentences.extend(effects),
-            // Unknown effects must not look like no effects.
-            Err(unavailable) => answer["effectsUnknown"] = unavailable.0.into(),
+            Err(unavailable) => effects_unknown = Some(unavailable.0),
         }
     }
-    answer["effects"] = sentences.into();
-    Ok(Json(answer))
+    Ok(Json(Preview { exists: old.is_some(), differences, effects: sentences, effects_unknown }))
 }
 
 fn kind_of<'a>(authorizer: &'a ServerAuthorizer, body: &Value) -> Result<&'a KindInfo, ApiError> {

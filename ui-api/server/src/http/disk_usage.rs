@@ -2,10 +2,11 @@
 
 use axum::Json;
 use axum::http::StatusCode;
+use hearth_api::usage::DiskUsage;
 use hearth_wire::ApiError;
 
 use super::state::Authorized;
-use crate::diagnose::disk_usage::{DiskUsage, describe};
+use crate::diagnose::disk_usage::describe;
 
 /// `GET /hearth/v1/disk`
 pub(super) async fn show(Authorized(access): Authorized) -> Result<Json<DiskUsage>, ApiError> {

@@ -1,17 +1,18 @@
 //! Diagnosis of the server and everything it depends on.
 
 use axum::Json;
+use hearth_api::doctor::Report;
 use hearth_kinds::SYSTEM;
 use hearth_wire::ApiError;
 use serde_json::{Value, json};
 
 use super::state::Authorized;
 use crate::VERSION;
-use crate::diagnose::doctor::{ServerParts, check_server, confirm_clock, to_value};
+use crate::diagnose::doctor::{ServerParts, check_server, confirm_clock};
 use crate::resource::kind_by_name;
 
 /// `GET /hearth/v1/doctor`
-pub(super) async fn diagnose(Authorized(access): Authorized) -> Json<Value> {
+pub(super) async fn diagnose(Authorized(access): Authorized) -> Json<Report> {
     let state = access.state();
     let parts = ServerParts {
         store: access.store(),
@@ -20,9 +21,7 @@ pub(super) async fn diagnose(Authorized(access): Authorized) -> Json<Value> {
         manifests: state.manifests.as_ref(),
         started: state.started,
     };
-    let mut report = to_value(&check_server(&parts).await);
-    report["version"] = VERSION.into();
-    Json(report)
+    Json(Report { version: Some(VERSION.into()), ..check_server(&parts).await.into() })
 }
 
 /// `POST /hearth/v1/doctor/time`: an admin confirms that the clock is right.

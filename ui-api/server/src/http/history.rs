@@ -4,11 +4,13 @@ use std::collections::HashMap;
 
 use axum::extract::{Path, Query, State};
 use axum::{Extension, Json};
+use hearth_api::List;
+use hearth_api::changes::{Change, ChangeOfObject, ChangeWithSpec, HistoryPage};
 use hearth_engine::Key;
 use hearth_engine::store::{HistoryEntry, HistoryQuery, HistoryRow};
 use hearth_meta::{FieldDiff, KindInfo};
 use hearth_wire::{AccessRequest, ApiError, Caller};
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::state::{ServerAccess, ServerAuthorizer};
 
@@ -25,7 +27,7 @@ pub(super) async fn of_all_objects(
     State(authorizer): State<ServerAuthorizer>,
     Extension(caller): Extension<Caller>,
     Query(parameters): Query<HashMap<String, String>>,
-) -> Result<Json<Value>, ApiError> {
+) -> Result<Json<HistoryPage>, ApiError> {
     let access = authorize_any_namespace(&authorizer, &caller)?;
     let (mut query, limit) = parse_page(&parameters).map_err(ApiError::bad_request)?;
     let mut items = Vec::new();
@@ -33,7 +35,7 @@ pub(super) async fn of_all_objects(
         let entries = access.store().history_page(query).await;
         let entries = entries.map_err(|error| ApiError::internal(error.to_string()))?;
         if entries.is_empty() {
-            return Ok(Json(json!({ "items": items })));
+            return Ok(Json(HistoryPage { items, next: None }));
         }
         for entry in entries {
             let item = visible_item(&entry, &access);
@@ -44,7 +46,7 @@ pub(super) async fn of_all_objects(
             query.before = Some(entry.position);
         }
     }
-    Ok(Json(json!({ "items": items, "continue": query.before.map(|position| position.to_string()) })))
+    Ok(Json(HistoryPage { items, next: query.before.map(|position| position.to_string()) }))
 }
 
 /// The caller needs the history of apps in some namespace. Each entry is then checked on its own.
@@ -68,17 +70,14 @@ fn parse_page(parameters: &HashMap<String, String>) -> Result<(HistoryQuery, usi
     Ok((HistoryQuery { before: before.transpose()?, limit: BATCH_SIZE, with_controllers }, limit))
 }
 
-fn visible_item(HistoryEntry { object, row, .. }: &HistoryEntry, access: &ServerAccess) -> Option<Value> {
+fn visible_item(
+    HistoryEntry { object, row, .. }: &HistoryEntry,
+    access: &ServerAccess,
+) -> Option<ChangeOfObject> {
     let kind = access.store().kinds().find(|kind| kind.kind == object.kind)?;
     let right = AccessRequest::for_kind("get", kind, &object.namespace, &object.name).subresource("history");
     access.caller().check(&right).ok().filter(|()| access.store().can_see_past(&object.namespace, row.at))?;
-    let mut item = to_json(row, kind);
-    item.as_object_mut()?.remove("spec");
-    item["object"] = json!({ "kind": kind.kind, "name": object.name });
-    if !object.namespace.is_empty() {
-        item["object"]["namespace"] = json!(object.namespace);
-    }
-    Some(item)
+    Some(ChangeOfObject { change: change_of(row, kind), object: object.reference() })
 }
 
 /// `GET /hearth/v1/history/PLURAL/NAME`
@@ -86,7 +85,7 @@ pub(super) async fn of_cluster_object(
     State(authorizer): State<ServerAuthorizer>,
     Extension(caller): Extension<Caller>,
     Path((plural, name)): Path<(String, String)>,
-) -> Result<Json<Value>, ApiError> {
+) -> Result<Json<List<ChangeWithSpec>>, ApiError> {
     history(&authorizer, &caller, &plural, (String::new(), name)).await
 }
 
@@ -95,7 +94,7 @@ pub(super) async fn of_namespaced_object(
     State(authorizer): State<ServerAuthorizer>,
     Extension(caller): Extension<Caller>,
     Path((plural, namespace, name)): Path<(String, String, String)>,
-) -> Result<Json<Value>, ApiError> {
+) -> Result<Json<List<ChangeWithSpec>>, ApiError> {
     history(&authorizer, &caller, &plural, (namespace, name)).await
 }
 
@@ -105,7 +104,7 @@ async fn history(
     caller: &Caller,
     plural: &str,
     (namespace, name): (String, String),
-) -> Result<Json<Value>, ApiError> {
+) -> Result<Json<List<ChangeWithSpec>>, ApiError> {
     let kind = authorizer.kinds().find(|kind| kind.plural == plural).ok_or_else(ApiError::path_not_found)?;
     let access = authorizer
         .authorize(caller, &AccessRequest::for_kind("get", kind, &namespace, &name).subresource("history"))?;
@@ -116,21 +115,23 @@ async fn history(
     if rows.is_empty() {
         return Err(ApiError::not_found(kind, &key.name));
     }
-    Ok(Json(json!({ "items": rows.iter().map(|row| to_json(row, kind)).collect::<Vec<_>>() })))
+    let with_spec = |row: &HistoryRow| {
+        let mut object = json!({ "spec": row.spec });
+        kind.remove_write_only_fields(&mut object);
+        ChangeWithSpec { change: change_of(row, kind), spec: object["spec"].take() }
+    };
+    Ok(Json(rows.iter().map(with_spec).collect()))
 }
 
-fn to_json(row: &HistoryRow, kind: &KindInfo) -> Value {
+fn change_of(row: &HistoryRow, kind: &KindInfo) -> Change {
     let is_visible = |difference: &&FieldDiff| !kind.write_only_fields.contains(&difference.field.as_str());
-    let mut object = json!({ "spec": row.spec });
-    kind.remove_write_only_fields(&mut object);
-    json!({
-        "resourceVersion": row.resource_version.to_string(),
-        "at": row.at,
-        "generation": row.generation,
-        "verb": row.verb,
-        "actor": row.actor,
-        "source": row.source,
-        "differences": row.differences.iter().filter(is_visible).collect::<Vec<_>>(),
-        "spec": object["spec"],
-    })
+    Change {
+        resource_version: row.resource_version.to_string(),
+        at: row.at.to_string(),
+        generation: row.generation,
+        verb: row.verb.clone(),
+        actor: row.actor.clone(),
+        source: row.source.clone(),
+        differences: row.differences.iter().filter(is_visible).cloned().collect(),
+    }
 }

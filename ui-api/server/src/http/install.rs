@@ -4,6 +4,7 @@ use axum::body::Bytes;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::{Extension, Json};
+use hearth_api::install::{Conflict, ConflictKind, InstallPlan, PlanRequest};
 use hearth_engine::controller::join_problems;
 use hearth_engine::{Object, WriteError};
 use hearth_meta::{Problem, labels};
@@ -15,7 +16,7 @@ use super::effects;
 use super::state::{ServerAccess, ServerAuthorizer};
 use crate::apps::install::observe::{Observed, Observer};
 use crate::apps::install::source::{self, SourceError};
-use crate::apps::install::{Conflict, ConflictKind, InstallPlan, PlanRequest, plan, save_secret, upgrade};
+use crate::apps::install::{plan, save_secret, upgrade};
 use crate::auth::person;
 
 /// `POST /hearth/v1/plan`: writes nothing.

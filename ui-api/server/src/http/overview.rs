@@ -5,6 +5,7 @@ use std::time::Duration;
 use axum::{Extension, Json};
 use futures::{FutureExt, Stream, stream};
 use hearth_agent_client::mirror::Mirror;
+use hearth_api::overview::Overview;
 use hearth_engine::store::Watch;
 use hearth_engine::{Key, Query, Store, pause};
 use hearth_kinds::core::Namespace;
@@ -13,7 +14,7 @@ use serde_json::{Value, json};
 
 use super::state::Authorized;
 use crate::apps::shared_apps;
-use crate::diagnose::overview::{Overview, ServerConditions, summarize};
+use crate::diagnose::overview::{ServerConditions, summarize};
 
 /// A change moves from object to object. This saves most of the states in between.
 const SETTLE_TIME: Duration = Duration::from_millis(50);

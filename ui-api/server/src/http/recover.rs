@@ -5,11 +5,15 @@ use std::collections::{BTreeMap, BTreeSet};
 use axum::Json;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
+use hearth_api::recover::{
+    AdoptionReport, CopyStatus, ForeignStore, KeptResource, LostVolume, MissingSecret, OrphanCount,
+    RecoveryStatus, RefusedItem, UnownedInstance,
+};
 use hearth_engine::{Query, Store, WriteOptions};
 use hearth_kinds::{App, SYSTEM, Volume};
 use hearth_meta::Reason;
 use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::pause_warnings::describe;
 use super::state::{Authorized, ServerAccess};
@@ -24,49 +28,46 @@ use crate::system::bundle;
 const LOST_DATA_REASONS: [Reason; 3] = [Reason::DataMissing, Reason::NotManaged, Reason::UnsafePath];
 
 /// `GET /hearth/v1/recover`
-pub(super) async fn status(Authorized(access): Authorized) -> Json<Value> {
+pub(super) async fn status(Authorized(access): Authorized) -> Json<RecoveryStatus> {
     Json(recovery_status(&access).await)
 }
 
-async fn recovery_status(access: &ServerAccess) -> Value {
+async fn recovery_status(access: &ServerAccess) -> RecoveryStatus {
     let (store, state) = (access.store(), access.state());
     let controllers = state.engine.as_ref().map(|engine| engine.diagnostics()).unwrap_or_default();
-    let orphans: Vec<Value> = controllers
-        .iter()
-        .filter(|controller| controller.orphans > 0 || controller.breaker.is_some())
-        .map(|controller| json!({"kind": controller.kind, "orphans": controller.orphans, "breaker": controller.breaker}))
-        .collect();
+    let orphans = controllers.into_iter().filter(|it| it.orphans > 0 || it.breaker.is_some());
     let copies = store.copy_status();
-    let mut status = json!({
-        "observeOnly": store.observe_only(),
-        "lineage": store.lineage(),
-        "resourceVersion": store.resource_version().to_string(),
-        "orphans": orphans,
-        "questions": state.engine.as_ref().map(|engine| engine.orphans()).unwrap_or_default(),
-        "paused": hearth_engine::pause::active_pauses(store).iter().map(describe).collect::<Vec<_>>(),
-        "volumes": lost_volumes(store),
-        "secrets": missing_secrets(store),
-        "disk": store.low_disk_space(),
-        "copies": { "newest": copies.newest.map(|at| at.to_string()), "failing": copies.error },
-    });
-    if store.observe_only().is_some() {
-        status["tokens"] = tokens::valid_token_names(store).into();
-    }
+    let status = RecoveryStatus {
+        observe_only: store.observe_only(),
+        lineage: store.lineage().to_owned(),
+        resource_version: store.resource_version().to_string(),
+        orphans: orphans
+            .map(|it| OrphanCount { kind: it.kind.into(), orphans: it.orphans, breaker: it.breaker })
+            .collect(),
+        questions: state.engine.iter().flat_map(|engine| engine.orphans()).map(|it| json!(it)).collect(),
+        paused: hearth_engine::pause::active_pauses(store).iter().map(describe).collect(),
+        volumes: lost_volumes(store),
+        secrets: missing_secrets(store),
+        disk: store.low_disk_space(),
+        copies: CopyStatus { newest: copies.newest.map(|at| at.to_string()), failing: copies.error },
+        tokens: store.observe_only().map(|_| tokens::valid_token_names(store)),
+        ..RecoveryStatus::default()
+    };
     let Some(machine) = &state.machine else { return status };
     match read_inventory(&machine.backends, &machine.naming).await {
-        Ok(inventory) => {
-            status["foreign"] = foreign(store, &inventory).into();
-            status["instances"] = instances(store, &inventory).into();
-            status["kept"] = kept(store, &inventory).into();
-            status["systemResources"] = system_resources(store, &inventory).len().into();
-        }
-        Err(error) => status["unavailable"] = error.to_string().into(),
+        Ok(inventory) => RecoveryStatus {
+            foreign: Some(foreign(store, &inventory)),
+            instances: Some(instances(store, &inventory)),
+            kept: Some(kept(store, &inventory)),
+            system_resources: Some(system_resources(store, &inventory).len()),
+            ..status
+        },
+        Err(error) => RecoveryStatus { unavailable: Some(error.to_string()), ..status },
     }
-    status
 }
 
 /// Resources of other servers by lineage, which Hearth never changes.
-fn foreign(store: &Store, inventory: &Inventory) -> Vec<Value> {
+fn foreign(store: &Store, inventory: &Inventory) -> Vec<ForeignStore> {
     let mut homes: BTreeMap<&str, Vec<String>> = BTreeMap::new();
     for resource in &inventory.resources {
         let is_ours = resource.lineage == store.lineage()
@@ -76,11 +77,14 @@ fn foreign(store: &Store, inventory: &Inventory) -> Vec<Value> {
             homes.entry(&resource.lineage).or_default().push(what);
         }
     }
-    homes.into_iter().map(|(lineage, resources)| json!({ "lineage": lineage, "things": resources })).collect()
+    homes
+        .into_iter()
+        .map(|(lineage, resources)| ForeignStore { lineage: lineage.into(), resources })
+        .collect()
 }
 
 /// Folders of apps without an object.
-fn instances(store: &Store, inventory: &Inventory) -> Vec<Value> {
+fn instances(store: &Store, inventory: &Inventory) -> Vec<UnownedInstance> {
     let volumes = store.list(&Query::of::<Volume>()).items;
     let used: BTreeSet<&str> =
         volumes.iter().filter_map(|volume| volume.spec()["instance"].as_str()).collect();
@@ -92,20 +96,20 @@ fn instances(store: &Store, inventory: &Inventory) -> Vec<Value> {
     let shown = |instance: &crate::recover::inventory::Instance| {
         let record = instance.valid_record();
         let unreadable = instance.record.as_ref().and_then(|record| record.as_ref().err());
-        json!({
-            "name": instance.name,
-            "app": record.map(|_| instance.qualified_name()),
-            "deleted": record.is_some_and(|record| record.is_deleted),
-            "lineage": record.and_then(|record| record.lineage.as_ref()),
-            "folders": instance.data_dirs.iter().map(|data_dir| &data_dir.data_dir.path).collect::<Vec<_>>(),
-            "unreadable": unreadable,
-        })
+        UnownedInstance {
+            name: instance.name.clone(),
+            app: record.map(|_| instance.qualified_name()),
+            deleted: record.is_some_and(|record| record.is_deleted),
+            lineage: record.and_then(|record| record.lineage.clone()),
+            folders: instance.data_dirs.iter().map(|data_dir| data_dir.data_dir.path.clone()).collect(),
+            unreadable: unreadable.cloned(),
+        }
     };
     without.map(shown).collect()
 }
 
 /// Resources that are kept for an object until it is created again.
-fn kept(store: &Store, inventory: &Inventory) -> Vec<Value> {
+fn kept(store: &Store, inventory: &Inventory) -> Vec<KeptResource> {
     let store_condition = |uid: &str| {
         inventory.resources.iter().any(|resource| resource.uid == uid)
             || inventory.instances.iter().flat_map(|i| &i.data_dirs).any(|data_dir| data_dir.marker == uid)
@@ -114,26 +118,28 @@ fn kept(store: &Store, inventory: &Inventory) -> Vec<Value> {
         .reserved_uids()
         .into_iter()
         .filter(|(key, uid)| key.namespace != SYSTEM && store_condition(uid));
-    remembered
-        .map(|(key, uid)| json!({ "kind": key.kind, "name": qualified_name(&key), "uid": uid }))
-        .collect()
+    remembered.map(|(key, uid)| KeptResource { name: qualified_name(&key), kind: key.kind, uid }).collect()
 }
 
-fn lost_volumes(store: &Store) -> Vec<Value> {
+fn lost_volumes(store: &Store) -> Vec<LostVolume> {
     let volumes = store.list(&Query::of::<Volume>()).items;
     let is_lost = |reason: &str| LOST_DATA_REASONS.iter().any(|lost| lost.as_str() == reason);
     volumes
         .iter()
         .filter(|volume| volume.status()["reason"].as_str().is_some_and(is_lost))
         .map(|volume| {
-            let status = volume.status();
-            json!({ "name": qualified_name(&volume.key()), "reason": status["reason"], "message": status["message"] })
+            let text = |field: &str| volume.status()[field].as_str().map(str::to_owned);
+            LostVolume {
+                name: qualified_name(&volume.key()),
+                reason: text("reason").unwrap_or_default(),
+                message: text("message"),
+            }
         })
         .collect()
 }
 
 /// Secrets that apps refer to and that do not exist.
-fn missing_secrets(store: &Store) -> Vec<Value> {
+fn missing_secrets(store: &Store) -> Vec<MissingSecret> {
     let mut missing = BTreeMap::new();
     for app in store.list(&Query::of::<App>()).items {
         let namespace = app.metadata.namespace.clone().unwrap_or_default();
@@ -145,7 +151,11 @@ fn missing_secrets(store: &Store) -> Vec<Value> {
             }
         }
     }
-    let shown = |((namespace, name, key), app): ((String, String, String), String)| json!({ "name": format!("{namespace}/{name}"), "key": key, "app": app });
+    let shown = |((namespace, name, key), app): ((String, String, String), String)| MissingSecret {
+        name: format!("{namespace}/{name}"),
+        key,
+        app,
+    };
     missing.into_iter().map(shown).collect()
 }
 
@@ -181,7 +191,6 @@ pub(super) async fn adopt(Authorized(access): Authorized, Json(request): Json<Ad
     if let Some(engine) = &access.state().engine {
         engine.reconcile_all();
     }
-    let refused: Vec<Value> =
-        report.refused.iter().map(|(item, reason)| json!({ "item": item, "reason": reason })).collect();
-    Json(json!({ "adopted": report.adopted, "refused": refused, "missing": report.missing })).into_response()
+    let refused = report.refused.into_iter().map(|(item, reason)| RefusedItem { item, reason }).collect();
+    Json(AdoptionReport { adopted: report.adopted, refused, missing: report.missing }).into_response()
 }

@@ -1,16 +1,18 @@
 //! Current CPU time and memory of containers. Clients calculate the CPU load from two responses.
 
 use std::collections::HashMap;
+use std::time::Duration;
 
 use axum::extract::{Query as Parameters, State};
 use axum::http::StatusCode;
 use axum::{Extension, Json};
 use futures::StreamExt;
+use hearth_api::List;
+use hearth_api::usage::ContainerUsage;
 use hearth_backends::containers::Usage;
 use hearth_engine::{Object, Query};
 use hearth_kinds::Container;
 use hearth_wire::{AccessRequest, ApiError, Caller};
-use serde_json::{Value, json};
 
 use super::state::ServerAuthorizer;
 
@@ -24,7 +26,7 @@ pub(super) async fn list(
     State(authorizer): State<ServerAuthorizer>,
     Extension(caller): Extension<Caller>,
     Parameters(mut parameters): Parameters<HashMap<String, String>>,
-) -> Result<Json<Value>, ApiError> {
+) -> Result<Json<List<ContainerUsage>>, ApiError> {
     let kind =
         authorizer.kinds().find(|kind| kind.kind == "Container").ok_or_else(ApiError::path_not_found)?;
     let namespace = parameters.remove("namespace").filter(|namespace| !namespace.is_empty());
@@ -55,27 +57,24 @@ pub(super) async fn list(
     }
     let read = running.into_iter().map(|(object, id)| async move {
         let usage = containers.usage(&id).await;
-        to_json(&object, usage.map_err(|error| error.to_string()), clock.elapsed().as_nanos())
+        describe(&object, usage.map_err(|error| error.to_string()), clock.elapsed())
     });
-    let items: Vec<Option<Value>> = futures::stream::iter(read).buffered(CONCURRENCY).collect().await;
-    Ok(Json(json!({ "items": items.into_iter().flatten().collect::<Vec<_>>() })))
+    let items: Vec<Option<ContainerUsage>> =
+        futures::stream::iter(read).buffered(CONCURRENCY).collect().await;
+    Ok(Json(items.into_iter().flatten().collect()))
 }
 
-fn to_json(object: &Object, usage: Result<Option<Usage>, String>, at: u128) -> Option<Value> {
-    let mut value = json!({
-        "namespace": object.metadata.namespace,
-        "name": object.name(),
-        "app": object.metadata.labels.as_ref().and_then(|labels| labels.get(hearth_meta::labels::APP)),
-        "atNanos": u64::try_from(at).unwrap_or(u64::MAX),
-    });
-    match usage {
-        // It stopped in the meantime.
-        Ok(None) => return None,
-        Ok(Some(usage)) => {
-            value["processorNanos"] = u64::try_from(usage.cpu_time.as_nanos()).unwrap_or(u64::MAX).into();
-            value["memoryBytes"] = usage.memory_bytes.into();
-        }
-        Err(reason) => value["unknown"] = reason.into(),
-    }
-    Some(value)
+/// `None` if the container has stopped in the meantime.
+fn describe(object: &Object, usage: Result<Option<Usage>, String>, at: Duration) -> Option<ContainerUsage> {
+    let usage = usage.transpose()?;
+    let nanos = |time: Duration| u64::try_from(time.as_nanos()).unwrap_or(u64::MAX);
+    Some(ContainerUsage {
+        namespace: object.key().namespace,
+        name: object.name().to_owned(),
+        app: object.metadata.labels.as_ref().and_then(|labels| labels.get(hearth_meta::labels::APP)).cloned(),
+        at_nanos: nanos(at),
+        processor_nanos: usage.as_ref().ok().map(|usage| nanos(usage.cpu_time)),
+        memory_bytes: usage.as_ref().ok().map(|usage| usage.memory_bytes),
+        unknown: usage.err(),
+    })
 }

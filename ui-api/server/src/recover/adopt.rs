@@ -9,6 +9,7 @@
 
 use std::collections::BTreeSet;
 
+use hearth_backends::Backends;
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_controllers::app::Record;
 use hearth_controllers::naming::Naming;
@@ -18,7 +19,6 @@ use hearth_kinds::{SYSTEM, Volume};
 
 use super::inventory::{Inventory, ManagedResource, qualified_name, read_inventory};
 use super::restore::restore;
-use hearth_backends::Backends;
 
 /// Names Hearth's own resources in a request.
 const SYSTEM_RESOURCES: &str = "system";

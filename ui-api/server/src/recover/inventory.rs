@@ -2,8 +2,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hearth_backends::BackendError;
 use hearth_backends::volumes::ListedDataDir;
+use hearth_backends::{BackendError, Backends};
 use hearth_controllers::app::{RECORD, Record};
 use hearth_controllers::naming::{Naming, child_name, store_version};
 use hearth_engine::Key;
@@ -11,7 +11,6 @@ use hearth_kinds::{SYSTEM, Volume};
 use hearth_meta::labels;
 
 use crate::system::bundle;
-use hearth_backends::Backends;
 
 /// Everything that Hearth created on a machine, for any store.
 #[derive(Clone, Debug, Default)]

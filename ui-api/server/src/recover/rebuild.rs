@@ -9,6 +9,7 @@ use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
 use anyhow::{Context, bail};
+use hearth_backends::Backends;
 use hearth_controllers::naming::Naming;
 use hearth_engine::store::{LOST_HISTORY_GAP, LostStore, read_high_water_mark, recreate_lost_store};
 use hearth_engine::{Clock, WriteOptions};
@@ -17,7 +18,6 @@ use super::inventory::{Inventory, read_inventory};
 use super::restore::restore;
 use super::store_condition::check_store;
 use crate::config::Config;
-use hearth_backends::Backends;
 
 /// Folder in the data directory in which the new store is written.
 const STAGING_DIR: &str = "rebuilding";

@@ -21,8 +21,7 @@ use crate::apps::updates::Updater;
 use crate::certificates::dashboard_hosts;
 use crate::config::Config;
 use crate::http::ProxyAccess;
-use crate::machine::MachineAccess;
-use crate::machine::proxy_folder;
+use crate::machine::{MachineAccess, proxy_folder};
 use crate::manifests::ManifestsFolder;
 use crate::system::bundle::{self, API_SOCKET_IN_CONTAINER, Bundle};
 

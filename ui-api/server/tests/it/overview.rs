@@ -2,10 +2,11 @@
 
 use std::sync::Arc;
 
+use hearth_api::overview::{Diagnosis, Overview};
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
 use hearth_meta::{Reason, ReasonClass};
-use hearth_server::diagnose::overview::{Diagnosis, Overview, PATH, ServerConditions, summarize};
+use hearth_server::diagnose::overview::{PATH, ServerConditions, summarize};
 use hearth_wire::Caller;
 use serde_json::{Value, json};
 

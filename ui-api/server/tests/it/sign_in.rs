@@ -5,13 +5,11 @@ use std::time::Duration;
 
 use axum::http::Method;
 use futures::future::join_all;
-use hearth_backends::BackendError;
-use hearth_backends::Backends;
+use hearth_backends::{BackendError, Backends};
 use hearth_engine::{Clock, Key, Query, SystemClock};
 use hearth_fake::{Machine, Op};
 use hearth_kinds::{Token, User};
-use hearth_server::config::Config;
-use hearth_server::config::ServeOptions;
+use hearth_server::config::{Config, ServeOptions};
 use hearth_server::start::RunningServer;
 use http_body_util::BodyExt;
 use kube::config::{KubeConfigOptions, Kubeconfig};

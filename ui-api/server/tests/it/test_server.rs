@@ -5,10 +5,9 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use axum::http::{HeaderMap, Method, Request, StatusCode};
-use hearth_engine::Clock;
 use hearth_engine::clock::SystemClock;
 use hearth_engine::store::OpenOptions;
-use hearth_engine::{Object, Store, WriteOptions};
+use hearth_engine::{Clock, Object, Store, WriteOptions};
 use hearth_server::http::{Server, ServerOptions};
 use http_body_util::BodyExt;
 use kube::client::Body;

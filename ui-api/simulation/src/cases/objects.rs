@@ -7,8 +7,7 @@ use hearth_charts::yaml::Document;
 use hearth_engine::Key;
 use hearth_kinds::Settings;
 use hearth_meta::{KindInfo, Problem};
-use hearth_server::admission;
-use hearth_server::validation;
+use hearth_server::{admission, validation};
 use serde_json::Value;
 
 use super::case::{Edit, ObjectRef};

@@ -14,9 +14,8 @@ use hearth_fake::{Backend, Machine, Op};
 use serde_json::json;
 
 use super::{InvariantChecker, is_ready};
-use crate::backends;
 use crate::settle::key;
-use crate::{ErrorKind, Fault, Operation, Simulation};
+use crate::{ErrorKind, Fault, Operation, Simulation, backends};
 
 const WEB: &str = "hearth_household_page-web";
 const NETWORK: &str = "hearth_household_page";

@@ -4,12 +4,11 @@
 //! and a running Hearth may share them: names are unique to each run, and tests remove what they create. Only one small
 //! image is kept, from which all test containers are created.
 
-use std::env;
 use std::fs::{self, File};
-use std::process;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::{Duration, SystemTime, UNIX_EPOCH};
+use std::{env, process};
 
 use async_trait::async_trait;
 use bollard::auth::DockerCredentials;

@@ -2,13 +2,12 @@
 
 use std::path::{Path, PathBuf};
 
-use hearth_charts::yaml::parse_documents;
+use hearth_charts::yaml::{self, parse_documents};
 use hearth_server::private_file;
 use k8s_openapi::ByteString;
 use serde_json::{Value, json};
 
 use crate::exit::{Exit, Failure};
-use hearth_charts::yaml;
 
 pub(crate) struct File {
     path: PathBuf,

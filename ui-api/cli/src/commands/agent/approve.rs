@@ -8,8 +8,7 @@ use hearth_agent_client::approvals::{
 
 use super::mirror::failure;
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::Output;
-use crate::output::prompt;
+use crate::output::{Output, prompt};
 
 /// Show the grants that need approval, and approve them one by one.
 #[derive(Debug, Args)]

@@ -2,13 +2,13 @@
 
 use std::path::{Path, PathBuf};
 
+use hearth_charts::yaml;
 use hearth_meta::Problem;
 use hearth_server::private_file;
 use serde_json::{Map, Value, json};
 
 use crate::exit::{Exit, Failure};
 use crate::resource::Target;
-use hearth_charts::yaml;
 
 /// Lines with this prefix are comments of Hearth and removed when the text is read.
 const MARK: &str = "#~";

@@ -1,6 +1,7 @@
 //! The output formats of `hearth get`.
 
 use clap::ValueEnum;
+use hearth_charts::yaml;
 use hearth_meta::KindInfo;
 use hearth_meta::difference::SECRET;
 use hearth_server::object_diff::LAST_APPLIED;
@@ -10,7 +11,6 @@ use crate::output::Output;
 use crate::output::jsonpath::Template;
 use crate::output::table::Table;
 use crate::resource::{Target, kind_by_name};
-use hearth_charts::yaml;
 
 #[derive(Clone, Debug)]
 pub(in super::super) enum OutputFormat {

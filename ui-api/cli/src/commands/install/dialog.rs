@@ -2,16 +2,15 @@
 
 use std::collections::BTreeMap;
 
+use hearth_api::install::{Conflict, Grant, InstallPlan, PlanRequest};
+use hearth_api::usage::Capacity;
 use hearth_charts::package::{Need, PACKAGE_FILE, Question, QuestionType};
 use hearth_kinds::access::{Access, Audience};
 use hearth_meta::quantity::parse_bytes;
-use hearth_server::apps::install::{Conflict, Grant, InstallPlan, PlanRequest};
-use hearth_server::capacity::Capacity;
 use serde_json::Value;
 
 use crate::exit::Failure;
-use crate::output::prompt;
-use crate::output::{Output, Style, one_line, paint};
+use crate::output::{Output, Style, one_line, paint, prompt};
 use crate::wait::progress::bytes;
 
 /// If an app has more questions, only the required ones are asked. The plan lists all.

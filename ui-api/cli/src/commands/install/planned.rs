@@ -3,22 +3,22 @@
 use std::path::Path;
 use std::time::Duration;
 
+use hearth_api::install::{ConflictKind, InstallPlan, PlanRequest};
 use hearth_charts::import::read_from_disk;
 use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
+use hearth_charts::yaml;
 use hearth_kinds::access::{Access, Audience};
 use hearth_meta::{Problem, Summary};
 use hearth_server::apps::catalog::source::read_package_files;
-use hearth_server::apps::install::{ConflictKind, InstallPlan, Package, PlanRequest};
+use hearth_server::apps::install::Package;
 use http::Method;
 use serde_json::json;
 
 use super::{Install, PULL_TIMEOUT, dialog, parse_app, progress_output, read_compose};
 use crate::client::{Client, JSON};
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::prompt;
-use crate::output::{Output, one_line};
+use crate::output::{Output, one_line, prompt};
 use crate::wait::{Goal, wait_for_all};
-use hearth_charts::yaml;
 
 pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> Outcome {
     let out = &progress_output(args.show, data);

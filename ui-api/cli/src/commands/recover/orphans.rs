@@ -7,8 +7,7 @@ use serde_json::{Value, json};
 use super::RECOVER_PATH;
 use crate::client::{Client, JSON};
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::Output;
-use crate::output::prompt;
+use crate::output::{Output, prompt};
 use crate::resource::{find_kind, kind_by_name};
 
 #[derive(Debug, Args)]

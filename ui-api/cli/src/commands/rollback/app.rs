@@ -1,6 +1,7 @@
 //! The rollback of an app to an earlier version and its data.
 
-use hearth_server::apps::update_plan::{self, RollbackOptions, RollbackPlan, UpdateOptions};
+use hearth_api::update::{RollbackOptions, RollbackPlan, UpdateOptions};
+use hearth_server::apps::update_plan;
 use http::Method;
 use serde_json::{Value, json};
 
@@ -9,8 +10,7 @@ use crate::client::{Client, JSON};
 use crate::commands::install::planned::{reject_problems, unreadable_plan};
 use crate::commands::upgrade::{self, plan_text};
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::Output;
-use crate::output::prompt;
+use crate::output::{Output, prompt};
 use crate::resource::Target;
 use crate::wait::{follow, status_text};
 

@@ -3,10 +3,11 @@
 use std::fmt;
 use std::path::Path;
 
+use hearth_api::install::{InstallPlan, PlanRequest};
+use hearth_api::update::UpdateOptions;
 use hearth_kinds::core::Secret;
 use hearth_meta::labels;
-use hearth_server::apps::install::{InstallPlan, OWN_FILE, PlanRequest};
-use hearth_server::apps::update_plan::UpdateOptions;
+use hearth_server::apps::install::OWN_FILE;
 use http::Method;
 use serde_json::{Value, json};
 

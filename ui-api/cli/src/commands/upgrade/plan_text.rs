@@ -1,8 +1,8 @@
 //! The plan of an update or a rollback as lines of text.
 
+use hearth_api::update::{ImageChange, RollbackPlan, UpdateOptions, UpdatePlan, VersionChange};
 use hearth_kinds::app::DataClass;
 use hearth_meta::Timestamp;
-use hearth_server::apps::update_plan::{ImageChange, RollbackPlan, UpdateOptions, UpdatePlan, VersionChange};
 use hearth_server::duration;
 use serde_json::json;
 

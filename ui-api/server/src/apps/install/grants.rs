@@ -6,6 +6,7 @@
 
 use std::collections::BTreeMap;
 
+use hearth_api::install::{Conflict, ConflictKind, Grant};
 use hearth_charts::package::{
     self, Need, PackageSpec, PortProtocol, RequestedCapability, RequestedDevice, RequestedFolder,
     RequestedPort,
@@ -16,8 +17,8 @@ use hearth_kinds::permissions::{
 };
 use hearth_meta::{DeviceClass, Problem};
 
+use super::MAX_UNKNOWN_NAMES;
 use super::observe::Observed;
-use super::{Conflict, ConflictKind, Grant, MAX_UNKNOWN_NAMES};
 
 /// After the id of a port, it names the decision to open that port to everybody. Otherwise the port is for the home.
 const EVERYBODY: &str = ":everybody";

@@ -3,6 +3,9 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use anyhow::Context;
+use hearth_api::install::PlanRequest;
+use hearth_api::usage::Capacity;
+use hearth_backends::Backends;
 use hearth_charts::package::PackageSpec;
 use hearth_controllers::host_ports::check_port;
 use hearth_engine::controller::spec_hash;
@@ -13,14 +16,13 @@ use hearth_kinds::permissions::{PortGrant, Protocol, port_claim};
 use hearth_kinds::{App, AppSpec, Folder, HOUSEHOLD};
 use hearth_meta::labels;
 
+use super::Package;
 use super::grants::{main_port_grant, port_grant};
 use super::plan::{package_label, requested_name};
 use super::source::Source;
-use super::{Package, PlanRequest};
-use crate::capacity::Capacity;
+use crate::capacity;
 use crate::credentials::hex;
 use crate::recover::inventory::{Instance, read_instances};
-use hearth_backends::Backends;
 
 #[derive(Default)]
 pub(crate) struct Observed {
@@ -104,8 +106,8 @@ impl Observer<'_> {
             generated: generate_secrets(package)?,
             can_grant: self.can_grant,
             folders: self.folders(),
-            memory: Capacity::of_memory(),
-            disk: Capacity::of_disk(self.store),
+            memory: capacity::of_memory(),
+            disk: capacity::of_disk(self.store),
             ..Observed::default()
         };
         if !request.upgrade {

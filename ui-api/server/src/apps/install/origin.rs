@@ -3,6 +3,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use hearth_api::install::Grant;
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::app::AppData;
 use hearth_kinds::permissions::Permissions;
@@ -12,7 +13,6 @@ use kube::ResourceExt;
 use serde::{Deserialize, Serialize};
 use serde_json::json;
 
-use super::Grant;
 use super::source::Source;
 
 #[derive(Serialize, Deserialize)]

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use hearth_api::install::{Conflict, ConflictKind, InstallPlan, PlanRequest};
 use hearth_charts::package::{self, FirstSignIn};
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::access::{Access, Audience};
@@ -12,9 +13,7 @@ use hearth_meta::{ObjectMeta, Problem, labels};
 
 use super::observe::Observed;
 use super::source::Source;
-use super::{
-    Conflict, ConflictKind, InstallPlan, OWN_FILE, PlanRequest, first_visit, grants, origin, values,
-};
+use super::{OWN_FILE, first_visit, grants, origin, values};
 
 pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) -> InstallPlan {
     let package = &source.package.file.spec;

@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use futures::future::try_join_all;
+use hearth_api::install::PlanRequest;
 use hearth_charts::import::{ImportRequest, ReportEntry, import, sibling_files};
 use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
 use hearth_engine::Store;
@@ -11,7 +12,7 @@ use hearth_meta::problem::nearest;
 use url::Url;
 
 use super::limits::run_parser;
-use super::{Files, Package, PlanRequest};
+use super::{Files, Package};
 use crate::apps::catalog::{Catalog, CatalogEntry};
 use crate::download::Downloader;
 

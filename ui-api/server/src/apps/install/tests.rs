@@ -1,10 +1,11 @@
+use hearth_api::install::InstallPlan;
 use hearth_charts::package::embedded_packages;
 use hearth_kinds::permissions::{Permissions, Protocol};
 use serde_json::{Value, json};
 
+use super::Package;
 use super::observe::{Observed, RemovedApp, TakenPort};
 use super::source::{raw_file, sibling_url};
-use super::{InstallPlan, Package};
 
 pub(super) fn plan(name: &str, request: Value, change: impl FnOnce(&mut Observed)) -> InstallPlan {
     let embedded = embedded_packages().iter().find(|package| package.name == name).unwrap();

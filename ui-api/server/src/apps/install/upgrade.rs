@@ -3,6 +3,7 @@
 
 use std::collections::BTreeMap;
 
+use hearth_api::install::{Grant, InstallPlan, PlanRequest};
 use hearth_charts::package::Need;
 use hearth_engine::controller::spec_hash;
 use hearth_engine::{Object, Store, WriteError, WriteOptions};
@@ -16,7 +17,7 @@ use serde_json::json;
 use super::observe::Observer;
 use super::origin::{Origin, permission_keys};
 use super::source::Source;
-use super::{Grant, InstallPlan, PlanRequest, grants, plan, save_secret};
+use super::{grants, plan, save_secret};
 use crate::apps::catalog::CatalogEntry;
 
 #[cfg(test)]

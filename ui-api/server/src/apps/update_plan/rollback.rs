@@ -1,5 +1,6 @@
 //! The plan of a rollback: which version runs afterwards, and on which data.
 
+use hearth_api::update::{RollbackOptions, RollbackPlan, VersionChange};
 use hearth_controllers::app::snapshot_for_rollback;
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::app::{DataClass, RollbackRequest, UpdatePhase, UpdateTrigger};
@@ -8,7 +9,7 @@ use hearth_meta::labels::ROLLBACK;
 use hearth_meta::{Problem, Reason, Timestamp};
 use kube::ResourceExt;
 
-use super::{InstalledApp, RollbackOptions, RollbackPlan, VersionChange, image_changes, references};
+use super::{InstalledApp, image_changes, references};
 
 /// What a person approves: the names of both Revisions, and that of the restored Snapshot.
 pub(crate) fn digest(current: &str, target: &str, snapshot: Option<&str>) -> String {

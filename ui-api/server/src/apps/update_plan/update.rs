@@ -1,5 +1,6 @@
 //! The plan of an update: how the App that would be written differs from what runs.
 
+use hearth_api::update::{ImageChange, Requests, UpdateOptions, UpdatePlan};
 use hearth_controllers::app::{compose_warnings, outline};
 use hearth_controllers::database::find_hazard;
 use hearth_kinds::app::{AppData, DataClass, UpdatePhase, UpdateStatus, UpdateTrigger};
@@ -13,9 +14,7 @@ use hearth_meta::{Problem, Timestamp};
 use kube::ResourceExt;
 use serde_json::json;
 
-use super::{
-    ImageChange, InstalledApp, References, Requests, UpdateOptions, UpdatePlan, image_changes, references,
-};
+use super::{InstalledApp, References, image_changes, references};
 
 pub(crate) struct Update<'a> {
     pub(crate) installed: &'a InstalledApp,

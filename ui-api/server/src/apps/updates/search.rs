@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
+use hearth_api::install::{InstallPlan, PlanRequest};
 use hearth_backends::BackendError;
 use hearth_controllers::app::Finding;
 use hearth_controllers::image::{find_credentials, pull_secrets};
@@ -22,7 +23,7 @@ use super::policy::{self, Action};
 use crate::apps::catalog::CatalogEntry;
 use crate::apps::install::observe::Observer;
 use crate::apps::install::origin::Origin;
-use crate::apps::install::{InstallPlan, OWN_FILE, PlanRequest, upgrade};
+use crate::apps::install::{OWN_FILE, upgrade};
 
 /// The images of a new app were just pulled, and a machine that has just started may have no network yet.
 const FIRST_DELAY: Duration = Duration::from_secs(30 * 60);

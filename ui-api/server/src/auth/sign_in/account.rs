@@ -3,11 +3,13 @@
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::{Extension, Json};
+use hearth_api::List;
+use hearth_api::people::{Account, AccountChange, Identity, ListedPasskey, ListedPerson};
 use hearth_engine::{Object, Query, WriteError};
 use hearth_kinds::User;
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
-use serde_json::{Value, json};
+use serde_json::json;
 
 use super::webauthn::Passkey;
 use super::{Form, SignInState, forbidden};
@@ -25,67 +27,56 @@ pub(super) fn person_of(state: &SignInState, caller: &Caller) -> Result<Person, 
 pub(crate) async fn who_am_i(
     State(state): State<SignInState>,
     Extension(caller): Extension<Caller>,
-) -> Json<Value> {
-    let mut body = json!({
-        "name": caller.name,
-        "role": tokens::attribute(&caller, tokens::ROLE).first().map(|role| role.to_lowercase()),
-        "hasAccount": tokens::has_account(&caller),
-        "namespaces": if tokens::is_admin(&caller) { json!(["*"]) } else { json!(tokens::attribute(&caller, tokens::NAMESPACES)) },
-    });
-    if let Ok(person) = person_of(&state, &caller) {
-        body["displayName"] = display_name(&person).into();
-    }
-    Json(body)
+) -> Json<Identity> {
+    let namespaces = tokens::attribute(&caller, tokens::NAMESPACES);
+    Json(Identity {
+        name: caller.name.clone(),
+        role: tokens::attribute(&caller, tokens::ROLE).first().map(|role| role.to_lowercase()),
+        has_account: tokens::has_account(&caller),
+        namespaces: if tokens::is_admin(&caller) { vec!["*".to_owned()] } else { namespaces.to_vec() },
+        display_name: person_of(&state, &caller).ok().map(|person| display_name(&person).to_owned()),
+    })
 }
 
 /// `GET /hearth/v1/people`: members get the names of those with whom they can share.
 pub(crate) async fn list_people(
     State(state): State<SignInState>,
     Extension(caller): Extension<Caller>,
-) -> Result<Json<Value>, ApiError> {
-    let names = |user: &Object| json!({ "name": user.name(), "displayName": display_name(user) });
+) -> Result<Json<List<ListedPerson>>, ApiError> {
     if !tokens::is_admin(&caller) {
         person_of(&state, &caller)?;
-        let items: Vec<Value> = Person::list(&state.store).map(|person| names(&person)).collect();
-        return Ok(Json(json!({ "items": items })));
+        return Ok(Json(Person::list(&state.store).map(|person| names_of(&person)).collect()));
     }
     let mut records = state.records.load()?;
-    let mut items = Vec::new();
-    for user in state.store.list(&Query::of::<User>()).items {
-        let (mut item, record) = (names(&user), records.people.remove(user.uid()).unwrap_or_default());
-        if let Some(time) = record.last_sign_in {
-            item["lastSignIn"] = json!(time);
-        }
-        if let Some(invite) = record.invite {
-            item["inviteExpiresAt"] = json!(invite.expires_at);
-        }
-        items.push(item);
-    }
-    Ok(Json(json!({ "items": items })))
+    let with_times = |user: &Object| {
+        let record = records.people.remove(user.uid()).unwrap_or_default();
+        let invite_expires_at = record.invite.map(|invite| invite.expires_at);
+        ListedPerson { last_sign_in: record.last_sign_in, invite_expires_at, ..names_of(user) }
+    };
+    Ok(Json(state.store.list(&Query::of::<User>()).items.iter().map(AsRef::as_ref).map(with_times).collect()))
+}
+
+pub(super) fn names_of(user: &Object) -> ListedPerson {
+    let (name, display_name) = (user.name().to_owned(), display_name(user).to_owned());
+    ListedPerson { name, display_name, last_sign_in: None, invite_expires_at: None }
 }
 
 /// `GET /hearth/v1/account`
 pub(crate) async fn show(
     State(state): State<SignInState>,
     Extension(caller): Extension<Caller>,
-) -> Result<Json<Value>, ApiError> {
+) -> Result<Json<Account>, ApiError> {
     let person = person_of(&state, &caller)?;
     let record = state.records.load_record(&person)?;
-    let list = |field: &str| person.spec()[field].as_array().cloned().unwrap_or_default();
-    let passkey = |key: &Passkey| json!({ "id": key.id, "name": key.name, "origin": key.origin, "createdAt": key.created_at });
-    Ok(Json(json!({
-        "sshKeys": list("sshKeys"),
-        "allow": list("allow"),
-        "hasRecoveryCode": record.recovery_code.is_some(),
-        "passkeys": record.passkeys.iter().map(passkey).collect::<Value>(),
-    })))
-}
-
-#[derive(Deserialize)]
-#[serde(rename_all = "camelCase", deny_unknown_fields)]
-pub(crate) struct AccountChange {
-    display_name: Option<String>,
-    ssh_keys: Option<Vec<String>>,
+    let list = |field: &str| Vec::deserialize(&person.spec()[field]).unwrap_or_default();
+    let listed =
+        |Passkey { id, name, origin, created_at, .. }| ListedPasskey { id, name, origin, created_at };
+    Ok(Json(Account {
+        ssh_keys: list("sshKeys"),
+        allow: list("allow"),
+        has_recovery_code: record.recovery_code.is_some(),
+        passkeys: record.passkeys.into_iter().map(listed).collect(),
+    }))
 }
 
 /// `PATCH /hearth/v1/account`. With the right to update their User, members could change their role.

@@ -6,12 +6,12 @@ use axum::Extension;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::Response;
+use hearth_api::people::InviteLink;
 use hearth_engine::{Key, WriteError};
 use hearth_kinds::User;
 use hearth_meta::Time;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde::Deserialize;
-use serde_json::json;
 
 use super::records::Invite;
 use super::{Form, SignInState, internal, passwords, run_to_end, uncached};
@@ -40,11 +40,12 @@ pub(crate) async fn create(
     let code = generate_token().map_err(internal)?;
     let expires_at = Time(timestamp_after(state.store.clock(), LIFETIME));
     let link = |dashboard: String| format!("{dashboard}/#invite={}", code.token);
-    let mut body = json!({ "url": link(state.address.url()), "expiresAt": expires_at });
-    if let Some(by_name) = state.address.url_by_name(&state.store) {
-        // Some devices do not find names.
-        body["urlByAddress"] = std::mem::replace(&mut body["url"], link(by_name).into());
-    }
+    let by_address = link(state.address.url());
+    let (url, url_by_address) = match state.address.url_by_name(&state.store) {
+        Some(by_name) => (link(by_name), Some(by_address)),
+        None => (by_address, None),
+    };
+    let body = InviteLink { url, url_by_address, expires_at: expires_at.clone() };
     let invite = Invite {
         sha256: code.sha256,
         expires_at,
@@ -68,7 +69,7 @@ pub(crate) async fn show(
     Form(_, request): Form<InviteRequest>,
 ) -> Result<Response, ApiError> {
     let person = invited_person(&state, &request.code)?;
-    Ok(uncached(json!({ "name": person.name(), "displayName": person::display_name(&person) })))
+    Ok(uncached(super::account::names_of(&person)))
 }
 
 /// `POST /hearth/v1/invite/accept`

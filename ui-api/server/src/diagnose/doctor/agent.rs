@@ -1,8 +1,8 @@
 //! Checks the connection to the agent.
 
 use hearth_agent_client::mirror::AgentState;
+use hearth_api::doctor::Check;
 
-use super::Check;
 use super::objects::MAX_NAMED;
 
 pub(super) fn check_agent(state: &AgentState) -> Check {

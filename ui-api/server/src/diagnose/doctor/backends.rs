@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
+use hearth_api::doctor::Check;
 use hearth_backends::containers::EngineInfo;
 use hearth_backends::proxy::{ObservedProxy, ObservedRoute};
 use hearth_backends::{BackendError, Containers, Names, Proxy};
 use hearth_engine::Clock;
-
-use super::Check;
 
 /// People wait for the result, so a backend that takes longer counts as not answering.
 const TIMEOUT: Duration = Duration::from_secs(8);

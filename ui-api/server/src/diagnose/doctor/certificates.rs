@@ -4,11 +4,11 @@ use std::io::ErrorKind;
 use std::os::unix::fs::PermissionsExt;
 use std::path::Path;
 
+use hearth_api::doctor::Check;
 use hearth_meta::{SignedDuration, Timestamp};
 use rustls::pki_types::CertificateDer;
 use rustls::pki_types::pem::PemObject;
 
-use super::Check;
 use crate::credentials::fingerprint;
 
 /// The server renews its certificate 60 days before it expires. With less left, the renewal failed.

@@ -2,12 +2,11 @@
 
 use std::time::Duration;
 
+use hearth_api::doctor::Check;
 use hearth_engine::{Clock, Key, Object, Store, WriteError, WriteOptions};
 use hearth_kinds::SYSTEM;
 use hearth_kinds::core::Namespace;
 use hearth_meta::Timestamp;
-
-use super::Check;
 
 /// This program did not exist before.
 const RELEASE_DATE: &str = "2026-01-01T00:00:00Z";
@@ -67,7 +66,7 @@ pub(super) fn check_server_clock(store: &Store, started: &ClockReading) -> Check
     let made = creation_times(store).filter(|time| !is_wrong(time)).max();
     let now = clock.now();
     let check = check_clock(now, made);
-    if check.status != super::CheckStatus::Ok {
+    if check.status != hearth_api::doctor::CheckStatus::Ok {
         return check;
     }
     let by_wall = now.as_second() - started.wall.as_second();

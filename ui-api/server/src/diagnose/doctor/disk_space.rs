@@ -4,14 +4,13 @@ use std::collections::BTreeMap;
 use std::os::unix::fs::MetadataExt;
 use std::path::Path;
 
+use hearth_api::doctor::Check;
 use hearth_backends::containers::EngineInfo;
 use hearth_backends::volumes::DataDirState;
 use hearth_backends::{BackendError, FileSystems, Volumes};
 use hearth_engine::store::DiskSpace;
 use hearth_engine::{Query, Store};
 use hearth_kinds::Folder;
-
-use super::Check;
 
 /// A typical image needs up to 2 GiB.
 const MIN_FREE_BYTES: u64 = 2 << 30;

@@ -2,11 +2,11 @@
 //!
 //! The installer takes the commands from this check.
 
+use hearth_api::doctor::Check;
 use hearth_engine::{Query, Store};
 use hearth_kinds::Route;
 use hearth_kinds::permissions::Protocol::{Tcp, Udp};
 
-use super::Check;
 use crate::machine::MachineAccess;
 
 const SMB_PORT: u16 = 445;

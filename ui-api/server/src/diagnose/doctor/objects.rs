@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use hearth_api::doctor::Check;
 use hearth_engine::diagnostics::Diagnostics;
 use hearth_engine::{Engine, Key, Object, Store, pause};
 use hearth_kinds::core::Namespace;
@@ -9,7 +10,6 @@ use hearth_kinds::home_network::Reach;
 use hearth_kinds::{Container, HOUSEHOLD, SYSTEM};
 use hearth_meta::Summary;
 
-use super::Check;
 use crate::manifests::ManifestsStatus;
 use crate::resource;
 
@@ -172,7 +172,7 @@ fn text(value: &serde_json::Value) -> &str {
 #[cfg(test)]
 mod tests {
     use super::check_address;
-    use crate::diagnose::doctor::CheckStatus;
+    use hearth_api::doctor::CheckStatus;
 
     #[test]
     fn machine_without_address_is_not_reachable() {

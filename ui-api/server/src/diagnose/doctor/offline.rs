@@ -3,10 +3,11 @@
 use std::path::Path;
 use std::sync::Arc;
 
+use hearth_api::doctor::Check;
 use hearth_engine::{Clock, SystemClock};
 use hearth_meta::Timestamp;
 
-use super::{Check, backends, certificates, clock, disk_space, store};
+use super::{backends, certificates, clock, disk_space, store};
 use crate::config::Config;
 use crate::machine;
 use crate::recover::store_condition::check_store;

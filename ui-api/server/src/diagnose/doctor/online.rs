@@ -1,13 +1,12 @@
 //! The checks of a running server.
 
+use hearth_api::doctor::{Check, CheckStatus};
+use hearth_backends::Backends;
 use hearth_engine::{Engine, Store};
 
-use super::{
-    Check, CheckStatus, ClockReading, agent, backends, certificates, clock, disk_space, objects, store,
-};
+use super::{ClockReading, agent, backends, certificates, clock, disk_space, objects, store};
 use crate::machine::MachineAccess;
 use crate::manifests::ManifestsFolder;
-use hearth_backends::Backends;
 
 /// The parts of a running server.
 pub struct ServerParts<'a> {

@@ -3,11 +3,10 @@
 use std::path::Path;
 use std::time::Duration;
 
+use hearth_api::doctor::Check;
 use hearth_engine::Store;
 use hearth_engine::store::read_high_water_mark;
 use hearth_meta::Timestamp;
-
-use super::Check;
 
 /// Copies are made hourly if anything changed, so a server that just started may have none.
 const NEW_SERVER: Duration = Duration::from_secs(2 * 3600);

@@ -3,60 +3,22 @@
 use std::collections::BTreeMap;
 
 use hearth_agent_client::approvals::Grant;
+use hearth_api::overview::{Action, Diagnosis, Fix, Input};
 use hearth_engine::Object;
 use hearth_kinds::Container;
 use hearth_meta::labels::{PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
 use hearth_meta::{ObjectRef, Reason, Timestamp};
 use hearth_wire::{AccessRequest, Caller};
-use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
 
 use super::causes::Objects;
 use super::diagnosis::memory_limit;
-use super::{Diagnosis, Params, params};
+use super::params;
 use crate::apps::update_plan::{self, rollback};
 use crate::paths;
 use crate::resource::{Target, encode};
 
 const MIB: i64 = 1 << 20;
-
-#[derive(Debug, PartialEq, Serialize, Deserialize)]
-pub struct Fix {
-    pub id: String,
-    pub params: Params,
-    /// In English.
-    pub title: String,
-    #[serde(flatten)]
-    action: Action,
-}
-
-#[derive(Debug, PartialEq, Serialize, Deserialize)]
-#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
-enum Action {
-    Request {
-        method: String,
-        path: String,
-        content_type: String,
-        body: Value,
-        input: Option<Input>,
-    },
-    /// `view` is `logs` or `configuration`.
-    Open {
-        object: ObjectRef,
-        plural: String,
-        view: String,
-    },
-}
-
-/// A value that the client adds to the body, and the path of its field.
-#[derive(Debug, PartialEq, Serialize, Deserialize)]
-#[serde(tag = "type", content = "field")]
-enum Input {
-    /// Entered by a person.
-    Secret(Vec<String>),
-    /// The time of the request; the overview may be hours old by then.
-    Now(Vec<String>),
-}
 
 pub(super) struct Situation<'a> {
     /// The object that people know, such as an App.
@@ -275,10 +237,4 @@ fn post(path: String, body: Value, input: Option<Input>) -> Action {
 fn merge_patch(target: &Target, body: Value, input: Option<Input>) -> Action {
     let content_type = "application/merge-patch+json".into();
     Action::Request { method: "PATCH".into(), path: target.path(), content_type, body, input }
-}
-
-impl Fix {
-    fn new(id: &str, title: &str, action: Action) -> Self {
-        Self { id: id.into(), params: Params::new(), title: title.into(), action }
-    }
 }

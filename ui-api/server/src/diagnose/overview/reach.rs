@@ -1,12 +1,13 @@
 //! An upgraded installation answers everybody until an admin decides. Nothing has failed, so no status reports it.
 
+use hearth_api::overview::{Diagnosis, Issue, Severity};
 use hearth_engine::Object;
 use hearth_kinds::HomeNetwork;
 use hearth_wire::Caller;
 
 use super::causes::Objects;
 use super::fixes::Situation;
-use super::{Diagnosis, Issue, Severity};
+use super::new_issue;
 
 pub(super) fn find_issue(home: &Object, objects: &Objects, caller: &Caller) -> Option<Issue> {
     if !home.is::<HomeNetwork>() || home.spec()["reach"] != "Undecided" {
@@ -18,6 +19,6 @@ pub(super) fn find_issue(home: &Object, objects: &Objects, caller: &Caller) -> O
     Some(Issue {
         severity: Severity::Degraded,
         fixes: Situation { subject: home, cause: home, objects, caller }.fixes(reason),
-        ..Issue::new(reason, message.to_owned())
+        ..new_issue(reason, message.to_owned())
     })
 }

@@ -1,5 +1,6 @@
 //! Updates that failed or were refused. The app runs its earlier version and is Ready, so no chain of causes leads here.
 
+use hearth_api::overview::{Diagnosis, Issue, Link, Severity};
 use hearth_engine::Object;
 use hearth_kinds::app::{UpdatePhase, UpdateStatus, UpdateTrigger};
 use hearth_wire::Caller;
@@ -7,7 +8,7 @@ use serde::Deserialize;
 
 use super::causes::Objects;
 use super::fixes::Situation;
-use super::{Diagnosis, Issue, Link, Severity, Subject};
+use super::{diagnosis, link_of, new_issue, subject_of};
 
 /// An issue lasts until the version is installed, replaced or skipped.
 pub(super) fn find_issue(app: &Object, objects: &Objects, caller: &Caller) -> Option<Issue> {
@@ -25,14 +26,14 @@ pub(super) fn find_issue(app: &Object, objects: &Objects, caller: &Caller) -> Op
         id: format!("{reference}/update"),
         severity: Severity::Degraded,
         params: update.to_version.map(|version| ("version".to_owned(), version)).into_iter().collect(),
-        advice: reason.advice(Some(&reference)),
+        advice: diagnosis::advice(reason, Some(&reference)),
         cause: Some(Link {
             reason: Some(reason),
             since: update.finished_at.map(|time| time.0.to_string()),
-            ..Link::new(app)
+            ..link_of(app)
         }),
-        affected: vec![Subject::new(&[app])],
+        affected: vec![subject_of(&[app])],
         fixes: Situation { subject: app, cause: app, objects, caller }.fixes(reason),
-        ..Issue::new(reason, update.message.unwrap_or_default())
+        ..new_issue(reason, update.message.unwrap_or_default())
     })
 }

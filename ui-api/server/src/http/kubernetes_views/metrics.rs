@@ -20,7 +20,7 @@ use hearth_wire::{ApiError, Caller, ComputedObjects, serve_computed};
 use serde_json::{Value, json};
 
 use super::{age, nodes, pods};
-use crate::capacity::Capacity;
+use crate::capacity;
 use crate::http::state::{ServerAccess, ServerAuthorizer};
 
 const GROUP: &str = "metrics.k8s.io";
@@ -196,7 +196,7 @@ async fn read(access: &ServerAccess, of: &str) -> Result<Option<Reading>, String
 fn read_machine(access: &ServerAccess) -> Option<Reading> {
     let at = access.store().clock().elapsed();
     let cpu_time = busy_cpu_time(&std::fs::read_to_string("/proc/stat").ok()?)?;
-    let memory_bytes = Capacity::of_memory()?.used_bytes();
+    let memory_bytes = capacity::of_memory()?.used_bytes();
     Some(Reading { at, cpu_time, memory_bytes })
 }
 

@@ -1,7 +1,7 @@
+use hearth_api::install::InstallPlan;
 use hearth_kinds::AppSpec;
 use serde_json::{Value, json};
 
-use crate::apps::install::InstallPlan;
 use crate::apps::install::observe::{Observed, RemovedApp};
 use crate::apps::install::tests::plan;
 

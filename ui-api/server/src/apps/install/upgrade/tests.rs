@@ -1,3 +1,4 @@
+use hearth_api::install::{InstallPlan, PlanRequest};
 use hearth_charts::package::{self, PackageFile, embedded_packages};
 use hearth_kinds::App;
 use hearth_kinds::app::DataClass;
@@ -6,7 +7,7 @@ use serde_json::{Value, json};
 use super::{find_warning, keep_settings, version_order};
 use crate::apps::install::observe::Observed;
 use crate::apps::install::source::Source;
-use crate::apps::install::{InstallPlan, Package, PlanRequest, plan};
+use crate::apps::install::{Package, plan};
 
 fn source(permissions: Value) -> Source {
     let mut file = PackageFile::parse(embedded_packages().iter().next().unwrap().package).unwrap();

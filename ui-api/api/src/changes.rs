@@ -1,0 +1,64 @@
+//! Changes of objects: those that the audit log has recorded, and those that a write would make.
+
+use hearth_meta::{FieldDiff, ObjectRef};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+/// What the audit log says about a write.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Change {
+    pub resource_version: String,
+    pub at: String,
+    /// The generation after the write.
+    pub generation: i64,
+    /// `create`, `restore`, `update` or `delete`.
+    pub verb: String,
+    pub actor: String,
+    pub source: String,
+    /// Their desired values are those after the write.
+    pub differences: Vec<FieldDiff>,
+}
+
+/// An item of `GET /hearth/v1/history/PLURAL/NAMESPACE/NAME`.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ChangeWithSpec {
+    #[serde(flatten)]
+    pub change: Change,
+    /// The whole spec after the write; null for kinds that hold secrets.
+    pub spec: Value,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ChangeOfObject {
+    #[serde(flatten)]
+    pub change: Change,
+    pub object: ObjectRef,
+}
+
+/// `GET /hearth/v1/history`
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct HistoryPage {
+    pub items: Vec<ChangeOfObject>,
+    /// The value of the parameter `continue` for the next page; absent on the last one.
+    #[serde(rename = "continue")]
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub next: Option<String>,
+}
+
+/// `POST /hearth/v1/diff`
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Preview {
+    pub exists: bool,
+    pub differences: Vec<FieldDiff>,
+    /// What the controllers would do, in sentences.
+    pub effects: Vec<String>,
+    /// Why some effects could not be computed. Unknown effects must not look like no effects.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub effects_unknown: Option<String>,
+}

@@ -1,0 +1,59 @@
+//! `GET /hearth/v1/doctor`: the checks of the server and the machine.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Report {
+    /// Whether no check has failed. Warnings do not count.
+    pub is_healthy: bool,
+    pub checks: Vec<Check>,
+    /// That of the server, if one made the checks.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
+}
+
+impl From<Vec<Check>> for Report {
+    fn from(checks: Vec<Check>) -> Self {
+        Self {
+            is_healthy: checks.iter().all(|check| check.status != CheckStatus::Failure),
+            checks,
+            version: None,
+        }
+    }
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+pub enum CheckStatus {
+    Ok,
+    /// It works, but somebody should have a look.
+    Warning,
+    Failure,
+}
+
+/// The result of one check.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Check {
+    /// The part that was checked, in one word.
+    pub name: String,
+    pub status: CheckStatus,
+    pub message: String,
+    /// What to do about it; empty if nothing is wrong.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub next: String,
+}
+
+impl Check {
+    pub fn ok(name: &str, message: impl Into<String>) -> Self {
+        Self { name: name.into(), status: CheckStatus::Ok, message: message.into(), next: String::new() }
+    }
+
+    pub fn warning(name: &str, message: impl Into<String>, next: impl Into<String>) -> Self {
+        Self { status: CheckStatus::Warning, next: next.into(), ..Self::ok(name, message) }
+    }
+
+    pub fn failure(name: &str, message: impl Into<String>, next: impl Into<String>) -> Self {
+        Self { status: CheckStatus::Failure, next: next.into(), ..Self::ok(name, message) }
+    }
+}

@@ -1,0 +1,30 @@
+//! The requests and responses of Hearth's own endpoints under `/hearth/v1`, for the server and its clients.
+//!
+//! [`schema`] describes them in `schemas/api/v1.json`, from which the dashboard's types are generated. Programs rely on
+//! every field, so fields are only ever added.
+#![forbid(unsafe_code)]
+
+use serde::{Deserialize, Serialize};
+
+pub mod changes;
+pub mod doctor;
+pub mod install;
+pub mod overview;
+pub mod people;
+pub mod recover;
+pub mod schema;
+pub mod shares;
+pub mod update;
+pub mod usage;
+
+/// The answer of an endpoint that lists something.
+#[derive(Debug, Serialize, Deserialize)]
+pub struct List<T> {
+    pub items: Vec<T>,
+}
+
+impl<T> FromIterator<T> for List<T> {
+    fn from_iter<I: IntoIterator<Item = T>>(items: I) -> Self {
+        Self { items: items.into_iter().collect() }
+    }
+}

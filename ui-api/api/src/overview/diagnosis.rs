@@ -1,0 +1,66 @@
+//! The name of a root cause. That is the reason of its status, unless people need a finer or a wider one.
+
+use std::fmt;
+
+use hearth_meta::Reason;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum Diagnosis {
+    OutOfMemory,
+    /// The registry does not have the image, so another attempt does not help.
+    ImageUnknown,
+    DockerUnavailable,
+    ProxyDown,
+    NamesUnavailable,
+    SambaUnavailable,
+    ServerPaused,
+    NamespacePaused,
+    /// Hearth answers everybody, as before an upgrade, and no admin has decided about it.
+    ReachUndecided,
+    /// The packet filter does not keep ports to the home.
+    PortsUnguarded,
+    /// A new version of Hearth itself failed.
+    UpgradeFailed,
+    /// A new version of an app failed, and the earlier one runs again.
+    UpdateRolledBack,
+    /// A new version of an app was not started.
+    UpdateBlocked,
+    #[serde(untagged)]
+    Status(Reason),
+}
+
+impl Diagnosis {
+    /// Whether all objects with this diagnosis share one cause.
+    pub fn is_machine_wide(self) -> bool {
+        match self {
+            Self::OutOfMemory | Self::ImageUnknown | Self::UpdateRolledBack | Self::UpdateBlocked => false,
+            Self::DockerUnavailable
+            | Self::ProxyDown
+            | Self::NamesUnavailable
+            | Self::SambaUnavailable
+            | Self::ServerPaused
+            | Self::NamespacePaused
+            | Self::ReachUndecided
+            | Self::PortsUnguarded
+            | Self::UpgradeFailed => true,
+            Self::Status(reason) => {
+                matches!(reason, Reason::ObserveOnly | Reason::DiskFull) || self.is_about_agent()
+            }
+        }
+    }
+
+    pub fn is_about_agent(self) -> bool {
+        matches!(self, Self::Status(Reason::AgentUnavailable | Reason::AgentRefused))
+    }
+}
+
+impl fmt::Display for Diagnosis {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Status(reason) => reason.fmt(f),
+            other => write!(f, "{other:?}"),
+        }
+    }
+}

@@ -1,0 +1,52 @@
+//! What a caller can do about a root cause: a request to the API, or a page to open.
+
+use hearth_meta::ObjectRef;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use super::Params;
+
+#[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct Fix {
+    pub id: String,
+    pub params: Params,
+    /// In English.
+    pub title: String,
+    #[serde(flatten)]
+    pub action: Action,
+}
+
+impl Fix {
+    pub fn new(id: &str, title: &str, action: Action) -> Self {
+        Self { id: id.into(), params: Params::new(), title: title.into(), action }
+    }
+}
+
+#[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
+pub enum Action {
+    Request {
+        method: String,
+        path: String,
+        content_type: String,
+        body: Value,
+        input: Option<Input>,
+    },
+    /// `view` is `logs` or `configuration`.
+    Open {
+        object: ObjectRef,
+        plural: String,
+        view: String,
+    },
+}
+
+/// A value that the client adds to the body, and the path of its field.
+#[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(tag = "type", content = "field")]
+pub enum Input {
+    /// Entered by a person.
+    Secret(Vec<String>),
+    /// The time of the request; the overview may be hours old by then.
+    Now(Vec<String>),
+}

@@ -1,0 +1,91 @@
+//! Who is signed in, their account and sessions, and the other people of the household.
+
+use hearth_meta::Time;
+use hearth_meta::schema_types::DateTime;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// `GET /hearth/v1/whoami`
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Identity {
+    pub name: String,
+    /// In lower case.
+    pub role: Option<String>,
+    /// Not so for root and for tokens.
+    pub has_account: bool,
+    /// `*` means all.
+    pub namespaces: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub display_name: Option<String>,
+}
+
+/// An item of `GET /hearth/v1/people`, and the answer of `POST /hearth/v1/invite`. Only admins get the two times.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ListedPerson {
+    pub name: String,
+    pub display_name: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<DateTime>")]
+    pub last_sign_in: Option<Time>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<DateTime>")]
+    pub invite_expires_at: Option<Time>,
+}
+
+/// `GET /hearth/v1/account`
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Account {
+    pub ssh_keys: Vec<String>,
+    pub allow: Vec<String>,
+    pub has_recovery_code: bool,
+    pub passkeys: Vec<ListedPasskey>,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ListedPasskey {
+    pub id: String,
+    /// The browser in which it was created.
+    pub name: String,
+    pub origin: String,
+    #[schemars(with = "DateTime")]
+    pub created_at: Time,
+}
+
+/// `PATCH /hearth/v1/account`
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct AccountChange {
+    pub display_name: Option<String>,
+    pub ssh_keys: Option<Vec<String>>,
+}
+
+/// An item of `GET /hearth/v1/sessions`.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Session {
+    pub id: String,
+    /// The browser and the device.
+    pub name: String,
+    pub user: String,
+    #[schemars(with = "DateTime")]
+    pub created_at: Option<Time>,
+    pub last_seen_at: String,
+    /// Whether it is the session of this request.
+    pub current: bool,
+}
+
+/// `POST /hearth/v1/users/NAME/invite`. It holds the only copy of the link, so it is never logged.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct InviteLink {
+    pub url: String,
+    /// The same link with the address of the machine, if `url` has a name. Some devices do not find names.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub url_by_address: Option<String>,
+    #[schemars(with = "DateTime")]
+    pub expires_at: Time,
+}

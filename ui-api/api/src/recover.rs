@@ -1,0 +1,138 @@
+//! `GET /hearth/v1/recover`, `POST /hearth/v1/recover/adopt` and `GET /hearth/v1/copies`: where the store and the
+//! machine do not match, and what can repair that.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", default)]
+pub struct RecoveryStatus {
+    /// Why the server changes nothing until an admin accepts its store.
+    pub observe_only: Option<String>,
+    pub lineage: String,
+    pub resource_version: String,
+    pub orphans: Vec<OrphanCount>,
+    /// The orphans that wait for a decision, by kind.
+    pub questions: Vec<Value>,
+    pub paused: Vec<String>,
+    pub volumes: Vec<LostVolume>,
+    pub secrets: Vec<MissingSecret>,
+    /// What is wrong with the disk.
+    pub disk: Option<String>,
+    pub copies: CopyStatus,
+    /// The tokens that become valid when the store is accepted; only while it is not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tokens: Option<Vec<String>>,
+    /// Why the machine could not be read. The fields below are then absent.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unavailable: Option<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub foreign: Option<Vec<ForeignStore>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub instances: Option<Vec<UnownedInstance>>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub kept: Option<Vec<KeptResource>>,
+    /// The number of Hearth's own resources, such as the proxy, that another store created.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub system_resources: Option<usize>,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct OrphanCount {
+    pub kind: String,
+    pub orphans: usize,
+    /// Why they are kept.
+    pub breaker: Option<String>,
+}
+
+/// A Volume whose data is missing or not its own.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct LostVolume {
+    pub name: String,
+    pub reason: String,
+    pub message: Option<String>,
+}
+
+/// A key of a Secret that an app refers to.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct MissingSecret {
+    pub name: String,
+    pub key: String,
+    pub app: String,
+}
+
+/// The automatic copies of the store.
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
+pub struct CopyStatus {
+    pub newest: Option<String>,
+    /// Why the last one failed.
+    pub failing: Option<String>,
+}
+
+/// The resources of another store, which Hearth never changes.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ForeignStore {
+    pub lineage: String,
+    #[serde(rename = "things")]
+    pub resources: Vec<String>,
+}
+
+/// The directory of an app that has no object.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct UnownedInstance {
+    pub name: String,
+    /// `NAMESPACE/NAME`, if it has a record.
+    pub app: Option<String>,
+    pub deleted: bool,
+    pub lineage: Option<String>,
+    pub folders: Vec<String>,
+    /// Why its record cannot be read.
+    pub unreadable: Option<String>,
+}
+
+/// A resource that is kept for its object until that is created again.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct KeptResource {
+    pub kind: String,
+    pub name: String,
+    pub uid: String,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct AdoptionReport {
+    pub adopted: Vec<String>,
+    pub refused: Vec<RefusedItem>,
+    pub missing: Vec<String>,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RefusedItem {
+    pub item: String,
+    pub reason: String,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct StoreCopies {
+    /// The oldest first.
+    pub copies: Vec<StoreCopy>,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct StoreCopy {
+    pub path: String,
+    pub time: String,
+    pub interval: String,
+    pub resource_version: String,
+    pub bytes: u64,
+}

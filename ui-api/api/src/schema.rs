@@ -1,0 +1,56 @@
+//! The JSON Schemas of all types, from which the dashboard's TypeScript is generated.
+
+use hearth_meta::resource::kind_name;
+use schemars::generate::SchemaSettings;
+use schemars::{Schema, SchemaGenerator, json_schema};
+use serde_json::{Map, Value};
+
+use crate::{changes, doctor, install, overview, people, recover, shares, update, usage};
+
+/// The schemas of requests and of responses, each by the name of its type. A type that others contain needs no line.
+pub fn schemas() -> Value {
+    let mut requests = generator(SchemaSettings::for_deserialize, "requests");
+    requests.subschema_for::<install::PlanRequest>();
+    requests.subschema_for::<update::UpdateOptions>();
+    requests.subschema_for::<update::RollbackOptions>();
+    requests.subschema_for::<people::AccountChange>();
+
+    let mut responses = generator(SchemaSettings::for_serialize, "responses");
+    responses.subschema_for::<changes::ChangeWithSpec>();
+    responses.subschema_for::<changes::HistoryPage>();
+    responses.subschema_for::<changes::Preview>();
+    responses.subschema_for::<doctor::Report>();
+    responses.subschema_for::<install::InstallPlan>();
+    responses.subschema_for::<overview::Overview>();
+    responses.subschema_for::<people::Account>();
+    responses.subschema_for::<people::Identity>();
+    responses.subschema_for::<people::InviteLink>();
+    responses.subschema_for::<people::ListedPerson>();
+    responses.subschema_for::<people::Session>();
+    responses.subschema_for::<recover::AdoptionReport>();
+    responses.subschema_for::<recover::RecoveryStatus>();
+    responses.subschema_for::<recover::StoreCopies>();
+    responses.subschema_for::<shares::ShareConnection>();
+    responses.subschema_for::<shares::SharedWithMe>();
+    responses.subschema_for::<update::RollbackPlan>();
+    responses.subschema_for::<update::UpdatePlan>();
+    responses.subschema_for::<usage::ContainerUsage>();
+    responses.subschema_for::<usage::DiskUsage>();
+
+    let parts = [("requests", requests), ("responses", responses)];
+    Map::from_iter(parts.map(|(name, mut part)| (name.to_owned(), part.take_definitions(true).into()))).into()
+}
+
+fn generator(contract: fn(SchemaSettings) -> SchemaSettings, part: &str) -> SchemaGenerator {
+    let settings = contract(SchemaSettings::draft2020_12());
+    settings.with(|settings| settings.definitions_path = format!("/{part}").into()).into_generator()
+}
+
+/// An object of a kind, whose schema is published with the kind.
+pub(crate) fn object_of<K: kube::Resource<DynamicType = ()>>(_: &mut SchemaGenerator) -> Schema {
+    json_schema!({ "type": "object", "x-kind": kind_name::<K>() })
+}
+
+pub(crate) fn objects_of<K: kube::Resource<DynamicType = ()>>(generator: &mut SchemaGenerator) -> Schema {
+    json_schema!({ "type": "array", "items": object_of::<K>(generator) })
+}

@@ -1,0 +1,38 @@
+//! What a caller may know about shares besides the objects that they can read.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// An item of `GET /hearth/v1/share-connections`.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ShareConnection {
+    pub namespace: String,
+    pub share: String,
+    pub user: String,
+    /// The address or name of the device.
+    pub machine: String,
+    pub since: String,
+}
+
+/// An item of `GET /hearth/v1/shared-with-me`: a Share that names the caller, without the other people.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SharedWithMe {
+    pub namespace: String,
+    pub name: String,
+    pub description: Option<String>,
+    pub right: ShareRight,
+    pub time_machine: bool,
+    pub address: Option<String>,
+    /// For devices that do not resolve `.local`.
+    pub machine_address: Option<String>,
+    pub is_available: bool,
+}
+
+#[derive(Clone, Copy, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum ShareRight {
+    Read,
+    Write,
+}
