@@ -4,6 +4,7 @@
 pub(crate) mod test_server;
 mod authentication;
 mod roles;
+mod recorded_routes;
 mod refusals;
 mod isolation;
 mod tokens;
