@@ -34,6 +34,29 @@ test('a page outlives a killed server and catches up by itself', async ({ ownHom
   await expect(tile(page, 'Notes')).toContainText('Stopped');
 });
 
+test('a page is loaded again when the server returns with another version', async ({ ownHome }) => {
+  const { page, server } = await ownHome(NOTES);
+  let loads = 0;
+  page.on('load', () => loads++);
+  const restart = async () => {
+    await server.kill();
+    await expect(page.getByText('Reconnecting')).toBeVisible();
+    const asked = page.waitForResponse((response) => new URL(response.url()).pathname === '/');
+    await server.start();
+    await asked;
+  };
+  await restart();
+  await server.cli('stop', 'app/notes');
+  await expect(tile(page, 'Notes')).toContainText('Stopped');
+  expect(loads).toBe(0);
+
+  const newer = { contentType: 'text/html', body: '<script type="module" src="/assets/newer.js"></script>' };
+  await page.route(`${server.url}/`, (route) => route.fulfill(newer), { times: 1 });
+  await restart();
+  await expect.poll(() => loads).toBe(1);
+  await expect(tile(page, 'Notes')).toContainText('Stopped');
+});
+
 test('an ended session hides the home, and a new link brings every tab back', async ({ ownHome }) => {
   const { page, server } = await ownHome(NOTES);
   const other = await page.context().newPage();

@@ -49,6 +49,6 @@ if (failed) process.exit(1);
 
 rmSync(new URL('.vite', dist), { recursive: true });
 // Browsers accept brotli only over https, and most open the dashboard without.
-for (const path of paths.filter((path) => /\.(js|css|svg)$/.test(path))) {
+for (const path of paths.filter((path) => /\.(js|css|svg)$|\/manual\//.test(path))) {
   writeFileSync(`${path}.gz`, gzipSync(readFileSync(path), { level: 9 }));
 }

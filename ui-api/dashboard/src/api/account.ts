@@ -1,26 +1,15 @@
 /** What people change about themselves. */
+import type { Requests, Responses } from './bodies';
 import { request } from './client';
 
 export const ACCOUNT = '/hearth/v1/account';
 
-export interface Passkey {
-  id: string;
-  /** The browser in which it was created. */
-  name: string;
-  origin: string;
-  createdAt: string;
-}
-
-export interface Account {
-  sshKeys: string[];
-  allow: string[];
-  hasRecoveryCode: boolean;
-  passkeys: Passkey[];
-}
+export type Passkey = Responses['ListedPasskey'];
+export type Account = Responses['Account'];
 
 export const loadAccount = () => request<Account>(ACCOUNT);
 
-export const changeAccount = (body: { displayName?: string; sshKeys?: string[] }) =>
+export const changeAccount = (body: Requests['AccountChange']) =>
   request<void>(ACCOUNT, { method: 'PATCH', body });
 
 export const changePassword = (currentPassword: string, password: string) =>

@@ -1,14 +1,9 @@
+import type { Responses } from './bodies';
 import { request } from './client';
 
-export interface Check {
-  name: string;
-  status: 'Ok' | 'Warning' | 'Failure';
-  message: string;
-  /** What to do about it. */
-  next?: string;
-}
+export type Check = Responses['Check'];
 
 /** Checks the server and everything it depends on, now. */
 export async function diagnose(): Promise<Check[]> {
-  return (await request<{ checks: Check[] }>('/hearth/v1/doctor')).checks;
+  return (await request<Responses['Report']>('/hearth/v1/doctor')).checks;
 }

@@ -1,32 +1,13 @@
 /** Who changed an object, when and how. */
+import type { Responses } from './bodies';
 import { request } from './client';
 import type { ObjectRef, Resource } from './resources';
 
-export interface Difference {
-  field: string;
-  /** After the change. */
-  desired?: string | null;
-  /** Before the change. */
-  observed?: string | null;
-}
+export type Difference = Responses['FieldDiff'];
 
-export interface Change<S = unknown> {
-  at: string;
-  actor: string;
-  source: string;
-  verb: 'create' | 'restore' | 'update' | 'delete';
-  generation: number;
-  resourceVersion: string;
-  differences: Difference[];
-  spec: S;
-}
+export type Change<S = unknown> = Responses['ChangeWithSpec'] & { spec: S };
 
-export interface Preview {
-  exists: boolean;
-  differences: Difference[];
-  effects: string[];
-  effectsUnknown?: string;
-}
+export type Preview = Responses['Preview'];
 
 /** Newest first. */
 export async function loadHistory<S>(
@@ -50,10 +31,10 @@ function withWholeCompose<S>(change: Change<S>, before?: Change<S>): Change<S> {
   return { ...change, differences };
 }
 
-export type HomeChange = Omit<Change, 'spec'> & { object: ObjectRef };
+export type HomeChange = Responses['ChangeOfObject'];
 
 /** A page of the changes of all objects, newest first. `page` is empty, or the `continue` of the page before. */
-export function loadHomeHistory(page: string): Promise<{ items: HomeChange[]; continue?: string }> {
+export function loadHomeHistory(page: string): Promise<Responses['HistoryPage']> {
   return request(`/hearth/v1/history?${new URLSearchParams({ continue: page })}`);
 }
 

@@ -1,15 +1,10 @@
 /** The people of the household, as everybody who is signed in may know them. */
+import type { Responses } from './bodies';
 import { useQuery } from '@tanstack/react-query';
 import { openedBundle } from './bundle';
 import { request } from './client';
 
-interface ListedPerson {
-  name: string;
-  displayName?: string;
-  /** Only admins get the two times. */
-  lastSignIn?: string;
-  inviteExpiresAt?: string;
-}
+type ListedPerson = Responses['ListedPerson'];
 
 export function usePeople() {
   return useQuery({

@@ -1,5 +1,6 @@
 /** Apps that were removed and left their data. */
 
+import type { Responses } from './bodies';
 import { request } from './client';
 import { isMember } from './role';
 
@@ -9,9 +10,7 @@ export interface RemovedApp {
   folders: string[];
 }
 
-interface Recovery {
-  instances?: { app?: string; deleted: boolean; folders: string[] }[];
-}
+type Recovery = Responses['RecoveryStatus'];
 
 export async function loadRemovedApps(): Promise<RemovedApp[]> {
   // A member gets the data back by installing the app again.
@@ -21,7 +20,7 @@ export async function loadRemovedApps(): Promise<RemovedApp[]> {
 }
 
 export async function bringBack({ name }: RemovedApp): Promise<void> {
-  const { refused } = await request<{ refused: { reason: string }[] }>('/hearth/v1/recover/adopt', {
+  const { refused } = await request<Responses['AdoptionReport']>('/hearth/v1/recover/adopt', {
     method: 'POST',
     body: { items: [`app/${name}`] },
   });

@@ -45,6 +45,14 @@ export type CommonStatus = Pick<
   'summary' | 'reason' | 'message' | 'conditions' | 'blockedBy' | 'progress' | 'nextTryAt' | 'differences' | 'drift'
 >;
 
+export interface Secret {
+  apiVersion: 'v1';
+  kind: 'Secret';
+  metadata: Pick<Metadata, 'name' | 'namespace'>;
+  type?: string;
+  stringData?: Record<string, string>;
+}
+
 export interface ObjectRef {
   kind: string;
   name: string;

@@ -1,19 +1,10 @@
 /** What the signed-in person may see. It is known before any page is shown; the server enforces it. */
+import { CLUSTER_SCOPED } from './generated/plurals';
 
-const CLUSTER_KINDS = [
-  'users',
-  'tokens',
-  'images',
-  'catalogsources',
-  'namespaces',
-  'homenetworks',
-  'hostfiles',
-  'hostunits',
-  'hostpackages',
-];
+const CLUSTER_KINDS = [...CLUSTER_SCOPED, 'namespaces'];
 let namespace: string | undefined;
 
-export function rememberRole(person: { name: string; role: string } | null): void {
+export function rememberRole(person: { name: string; role: string | null } | null): void {
   namespace = person?.role === 'member' ? person.name : undefined;
 }
 

@@ -1,14 +1,6 @@
 import { request } from './client';
 import { isStatus } from './errors';
-import type { Metadata } from './resources';
-
-export interface Secret {
-  apiVersion: 'v1';
-  kind: 'Secret';
-  metadata: Pick<Metadata, 'name' | 'namespace'>;
-  type?: string;
-  stringData?: Record<string, string>;
-}
+import type { Secret } from './resources';
 
 const secretsPath = (namespace = '') => `/api/v1/namespaces/${encodeURIComponent(namespace)}/secrets`;
 const secretPath = ({ name, namespace }: Secret['metadata']) => `${secretsPath(namespace)}/${encodeURIComponent(name)}`;

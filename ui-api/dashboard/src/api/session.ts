@@ -1,5 +1,6 @@
 /** Signing in: the link `http://hearth.local/#CODE` is exchanged for a session. */
 
+import type { Responses } from './bodies';
 import { useQuery } from '@tanstack/react-query';
 import { request } from './client';
 import { isStatus } from './errors';
@@ -8,14 +9,7 @@ import { rememberRole } from './role';
 import { isSessionRefused, saveSessionKey, setSessionRefused } from './session-key';
 import { rememberPerson } from './sign-in';
 
-export interface Person {
-  name: string;
-  role: string;
-  displayName?: string;
-  /** Not so for root's link. */
-  hasAccount: boolean;
-  namespaces: string[];
-}
+export type Person = Responses['Identity'];
 
 export function hasSignInCode(): boolean {
   return /^#[\w-]{16,}$/.test(location.hash);
@@ -58,15 +52,7 @@ export function usePerson(): Person {
   return useQuery(personQuery).data ?? NOBODY;
 }
 
-export interface Session {
-  id: string;
-  /** The browser and device. */
-  name: string;
-  user: string;
-  createdAt: string;
-  lastSeenAt: string;
-  current: boolean;
-}
+export type Session = Responses['Session'];
 
 export async function loadSessions(): Promise<Session[]> {
   return (await request<{ items: Session[] }>('/hearth/v1/sessions')).items;

@@ -1,4 +1,5 @@
 /** Who may use a folder over the network, and who is connected. */
+import type { Responses } from './bodies';
 import { useQuery } from '@tanstack/react-query';
 import { openedBundle } from './bundle';
 import { request } from './client';
@@ -15,24 +16,8 @@ export interface ShareTarget {
   folder: string;
 }
 
-export interface ShareConnection {
-  share: string;
-  user: string;
-  machine: string;
-  since: string;
-}
-
-/** What a person knows about a Share that names them. */
-export interface SharedWithMe {
-  namespace: string;
-  name: string;
-  description?: string;
-  right: Right;
-  timeMachine: boolean;
-  address?: string;
-  machineAddress?: string;
-  isAvailable: boolean;
-}
+export type ShareConnection = Responses['ShareConnection'];
+export type SharedWithMe = Responses['SharedWithMe'];
 
 const API_VERSION = 'hearth.dev/v1';
 /** Each new status of a Share is a conflict too. */

@@ -1,12 +1,11 @@
 /** Current use of memory, by app. */
 
+import type { Responses } from './bodies';
 import { useQuery } from '@tanstack/react-query';
 import { request } from './client';
 import { isMember } from './role';
 
-interface Usage {
-  items: { app: string | null; namespace: string; memoryBytes: number }[];
-}
+type Usage = { items: Responses['ContainerUsage'][] };
 
 export function useMemoryOf({ namespace, name }: { namespace?: string; name: string }): number | undefined {
   const { data } = useQuery({
@@ -15,5 +14,5 @@ export function useMemoryOf({ namespace, name }: { namespace?: string; name: str
     refetchInterval: 10_000,
   });
   const own = data?.items.filter((item) => item.app === name && item.namespace === namespace) ?? [];
-  return own.length > 0 ? own.reduce((total, { memoryBytes }) => total + memoryBytes, 0) : undefined;
+  return own.length > 0 ? own.reduce((total, { memoryBytes = 0 }) => total + memoryBytes, 0) : undefined;
 }

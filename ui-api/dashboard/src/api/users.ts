@@ -1,15 +1,10 @@
 /** What an admin does with people. */
+import type { Responses } from './bodies';
 import { request } from './client';
 import { collectionPath, objectPath, type User } from './resources';
 
 export type UserChange = Partial<User['spec']>;
-
-export interface Invite {
-  url: string;
-  /** The same link with the address of the machine, if `url` has a name. */
-  urlByAddress?: string;
-  expiresAt: string;
-}
+export type Invite = Responses['InviteLink'];
 
 export function createUser(name: string, spec: UserChange): Promise<User> {
   const body = { apiVersion: 'hearth.dev/v1', kind: 'User', metadata: { name }, spec };

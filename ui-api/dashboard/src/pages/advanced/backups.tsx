@@ -1,8 +1,8 @@
 import { useQuery } from '@tanstack/react-query';
 import { downloadBackup, loadCopies } from '../../api/backups';
 import { bytes } from '../../lib/format';
+import { paths } from '../../paths';
 import { t } from '../../texts/texts';
-import { CopyButton } from '../../ui/copy-button';
 import { Empty, Failure, Loading } from '../../ui/states';
 import { Time } from '../../ui/time';
 import { DownloadButton } from './download-button';
@@ -16,17 +16,10 @@ export default function BackupsPage() {
       <DownloadButton label={texts.download} download={downloadBackup} />
       <section>
         <h2>{texts.restore}</h2>
-        <ol>
-          {texts.steps.map(({ text, command }) => (
-            <li key={command}>
-              {text}
-              <div className="to-copy">
-                <code>{command}</code>
-                <CopyButton text={command} label={command} />
-              </div>
-            </li>
-          ))}
-        </ol>
+        <p className="soft lead">{texts.restoreText}</p>
+        <a href={`${paths.manual('backup-and-recovery')}#restore-the-store`} target="_blank" rel="noreferrer">
+          {texts.restoreLink}
+        </a>
       </section>
       <section>
         <h2>{texts.copies}</h2>

@@ -1,9 +1,11 @@
+import { NAMESPACED } from '../../api/generated/plurals';
 import { useObjects } from '../../api/live';
 import type { Resource } from '../../api/resources';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 
-const KINDS = ['apps', 'containers', 'images', 'mdnsnames', 'networks', 'revisions', 'routes', 'volumes'];
+/** Images have no namespace, but Apps own them too. */
+const KINDS = [...NAMESPACED, 'images'];
 
 const owns = (owner: Resource, { metadata }: Resource) =>
   metadata.ownerReferences?.some(({ uid }) => uid === owner.metadata.uid);

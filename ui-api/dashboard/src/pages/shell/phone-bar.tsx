@@ -1,6 +1,6 @@
 import { Menu } from '@mantine/core';
 
-import { CircleUser, Ellipsis } from 'lucide-react';
+import { BookOpen, CircleUser, Ellipsis } from 'lucide-react';
 import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { ACTIVITY, ADDRESSES, ADVANCED, HEALTH, HOME, PEOPLE, SHARES, STORE, UPDATES } from './places';
@@ -28,6 +28,9 @@ export function PhoneBar({ needed, person }: { needed: number; person: string })
                 {title}
               </Menu.Item>
             ))}
+          <Menu.Item component="a" href={paths.manual()} target="_blank" leftSection={<BookOpen className="i" />}>
+            {t.shell.manual}
+          </Menu.Item>
           <Menu.Item component="a" href={paths.account} leftSection={<CircleUser className="i" />}>
             {person}
           </Menu.Item>

@@ -1,5 +1,5 @@
 import { Link } from '@tanstack/react-router';
-import { Search } from 'lucide-react';
+import { BookOpen, Search } from 'lucide-react';
 import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Logo } from './logo';
@@ -27,7 +27,11 @@ export function Rail({ needed, person, onSearch }: RailProps) {
         <PlaceLink key={place.path} place={place} needed={place === HEALTH ? needed : 0} />
       ))}
       <PlaceLink place={ADVANCED} className="last" />
-      <Link to={paths.account} className={canVisit(ADVANCED.path) ? undefined : 'last'}>
+      <a href={paths.manual()} target="_blank" rel="noreferrer" className={canVisit(ADVANCED.path) ? undefined : 'last'}>
+        <BookOpen className="i" aria-hidden="true" />
+        {t.shell.manual}
+      </a>
+      <Link to={paths.account}>
         <span className="person" aria-hidden="true">
           {person.charAt(0).toUpperCase()}
         </span>

@@ -18,6 +18,7 @@ import { Logo } from './logo';
 import { PhoneBar } from './phone-bar';
 import { Rail } from './rail';
 import { Tray } from './tray';
+import { useCurrentVersion } from './use-current-version';
 import { useInternalLinks } from './use-internal-links';
 import { useSingleKeys } from './use-single-keys';
 import './shell.css';
@@ -29,6 +30,7 @@ export function Shell({ person }: { person: string }) {
   const [isHelping, help] = useDisclosure();
   useSingleKeys(search, help.open);
   useInternalLinks();
+  useCurrentVersion();
   useHotkeys([['mod+K', search]]);
   const home = useHome();
   const overview = useOverview();

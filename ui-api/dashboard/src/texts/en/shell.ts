@@ -2,6 +2,7 @@ export const shell = {
   product: 'Hearth',
   skip: 'Skip to the page',
   navigation: 'Main',
+  manual: 'Manual',
   search: 'Search',
   searchHint: 'Apps, pages and things to do',
   searchEmpty: 'Nothing has this name.',

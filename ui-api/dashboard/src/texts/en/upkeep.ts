@@ -47,14 +47,14 @@ export const support = {
 
 export const backups = {
   title: 'Backup of Hearth itself',
-  summary: 'Keep all settings and passwords in a safe place.',
+  summary: 'Keep all settings and the passwords of apps in a safe place.',
   sentence: 'Keep a backup of Hearth somewhere else.',
   lead: 'With it, a new disk or a new server gets the same apps and settings.',
   facts: [
-    { label: 'In it', text: 'All settings, passwords and certificates, not encrypted. Keep it as safe as a key.' },
+    { label: 'In it', text: 'All settings, certificates and passwords of apps, not encrypted. Keep it as safe as a key.' },
     {
       label: 'Left out',
-      text: 'Photos, documents and all other data of apps. Copy the folder “instances” of the data directory (usually /var/lib/hearth/instances) and your shared folders as well.',
+      text: 'People’s own passwords, and photos, documents and all other data of apps. Copy the folder “instances” of the data directory (usually /var/lib/hearth/instances) and your shared folders as well.',
     },
   ],
   download: 'Download a backup',
@@ -63,17 +63,8 @@ export const backups = {
   noCopies: 'There is no copy yet',
   columns: { made: 'Made', size: 'Size', file: 'File' },
   restore: 'How to bring one back',
-  steps: [
-    {
-      text: 'Stop Hearth, and run this on the server with a backup or a safety copy. The present settings are moved aside.',
-      command: 'sudo hearth restore FILE',
-    },
-    {
-      text: 'Start Hearth. It changes nothing yet. See what differs from the server:',
-      command: 'sudo hearth recover status',
-    },
-    { text: 'Let it take over. After that you can sign in again.', command: 'sudo hearth recover accept' },
-  ],
+  restoreText: 'That takes a few commands on the server. The present settings are moved aside, and nothing is deleted.',
+  restoreLink: 'Open the steps in the manual',
 };
 
 export const tokens = {

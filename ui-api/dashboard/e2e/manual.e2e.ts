@@ -1,0 +1,24 @@
+/** The manual, as the server itself serves it. */
+import { expectAccessibleInBothSchemes } from './accessibility';
+import { expect, heading, newDevice, test } from './browser';
+
+test('the manual opens from the dashboard, and its links lead on', async ({ page }) => {
+  await page.goto('/');
+  const opened = page.context().waitForEvent('page');
+  await page.getByRole('link', { name: 'Manual' }).click();
+  const manual = await opened;
+  await manual.getByRole('link', { name: 'Reasons' }).click();
+  await expect(manual.getByRole('cell', { name: 'ImagePullFailed' })).toBeVisible();
+  await manual.getByRole('link', { name: 'Manual' }).click();
+  await manual.getByRole('link', { name: 'Back up and recover' }).click();
+  await manual.getByRole('link', { name: 'Restore the store' }).first().click();
+  await expect(manual.getByRole('heading', { name: 'Restore the store' })).toBeInViewport();
+  await expectAccessibleInBothSchemes(manual);
+});
+
+test('somebody who cannot sign in can read the manual', async ({ browser, server }) => {
+  const page = await (await newDevice(browser, server.url)).newPage();
+  await page.goto('/manual/troubleshooting.html');
+  await expect(heading(page)).toHaveText('Find out what is wrong');
+  await page.context().close();
+});

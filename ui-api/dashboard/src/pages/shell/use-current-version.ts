@@ -1,0 +1,21 @@
+import { useEffect, useRef } from 'react';
+import { useConnection } from '../../api/live';
+
+/** Whether the server would send other scripts than this page runs. Their names contain a hash. */
+async function isOutdated(): Promise<boolean> {
+  const script = document.querySelector('script[type="module"][src]')?.getAttribute('src');
+  const response = await fetch('/', { headers: { Accept: 'text/html' }, cache: 'no-store' });
+  return response.ok && !!script && !(await response.text()).includes(script);
+}
+
+/** Loads the page again after Hearth was upgraded, which always interrupts the live connection. */
+export function useCurrentVersion(): void {
+  const { isLive } = useConnection();
+  const wasConnected = useRef(false);
+  useEffect(() => {
+    if (!isLive) return;
+    // If the server does not answer, the connection is lost again, and the next one asks again.
+    if (wasConnected.current) isOutdated().then((outdated) => outdated && location.reload(), console.debug);
+    wasConnected.current = true;
+  }, [isLive]);
+}
