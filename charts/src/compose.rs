@@ -11,6 +11,11 @@
 //! 7. `consistency` checks references between sections; `service_files` reads `env_file` and `label_file`.
 //!
 //! Files come from [`Files`] and variables from the caller: nothing here reads the process environment.
+//!
+//! Docker Compose decides where the specification is unclear, including its odd cases. These differences are intended:
+//! several `<<` in one mapping are merged in order, since people write them; a key that starts with `x-` is an ordinary
+//! key in mappings such as `environment`; files have size limits and cannot read outside the project's folder; and the
+//! schema decides where Docker Compose crashes, never ends or has random results.
 
 use std::collections::BTreeMap;
 

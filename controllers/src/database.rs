@@ -2,6 +2,8 @@
 //!
 //! `detect` recognizes the server in an image, `versions` knows which changes each engine survives, and `migration`
 //! renders the jobs that dump and restore PostgreSQL. Everything here is pure.
+//!
+//! A change of the C library within one major version is not noticed, although it can change sort orders.
 
 use std::path::Path;
 

@@ -1,5 +1,8 @@
 //! Whether an app can have a port of the machine. Plans ask before an App is stored, and the Container controller before
 //! it creates or starts a container.
+//!
+//! Hearth reads the rules of ufw and changes none. A rule that allows a port to some devices counts for all, and other
+//! firewalls are not read.
 
 use std::net::IpAddr;
 

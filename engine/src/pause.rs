@@ -2,6 +2,8 @@
 //!
 //! A pause is an annotation with an end time. So it survives restarts, ends by itself and can be set with any
 //! client. Paused objects are still observed, and their status is updated.
+//!
+//! A pause of the Namespace `system` pauses everything, so that needs no further object or verb.
 
 use hearth_meta::Timestamp;
 use hearth_meta::labels::{PAUSED_UNTIL, SYSTEM};

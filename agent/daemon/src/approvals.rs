@@ -2,6 +2,9 @@
 //!
 //! The server can declare admins and set their passwords, so neither proves anything. The agent keeps passwords of its
 //! own: the first one that was set on a new machine, and those that root adds. Replacing one takes the old one, or root.
+//!
+//! An approval does not cover the image or the command. Every update would ask again, and a server that can write an
+//! app's data controls that app anyway.
 
 use std::collections::BTreeSet;
 use std::path::Path;

@@ -2,6 +2,9 @@
 //!
 //! The agent only exits when it is `replaced`. The launcher does the rest with the last version that worked: [`prepare()`]
 //! before every start, and [`watch()`] beside an agent on trial. The decisions are in `plan` and `trial`.
+//!
+//! The previous version decides, because the new one may not even execute. dpkg is not rolled back, since the old
+//! package may be unavailable and dpkg may be locked.
 
 use std::path::{Path, PathBuf};
 use std::time::Duration;

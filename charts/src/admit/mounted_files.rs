@@ -2,6 +2,9 @@
 //!
 //! The content is a file of the package, text in the compose file, or a value of the App. Files outside the package
 //! are rejected.
+//!
+//! Without a declared mode, a secret is readable only by its owner if the reader is known. All other files are readable
+//! by every user of the container, as in Docker Compose.
 
 use std::collections::BTreeSet;
 

@@ -1,4 +1,7 @@
 //! `volumes`, `tmpfs` and `devices` of a service.
+//!
+//! Named volumes are rejected, so that the name of a data directory never depends on a project name, a driver or a
+//! plugin. The importer converts them.
 
 use std::collections::BTreeSet;
 

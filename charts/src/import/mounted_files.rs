@@ -1,4 +1,6 @@
 //! Files that come with an app. They become `configs` with their content, so that the compose file needs no other file.
+//!
+//! Files in a folder that the app may write to are copied there by a job, which never overwrites one.
 
 use std::collections::BTreeMap;
 

@@ -1,5 +1,7 @@
 //! What an app requests beyond its sandbox. Nothing of it is in `compose.yaml` except published ports; Hearth adds what
 //! an admin grants.
+//!
+//! So `compose.yaml` runs on any machine, and an app that was refused a device still starts.
 
 pub use hearth_meta::GRANTABLE_CAPABILITIES;
 use schemars::JsonSchema;

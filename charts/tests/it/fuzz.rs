@@ -186,7 +186,7 @@ fn compare_once(project: &Project, folder: &Path, program: &Path) -> Result<Opti
 /// The message if Docker Compose crashed or did not end.
 const CRASHED: &str = "crashed";
 
-/// Intended differences; see decision 2 in DECISIONS.md.
+/// Whether a difference is intended. The module doc of `compose` has the reasons.
 fn is_intended(message: &str) -> bool {
     message == CRASHED
         || message.contains("#extensions")

@@ -8,7 +8,7 @@ use serde_json::Value;
 
 use crate::corpus;
 
-/// Intended differences; DECISIONS.md has the reasons.
+/// The files with intended differences. The module doc of `compose` has the reasons.
 const KNOWN: &[&str] = &[];
 
 fn normalise(text: &str) -> Result<Value, Vec<Problem>> {

@@ -1,6 +1,6 @@
 //! The machine as controllers see it: one small trait for each capability.
 //!
-//! Real backends are in `agent/backends/docker`, `agent/backends/caddy`, `agent/backends/avahi` and `agent/backends/linux`; `agent/backends/fake` simulates all of them.
+//! Real backends are in `agent/backends`, where `fake` simulates all of them.
 //! [`contract`] holds one test suite for each capability. The real and the fake backend both pass it, which keeps the
 //! simulation accurate.
 //!

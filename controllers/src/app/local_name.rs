@@ -1,4 +1,7 @@
 //! The `.local` name of an app is settled during its installation, and never changed by Hearth afterwards.
+//!
+//! A replacement name is written to `spec.localName`, where it survives a lost store. If another device takes the name
+//! later, the app only gets a warning, because saved addresses must not change.
 
 use hearth_engine::Object;
 use hearth_kinds::AppStatus;

@@ -1,4 +1,8 @@
 //! The two jobs that migrate PostgreSQL to a new major version. Both run `postgres.sh`, without a network or secrets.
+//!
+//! One job dumps with the old image; the other restores with the new one and compares the row count of every table.
+//! `pg_upgrade` would be faster, but needs both versions in one image. The jobs ignore the service's command, so an
+//! extension that is preloaded only there may fail the migration.
 
 use std::path::Path;
 

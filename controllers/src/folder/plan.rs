@@ -1,4 +1,7 @@
 //! Plans the directory and the mounts of a Folder.
+//!
+//! A disk counts as missing if the directory is not below the mount point in the Folder's status. That needs no marker
+//! on people's disks, but accepts another disk at the same mount point.
 
 use std::path::Path;
 use std::time::Duration;

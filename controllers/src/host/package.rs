@@ -48,7 +48,7 @@ impl HostKind for HostPackage {
                 let message = "Waiting for another installation of packages to end".into();
                 Plan::wait(wait_for_machine(Reason::DependencyNotReady, message, desired.now))
             }
-            // It may have been an upgrade of the whole system, which only a person may resume (AL-23).
+            // It may have been an upgrade of the whole system, which only a person may resume.
             DpkgState::Interrupted if !repair => {
                 let message = format!(
                     "An installation of packages was interrupted; check it with `dpkg --audit`, then finish it with `hearth reconcile hostpackage/{}`",

@@ -1,6 +1,8 @@
 //! Which images of earlier revisions stay on the machine, so that a rollback needs no registry.
 //!
 //! The App controller keeps their Image objects, and the Image controller keeps those that their tag no longer names.
+//!
+//! The budget is for each app, so that the updates of one app never cost another its way back.
 
 use std::cmp::Reverse;
 use std::collections::BTreeSet;

@@ -1,6 +1,9 @@
 //! Where Routes answer besides the HTTP port: over HTTPS, and each at a port of its own.
 //!
 //! The proxy rejects all routes if it cannot listen on one port, so ports of other programs are left out.
+//!
+//! A Route's own port is not the app's usual one, which a later app may need as a grant. It refuses the host names of
+//! other routes, because browsers would send it their cookies.
 
 use std::collections::BTreeSet;
 

@@ -3,6 +3,9 @@
 //! If the whole data directory was replaced by an old copy, the store looks intact. Only the resources reveal
 //! it: some were created at a later version than the store has reached. So the controllers whose resources
 //! record a version must list them first.
+//!
+//! So nothing changes, not even a route, while Docker does not respond after a start. An older copy is not noticed if
+//! no resource was created since.
 
 use std::collections::BTreeSet;
 use std::sync::atomic::Ordering;

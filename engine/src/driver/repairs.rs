@@ -1,5 +1,7 @@
 //! Detects that another program keeps changing the same fields, and then repairs them less and less often, so
 //! that the two programs do not overwrite each other endlessly.
+//!
+//! The counts are only in memory, so that repairs cause no writes. A restart allows a few quick repairs again.
 
 use std::collections::HashMap;
 use std::time::Duration;

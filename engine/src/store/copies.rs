@@ -3,6 +3,9 @@
 //! A copy gets its final name only after it was verified and written to the disk. It is read in one transaction over
 //! a connection of its own, so writes continue. No copy is made if nothing was written since the last one. A failure
 //! is reported as an event, and the copy is tried again.
+//!
+//! A copy is made by `VACUUM INTO`, because SQLite's backup API restarts after every write and sqlx offers it only
+//! through unsafe code.
 #![expect(clippy::disallowed_methods, reason = "the store keeps its own copies")]
 
 use std::ffi::OsStr;

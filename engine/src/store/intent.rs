@@ -2,6 +2,9 @@
 //!
 //! An intent is opened before the first side effect and closed after the effect was verified. An open intent of an
 //! earlier process shows that the step was interrupted, and that a difference is no manual change.
+//!
+//! Only an interrupted step that needs confirmation waits for a person, whatever the plan says after the restart. A
+//! harmless step therefore cannot hide it.
 
 use hearth_meta::Timestamp;
 use serde::{Deserialize, Serialize};

@@ -1,4 +1,7 @@
 //! All objects in memory, with the indexes that reads need.
+//!
+//! Claims are computed from the specs and not stored. So no table can differ from the objects, and a new kind of claim
+//! needs no migration.
 
 use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};

@@ -15,6 +15,9 @@
 //!
 //! The store validates every write (defaults, schema, rules). This crate checks only what the protocol adds: path and
 //! body agree, preconditions hold, metadata is well formed. Every error is an [`ApiError`], rendered as a `Status`.
+//!
+//! `resourceVersionMatch` behaves as in Kubernetes, where a version that was never issued gives 504. In a watch that
+//! does not start with a list it gives 410: the version comes from another store, so the client has to list again.
 #![forbid(unsafe_code)]
 
 mod access;

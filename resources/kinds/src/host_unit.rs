@@ -100,7 +100,7 @@ pub(crate) fn find_listed<'a, T>(table: &'a [T], key: fn(&T) -> &str, name: &str
     })
 }
 
-/// An agent that stopped itself could not start itself again (NX-6). This holds whatever the tables list.
+/// An agent that stopped itself could not start itself again. This holds whatever the tables list.
 ///
 /// # Errors
 /// If the name could mean a unit of Hearth, as every pattern, escape sequence and specifier could.

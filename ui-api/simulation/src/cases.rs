@@ -6,6 +6,8 @@
 //!   `comparison`, `machine`, `why` and [`matching`] compare it with what the case expects; `checks` run
 //!   after the steps.
 //! - `timeline` and `record` say what happened.
+//!
+//! A case that checks nothing fails: an empty assertion is rejected, and so is a fault that never occurred.
 
 pub mod case;
 pub mod matching;

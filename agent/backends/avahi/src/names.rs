@@ -1,4 +1,7 @@
 //! [`Names`] with Avahi.
+//!
+//! Each name has an entry group of its own, because a collision withdraws a whole group. Avahi allows a client 1,024
+//! groups by default.
 
 use std::collections::BTreeMap;
 use std::net::Ipv4Addr;

@@ -3,6 +3,9 @@
 //! A new connection takes only some microseconds on a UNIX socket. A reused one might have been closed by Docker, and then
 //! nobody knows whether the request was executed. Dropping a request or its response closes the connection, which cancels
 //! pulls.
+//!
+//! This replaces bollard's own transport, which omits the negotiated version from the path, does not report when a
+//! response has started, and applies its timeout only to the head of a response.
 
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex};

@@ -1,6 +1,10 @@
 //! Transient systemd units, for the few programs that need more than the agent's own unit allows.
 //!
 //! Outside that unit, programs run directly.
+//!
+//! A unit runs one program and not a whole backend call, so locks and checks stay in one process, and both modes run
+//! the same code. The units limit the damage of a wrong path. They do not confine an attacker inside the agent, who has
+//! Docker's socket.
 
 use std::path::{Path, PathBuf};
 use std::sync::atomic::{AtomicU64, Ordering};

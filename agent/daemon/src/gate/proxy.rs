@@ -1,5 +1,7 @@
 //! The proxy is the only container that gets the host's network without an approval. In return the server cannot choose
 //! what runs in it.
+//!
+//! With `hearth agent --no-launch`, the proxy needs an approval like any other container on the host's network.
 
 use hearth_engine::{Key, Object};
 use hearth_gate::{GateError, Rule};

@@ -1,4 +1,7 @@
 //! The settings of the server's container.
+//!
+//! It runs as the account `hearth` on a network of its own, without capabilities and with a read-only root. It can
+//! write only its own directory and that of the sockets which it shares with Caddy.
 
 use std::net::SocketAddr;
 use std::path::{Path, PathBuf};

@@ -1,4 +1,7 @@
 //! The images of the server and the proxy, which need no registry.
+//!
+//! The server's image is made of the running executable, so agent and server cannot differ in version. The same files
+//! give the same ids, and containers refer to the images by id.
 
 use std::path::{Path, PathBuf};
 

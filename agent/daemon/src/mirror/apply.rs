@@ -2,6 +2,9 @@
 //!
 //! Each copy records the lineage of its store, and that alone binds the agent: an empty one follows the first server.
 //! Adopting removes the lineage from every copy, and keeps the machine as it is.
+//!
+//! One older generation refuses the whole server. It proves that the store is an older copy, which might also enable a
+//! person again or remove an app that it does not know.
 
 use std::sync::Arc;
 

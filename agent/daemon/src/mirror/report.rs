@@ -1,4 +1,6 @@
 //! Reports statuses and events as soon as they are committed, and a heartbeat when there are none.
+//!
+//! An event that repeats while the server is away arrives once, with the time of its arrival.
 
 use std::sync::Arc;
 

@@ -1,4 +1,7 @@
 //! A container as Docker describes it, and whose it is.
+//!
+//! A renamed container is recognized by the ID of the store, which a server chooses. So two servers on one Docker are
+//! not protected from each other.
 
 use std::collections::BTreeMap;
 

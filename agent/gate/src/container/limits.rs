@@ -1,5 +1,9 @@
 //! What no container gets, even if declared. A compromised server writes its own declarations, so these limits are what
 //! protects the host.
+//!
+//! Docker resolves a mounted path later than the gate, and again at each of its own restarts. That is safe because no
+//! container can write to a parent of such a path: data directories never nest, and folders are reached through the
+//! agent's own mounts. The target of a mount is checked only as text, so a current runc has to protect `/dev`.
 
 use std::io::ErrorKind;
 use std::path::{Component, Path, PathBuf};

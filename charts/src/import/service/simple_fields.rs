@@ -1,4 +1,7 @@
 //! Fields that are kept, replaced or dropped as a whole.
+//!
+//! `ulimits` are left out, because a host that does not allow them, such as an unprivileged container, would not start
+//! the app.
 
 use super::ServiceConverter;
 use crate::admit::{UNSET_IF_EMPTY, is_host_name};

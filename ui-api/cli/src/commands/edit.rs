@@ -2,6 +2,8 @@
 //!
 //! If the saved text is invalid, the editor opens again with each problem above its line. Changes that others made
 //! meanwhile are merged by field. After a failure the text stays in its file.
+//!
+//! Only comments inside a compose file are kept, since that is stored as text and the YAML around it is generated.
 
 use clap::Args;
 use hearth_meta::Problem;

@@ -1,4 +1,6 @@
 //! `hearth set`: sets single fields of an object, with the types of the kind's schema.
+//!
+//! Secrets cannot be set, since other users can read command lines.
 
 use clap::Args;
 use hearth_charts::yaml;

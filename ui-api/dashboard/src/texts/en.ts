@@ -20,7 +20,7 @@ import { account, signIn } from './en/sign-in';
 import { update } from './en/update';
 import { backups, support, tokens } from './en/upkeep';
 
-/** Every text of the dashboard. Another language is a second object of this type. */
+/** Every text of the dashboard. Another language is a second object of this type, so the compiler finds gaps. */
 export const en = {
   language: 'en-GB',
   access,

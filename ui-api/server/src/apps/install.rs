@@ -4,7 +4,11 @@
 //! 2. `observe` reads what is taken, which devices exist, and what a removed app of the same name has left.
 //! 3. `plan` is pure. It makes the App and its Secret from both, with `values` and `grants`.
 //!
-//! `server/install.rs` checks the plan with a dry run, and writes it. `upgrade` reduces it for an installed app.
+//! `http/install.rs` checks the plan with a dry run, and writes it. `upgrade` reduces it for an installed app.
+//!
+//! The server writes the App and its Secret, because only it can give them the UIDs to which kept data belongs. The App
+//! holds the text of its compose file, so it can be edited, exported and rolled back, and no change of a catalogue
+//! changes a running app.
 
 use std::collections::BTreeMap;
 

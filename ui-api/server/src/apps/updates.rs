@@ -4,6 +4,9 @@
 //! [`policy`] decides which app is next, and [`baseline`] what counts as new. An update is requested with the same
 //! annotations that a person uses, and the App controller carries it out. The policy reads only stored objects, so
 //! after a restart it neither repeats an attempt nor starts a second update beside the first.
+//!
+//! This is a task and not a controller, because updating one app at a time concerns all apps, and the catalogue is not
+//! in the store.
 
 use std::collections::BTreeMap;
 use std::path::Path;

@@ -2,6 +2,9 @@
 //!
 //! The first entry is `manifest.json` with the checksum of every other one. These are responses of the API after [`redact`], so
 //! that the commands that read from a server can also read from a bundle.
+//!
+//! Clients answer their requests from the file, so a stranger's bundle never reaches a server. Only admins create
+//! bundles, because removing secrets requires reading them.
 
 use std::collections::BTreeMap;
 use std::fs::File;

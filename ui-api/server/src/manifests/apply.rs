@@ -1,5 +1,8 @@
 //! Applies one object through the API router, in this process. So it has the same validation and field ownership as
 //! requests of clients.
+//!
+//! `managedFields` says which objects belong to the folder. The annotation with the file name does not, because people
+//! copy annotations together with manifests.
 
 use std::sync::Arc;
 

@@ -1,4 +1,7 @@
 //! The system's accounts, groups and passwords.
+//!
+//! Passwords are set and checked by the programs `chpasswd` and `unix_chkpwd`, which needs no C library. So a sign-in
+//! asks no other PAM module, and `passwd` in a shell does not change the password in Samba.
 
 use std::time::UNIX_EPOCH;
 

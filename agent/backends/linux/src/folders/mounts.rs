@@ -2,6 +2,10 @@
 //!
 //! Their mount points are in a tmpfs of their own. So they do not exist after a reboot, or for a Docker that cannot see
 //! the mounts of this process, and no container gets an empty directory instead.
+//!
+//! Containers never get a folder's own path, because Docker resolves a path at each start and would follow a link that
+//! an app has put there. Apps with folders therefore start after Hearth. A directory that is mounted onto itself to
+//! make it `nosuid,nodev` adds a mount, so its disk is unmounted with `umount -R`.
 
 use std::os::fd::{AsRawFd, OwnedFd};
 use std::path::{Path, PathBuf};

@@ -1,4 +1,8 @@
 //! Converts between a share and its section in Samba's configuration.
+//!
+//! Samba opens files as root after it has checked the person. As the person it would fail on adopted disks and on an
+//! app's private files. So a share shows everything in its folder, files do not record who wrote them, and disk quotas
+//! do not apply.
 
 use std::collections::{BTreeMap, BTreeSet};
 

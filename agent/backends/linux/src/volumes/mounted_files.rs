@@ -3,6 +3,8 @@
 //! The name contains the file's inode number, which tells it from a file that replaced it: a running container still has
 //! the replaced file mounted. Only root may enter the directories, whatever the mode of the files; a container reaches
 //! its files only through mounts.
+//!
+//! The files are on the disk and not in memory, because they must exist when Docker starts its containers at boot.
 
 use std::io::Write as _;
 use std::os::fd::{AsFd, OwnedFd};

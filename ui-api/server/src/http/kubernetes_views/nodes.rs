@@ -1,6 +1,8 @@
 //! The machine as the only Node, with what Docker and the agent report about it.
 //!
 //! Unknown fields are omitted, or empty if clients require them. There are no change notifications, so watches poll.
+//!
+//! The values come from Docker because the server's own container has another host name and may see fewer processors.
 
 use std::sync::{Arc, Mutex, PoisonError};
 use std::time::Duration;
