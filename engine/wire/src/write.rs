@@ -10,18 +10,17 @@ use axum::http::header::WARNING;
 use axum::http::{HeaderValue, StatusCode};
 use axum::response::{IntoResponse, Response};
 use hearth_engine::{Object, WriteError, WriteOptions};
+use hearth_meta::former_names::accept_in_object;
 use hearth_meta::{Problem, Scope};
 use serde_json::{Value, json};
 
 use crate::error::ApiError;
-use crate::managed_fields;
 use crate::managed_fields::field_set::FieldPath;
 use crate::managed_fields::merge_schema::MergeSchema;
-use crate::metadata;
 use crate::parameters::FieldValidation;
 use crate::projection::Projection;
 use crate::request::ResourceRequest;
-use crate::unknown_fields;
+use crate::{managed_fields, metadata, unknown_fields};
 
 /// The message of Kubernetes, by which clients recognize the conflict.
 pub(crate) const MODIFIED: &str =
@@ -62,8 +61,9 @@ pub(crate) async fn create(request: &ResourceRequest<'_>, mut value: Value) -> R
 /// Creates an object, or reports every problem at once.
 pub(crate) async fn create_object(
     request: &ResourceRequest<'_>,
-    value: Value,
+    mut value: Value,
 ) -> Result<Arc<Object>, ApiError> {
+    accept_in_object(&mut value, &Value::Null);
     let problems = metadata::check(&value);
     let name = name_of(&value);
     let store = request.store();
@@ -113,7 +113,11 @@ pub(crate) async fn update_object(
     request: &ResourceRequest<'_>,
     build: impl Fn(&Object) -> Result<Value, WriteError> + Send + Sync + 'static,
 ) -> Result<Arc<Object>, ApiError> {
-    let build = Arc::new(build);
+    let build = Arc::new(move |old: &Object| {
+        let mut value = build(old)?;
+        accept_in_object(&mut value, &old.to_value());
+        Ok::<Value, WriteError>(value)
+    });
     let (key, options, first) = (request.key(), request.write_options(), build.clone());
     let changed = request.store().update(&key, &options, move |old| {
         let value = check_identity(first(old)?, old)?;

@@ -7,6 +7,7 @@
 //! - [`problem`], [`schema`], [`name`], [`quantity`]: validation of input.
 //! - [`labels`]: the labels, annotations and finalizers that Hearth sets.
 //! - [`mod@reference`]: how one object refers to another ([`ObjectRef`]).
+//! - [`former_names`]: the names of earlier releases, which keep working.
 //!
 //! No I/O, no clock, no async: everything here is a plain value or a pure function.
 #![forbid(unsafe_code)]
@@ -27,6 +28,7 @@ pub mod path;
 pub mod quantity;
 pub mod labels;
 pub mod capability;
+pub mod former_names;
 mod device;
 
 pub use capability::{APP_CAPABILITIES, GRANTABLE_CAPABILITIES, canonical_capability};

@@ -96,15 +96,15 @@ fn behaviours_name_existing_test_files() {
     let page =
         files().iter().find(|file| file.path == "testbed/behaviours.md").expect("the list of behaviours");
     let mut violations = Vec::new();
-    for row in page.text.lines().filter(|line| line.starts_with("| ") && !line.starts_with("| ID ")) {
+    for row in page.text.lines().filter(|line| line.starts_with("| ")) {
         let cells: Vec<&str> = row.trim_matches('|').split('|').map(str::trim).collect();
-        let [id, _, tests] = cells[..] else {
-            violations.push((row.to_string(), "must be `| ID | behaviour | tests |`".into()));
+        let [topic, _, tests] = cells[..] else {
+            violations.push((row.to_string(), "must be `| topic | behaviour | tests |`".into()));
             continue;
         };
         for path in tests.split(',').map(|path| path.trim().trim_matches('`')) {
             if !exists(path) {
-                violations.push((id.to_string(), format!("{path} does not exist")));
+                violations.push((topic.to_string(), format!("{path} does not exist")));
             }
         }
     }

@@ -13,7 +13,7 @@ mod diagnosis;
 mod fix;
 
 pub use diagnosis::Diagnosis;
-pub use fix::{Action, Fix, Input};
+pub use fix::{Action, Fix, Input, View};
 
 /// Values for the placeholders of a text.
 pub type Params = BTreeMap<String, String>;

@@ -7,7 +7,7 @@ use std::process::ExitCode;
 use std::time::Duration;
 
 use clap::{Args, CommandFactory, FromArgMatches, Parser, Subcommand};
-use hearth_meta::Timestamp;
+use hearth_meta::{Timestamp, former_names};
 use hearth_server::duration;
 
 use crate::client::{Client, ConnectionOptions};
@@ -242,7 +242,16 @@ pub fn command() -> clap::Command {
     fn with_template(command: clap::Command) -> clap::Command {
         command.help_template(HELP).mut_subcommands(with_template)
     }
-    Cli::command().mut_subcommands(with_template)
+    fn with_alias(command: clap::Command, path: &[&str], id: &str, alias: &'static str) -> clap::Command {
+        match path.split_first() {
+            Some((verb, rest)) => command.mut_subcommand(verb, |verb| with_alias(verb, rest, id, alias)),
+            None => command.mut_arg(id, |argument| argument.alias(alias)),
+        }
+    }
+    let command = Cli::command().mut_subcommands(with_template);
+    former_names::FLAGS
+        .iter()
+        .fold(command, |command, (path, id, alias)| with_alias(command, path, id, alias))
 }
 
 pub(crate) fn parse_args(args: impl IntoIterator<Item = OsString>) -> Result<Cli, clap::Error> {

@@ -22,7 +22,7 @@ function kindTypes() {
   return typesOf('3.0.3', schemas);
 }
 
-/** An optional field is left out when it has no value, so it is never null. */
+/** An optional field of a response is left out when it has no value, so it is never null. */
 function withoutNull(schema) {
   const { type, anyOf, enum: values } = schema;
   const alternatives = anyOf?.filter((other) => other.type !== 'null');
@@ -37,7 +37,12 @@ function withoutNull(schema) {
 function apiTypes(part) {
   const adapt = (key, value) => {
     if (key === '$ref') return value.replace(`#/${part}/`, '#/components/schemas/');
-    for (const [name, field] of Object.entries(value?.properties ?? {})) {
+    // A flattened enum: one of these fields is present.
+    if (value?.properties && value.oneOf) {
+      const { oneOf, properties, ...rest } = value;
+      return { ...rest, properties: Object.assign(properties, ...oneOf.map((variant) => variant.properties)) };
+    }
+    for (const [name, field] of Object.entries(part === 'responses' ? (value?.properties ?? {}) : {})) {
       if (field !== true && !value.required?.includes(name)) value.properties[name] = withoutNull(field);
     }
     return value;
@@ -45,7 +50,9 @@ function apiTypes(part) {
   const schemas = JSON.parse(JSON.stringify(read('api/v1.json')[part]), adapt);
   const transform = (schema) =>
     schema['x-kind'] ? ts.factory.createTypeReferenceNode(`Stored.${schema['x-kind']}`) : undefined;
-  const inject = JSON.stringify(schemas).includes('x-kind') ? "import type * as Stored from '../resources';" : undefined;
+  const inject = JSON.stringify(schemas).includes('x-kind')
+    ? "import type * as Stored from '../resources';"
+    : undefined;
   return typesOf('3.1.0', schemas, { transform, inject });
 }
 

@@ -8,6 +8,7 @@ use std::path::{Path, PathBuf};
 
 use hearth_kinds::network::Pool;
 use hearth_kinds::route::DEFAULT_PORTS;
+use hearth_meta::former_names;
 use hearth_meta::name::check_dns_label;
 use serde::Deserialize;
 
@@ -96,6 +97,9 @@ impl Config {
         let pool = options.network_pool.or(file.network_pool);
         let network_pool =
             check(&mut problems, "network-pool", pool.map_or(Ok(Pool::DEFAULT), |pool| Pool::parse(&pool)));
+        let former_fake = std::env::var(former_names::FAKE_VARIABLE).ok().and_then(|value| {
+            check(&mut problems, "fake", value.parse().map_err(|_| format!("{value:?} is not true or false")))
+        });
         let name_prefix = options.name_prefix.or(file.name_prefix).unwrap_or_else(|| "hearth".into());
         check(&mut problems, "name-prefix", check_dns_label(&name_prefix));
         let docker = options.docker.or(file.docker).unwrap_or_else(|| "unix:///var/run/docker.sock".into());
@@ -126,7 +130,7 @@ impl Config {
             caddy_image: options.caddy_image.or(file.caddy_image),
             network_pool,
             name_prefix,
-            fake: options.fake.or(file.fake).unwrap_or(false),
+            fake: options.fake.or(former_fake).or(file.fake).unwrap_or(false),
             manifests: options.manifests.or(file.manifests),
             log: options.log.or(file.log).unwrap_or_else(|| "info".into()),
         })
@@ -155,7 +159,8 @@ fn read_file(requested: Option<&Path>) -> Result<FileSettings, String> {
         }
         Err(error) => return Err(format!("the settings file {} cannot be read: {error}", path.display())),
     };
-    toml::from_str(&text).map_err(|error| format!("{}: {}", path.display(), error.to_string().trim_end()))
+    toml::from_str(&former_names::accept_in_settings(&text))
+        .map_err(|error| format!("{}: {}", path.display(), error.to_string().trim_end()))
 }
 
 #[cfg(test)]

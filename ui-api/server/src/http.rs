@@ -30,6 +30,7 @@ mod dashboard;
 mod proxy_socket;
 mod connection_close;
 mod pause_warnings;
+mod former_names;
 mod state;
 mod backup;
 mod diff;

@@ -26,19 +26,16 @@ impl Fix {
 #[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", rename_all_fields = "camelCase")]
 pub enum Action {
-    Request {
-        method: String,
-        path: String,
-        content_type: String,
-        body: Value,
-        input: Option<Input>,
-    },
-    /// `view` is `logs` or `configuration`.
-    Open {
-        object: ObjectRef,
-        plural: String,
-        view: String,
-    },
+    Request { method: String, path: String, content_type: String, body: Value, input: Option<Input> },
+    Open { object: ObjectRef, plural: String, view: View },
+}
+
+/// A part of an object's page.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum View {
+    Logs,
+    Configuration,
 }
 
 /// A value that the client adds to the body, and the path of its field.

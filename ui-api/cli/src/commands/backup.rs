@@ -20,7 +20,7 @@ const COPIES_PATH: &str = "/hearth/v1/copies";
 
 /// Back up the configuration of the server: all objects, secrets and credentials.
 ///
-/// The data of apps is not included; copy the folder "instances" of the data directory as well.
+/// The data of apps is not included; copy the folders "instances" and "folders" of the data directory as well.
 /// The backup contains every secret in readable form. Keep it in a safe place.
 #[derive(Debug, Args)]
 #[command(

@@ -5,6 +5,7 @@ use std::time::Instant;
 
 use clap::{Args, ValueEnum};
 use hearth_api::doctor::{Check, CheckStatus, Report};
+use hearth_meta::former_names::{DOCTOR, with_former_names};
 use hearth_server::VERSION;
 use hearth_server::config::ServeOptions;
 use hearth_server::diagnose::doctor::check_data_dir;
@@ -51,7 +52,7 @@ pub(super) async fn run(args: Doctor, connection: &ConnectionOptions<'_>, out: &
         None => check_server(&args, connection).await?,
     };
     match args.output {
-        Some(OutputFormat::Json) => out.json(&serde_json::json!(Report::from(checks.clone()))),
+        Some(OutputFormat::Json) => out.json(&with_former_names(json!(Report::from(checks.clone())), DOCTOR)),
         None => {
             lines(&checks, out).iter().for_each(|line| out.line(line));
             out.note(&totals(&checks));

@@ -4,6 +4,7 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use hearth_charts::import::{ImportReport, ImportRequest, LocalFiles, ReportEntry, import, read_from_disk};
+use hearth_meta::former_names::{IMPORT_REPORT, with_former_names};
 
 use super::compose::note_ignored_override;
 use crate::exit::{Exit, Failure, Outcome};
@@ -49,8 +50,8 @@ pub(super) fn run(args: &Import, out: &Output) -> Outcome {
         out.note(&format!("question {}: {}", question.name, question.title));
     }
     let mut files = package.files();
-    let report = serde_json::to_string_pretty(&outcome.report).unwrap_or_default();
-    files.insert("report.json".to_owned(), format!("{report}\n").into_bytes());
+    let report = with_former_names(serde_json::json!(outcome.report), IMPORT_REPORT);
+    files.insert("report.json".to_owned(), format!("{report:#}\n").into_bytes());
     write_package(&folder, &files)?;
     // Without `./`, the name could be that of a package in the catalogue.
     let path = Path::new(".").join(&folder);

@@ -29,7 +29,7 @@ pub(crate) mod trust;
 /// `hearth doctor` on the server. kubectl can use the saved kubeconfig file as well.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth login home.local --user anna\n  hearth login https://home.local:8420 --token-file anna.token\n  pass hearth | hearth login home.local --token-file - --fingerprint 3f9a...\n  hearth login 10.0.0.2 --token-file anna.token --ca ca.crt --name cabin"
+    after_help = "Examples:\n  hearth login home.local:8421 --user anna\n  hearth login https://home.local:8421 --token-file anna.token\n  pass hearth | hearth login home.local:8421 --token-file - --fingerprint 3f9a...\n  hearth login 10.0.0.2:8421 --token-file anna.token --ca ca.crt --name cabin"
 )]
 pub(super) struct Login {
     /// Server address.

@@ -23,7 +23,7 @@ const SQLITE_HEADER: &[u8] = b"SQLite format 3\0";
 /// changed. After the restore, the server makes no changes until you approve the store with `hearth recover accept`.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth restore /mnt/usb/home.tar\n  hearth restore home.tar --data-dir /srv/hearth --yes\n  hearth restore /var/lib/hearth/copies/2026-11-29T12-00-00Z-daily-at-1234.db"
+    after_help = "Examples:\n  sudo runuser -u hearth -- hearth restore /tmp/home.tar    (with the package)\n  hearth restore /mnt/usb/home.tar\n  hearth restore home.tar --data-dir /srv/hearth --yes\n  hearth restore /var/lib/hearth/copies/2026-11-29T12-00-00Z-daily-at-1234.db"
 )]
 pub(super) struct Restore {
     /// Backup file, or an automatic copy from `hearth backup list`.

@@ -25,7 +25,7 @@ use crate::resource::{Target, collection, kind_by_name};
 /// Viewers can only read their namespaces.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth token create anna-laptop --user anna --role member --namespace anna --write-kubeconfig anna.kubeconfig\n  hearth token create ci --role member --namespace ci --for 90d\n  hearth token create monitoring --role viewer --namespace '*'\n  hearth token list\n  hearth token revoke anna-laptop\n\nIf the admin's credential was lost, stop the server and run this on its machine:\n  sudo hearth token create mine --role admin --data-dir /var/lib/hearth"
+    after_help = "Examples:\n  hearth token create anna-laptop --user anna --role member --namespace anna --write-kubeconfig anna.kubeconfig\n  hearth token create ci --role member --namespace ci --for 90d\n  hearth token create monitoring --role viewer --namespace '*'\n  hearth token list\n  hearth token revoke anna-laptop\n\nIf the admin's credential was lost, run this on the server's machine:\n  sudo hearth token create mine --role admin"
 )]
 pub(super) struct Token {
     #[command(subcommand)]

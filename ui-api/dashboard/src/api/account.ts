@@ -9,8 +9,7 @@ export type Account = Responses['Account'];
 
 export const loadAccount = () => request<Account>(ACCOUNT);
 
-export const changeAccount = (body: Requests['AccountChange']) =>
-  request<void>(ACCOUNT, { method: 'PATCH', body });
+export const changeAccount = (body: Requests['AccountChange']) => request<void>(ACCOUNT, { method: 'PATCH', body });
 
 export const changePassword = (currentPassword: string, password: string) =>
   request<void>(`${ACCOUNT}/password`, { method: 'POST', body: { currentPassword, password } });

@@ -1,7 +1,7 @@
 /** Who changed an object, when and how. */
 import type { Responses } from './bodies';
 import { request } from './client';
-import type { ObjectRef, Resource } from './resources';
+import type { Resource } from './resources';
 
 export type Difference = Responses['FieldDiff'];
 

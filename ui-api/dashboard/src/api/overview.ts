@@ -1,9 +1,9 @@
 /** What needs a person, and what Hearth is doing. */
-import type { Responses } from './bodies';
+
 import { serverNow } from '../lib/clock';
+import type { Responses } from './bodies';
 import { request } from './client';
 import { useValue } from './live';
-import type { CommonStatus, ObjectRef } from './resources';
 
 export type Params = Record<string, string>;
 export type Overview = Responses['Overview'];
@@ -12,7 +12,7 @@ export type Issue = Responses['Issue'];
 export type Subject = Responses['Subject'];
 export type Link = Responses['Link'];
 export type Fix = Responses['Fix'];
-export type FixRequest = Extract<Fix, { request: unknown }>['request'];
+export type FixRequest = NonNullable<Fix['request']>;
 
 /** Live. Nothing until the first answer arrives. */
 export function useOverview(): Overview | undefined {

@@ -1,6 +1,7 @@
 /** The people of the household, as everybody who is signed in may know them. */
-import type { Responses } from './bodies';
+
 import { useQuery } from '@tanstack/react-query';
+import type { Responses } from './bodies';
 import { openedBundle } from './bundle';
 import { request } from './client';
 

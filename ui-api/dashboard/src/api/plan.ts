@@ -2,9 +2,7 @@
 
 import type { Requests, Responses } from './bodies';
 import { request } from './client';
-import type { FieldProblem } from './errors';
 import type { App } from './resources';
-import type { Secret } from './secrets';
 
 export type PlanRequest = Requests['PlanRequest'];
 export type InstallPlan = Responses['InstallPlan'];

@@ -1,7 +1,7 @@
 /** Signing in: the link `http://hearth.local/#CODE` is exchanged for a session. */
 
-import type { Responses } from './bodies';
 import { useQuery } from '@tanstack/react-query';
+import type { Responses } from './bodies';
 import { request } from './client';
 import { isStatus } from './errors';
 import { reconnect } from './live';

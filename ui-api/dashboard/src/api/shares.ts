@@ -1,6 +1,7 @@
 /** Who may use a folder over the network, and who is connected. */
-import type { Responses } from './bodies';
+
 import { useQuery } from '@tanstack/react-query';
+import type { Responses } from './bodies';
 import { openedBundle } from './bundle';
 import { request } from './client';
 import { isStatus } from './errors';

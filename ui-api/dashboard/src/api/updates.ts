@@ -1,9 +1,6 @@
 /** Updates and rollbacks of an app. With `dryRun` the server only answers with the plan. */
 import type { Requests, Responses } from './bodies';
 import { request } from './client';
-import type { FieldProblem } from './errors';
-import type { Difference } from './history';
-import type { Grant, Question } from './plan';
 import type { App } from './resources';
 
 type AppStatus = NonNullable<App['status']>;

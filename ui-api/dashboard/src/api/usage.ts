@@ -1,7 +1,7 @@
 /** Current use of memory, by app. */
 
-import type { Responses } from './bodies';
 import { useQuery } from '@tanstack/react-query';
+import type { Responses } from './bodies';
 import { request } from './client';
 import { isMember } from './role';
 

@@ -88,6 +88,7 @@ pub(super) async fn metrics(Authorized(access): Authorized) -> Response {
             );
         }
     }
+    hearth_meta::former_names::add_to_metrics(&mut text);
     ([(CONTENT_TYPE, "text/plain; version=0.0.4")], text).into_response()
 }
 

@@ -16,9 +16,9 @@ use super::outsiders::{self, Outsiders};
 use super::refusals::{self, Refusals};
 use super::state::{ProbeState, ServerAuthorizer};
 use super::{
-    app_updates, approvals, backup, connection_close, dashboard, diff, doctor, drift, history, install, logs,
-    manifests, monitoring, new_token, orphans, overview, packages, pause_warnings, recover, resync, shares,
-    support, usage,
+    app_updates, approvals, backup, connection_close, dashboard, diff, doctor, drift, former_names, history,
+    install, logs, manifests, monitoring, new_token, orphans, overview, packages, pause_warnings, recover,
+    resync, shares, support, usage,
 };
 use crate::auth::app_sessions::{check, codes};
 use crate::auth::authentication::{self, Authenticator};
@@ -60,6 +60,7 @@ pub(super) fn router(
         .route("/hearth/v1/live", get(live::connect))
         .with_state(live);
     let endpoints = own_endpoints()
+        .layer(from_fn(former_names::translate))
         .with_state(authorizer.clone())
         // A part of objects that the caller may not read.
         .route(shares::SHARED_PATH, get(shares::list_shared).with_state(store.clone()))

@@ -18,7 +18,7 @@ const MARKS: Record<string, MarkName> = {
 /** The summary of such a part is Degraded, but it does not run. */
 const EXITED = ['Restarting', 'CrashLoopBackOff', 'OutOfMemory'];
 
-export function partState({ summary, reason }: Pick<Link, 'summary' | 'reason'>): { mark: MarkName; text: string } {
+export function partState({ summary, reason }: Pick<Link, 'summary'> & { reason?: string | null }): { mark: MarkName; text: string } {
   if (reason === 'Stopped') return { mark: 'stopped', text: t.app.marks.stopped };
   if (reason === 'Completed') return { mark: 'ready', text: t.details.status.done };
   const mark = EXITED.includes(reason ?? '') ? 'fault' : (MARKS[summary ?? ''] ?? 'busy');

@@ -27,7 +27,12 @@ export function Rail({ needed, person, onSearch }: RailProps) {
         <PlaceLink key={place.path} place={place} needed={place === HEALTH ? needed : 0} />
       ))}
       <PlaceLink place={ADVANCED} className="last" />
-      <a href={paths.manual()} target="_blank" rel="noreferrer" className={canVisit(ADVANCED.path) ? undefined : 'last'}>
+      <a
+        href={paths.manual()}
+        target="_blank"
+        rel="noreferrer"
+        className={canVisit(ADVANCED.path) ? undefined : 'last'}
+      >
         <BookOpen className="i" aria-hidden="true" />
         {t.shell.manual}
       </a>

@@ -51,7 +51,10 @@ export const backups = {
   sentence: 'Keep a backup of Hearth somewhere else.',
   lead: 'With it, a new disk or a new server gets the same apps and settings.',
   facts: [
-    { label: 'In it', text: 'All settings, certificates and passwords of apps, not encrypted. Keep it as safe as a key.' },
+    {
+      label: 'In it',
+      text: 'All settings, certificates and passwords of apps, not encrypted. Keep it as safe as a key.',
+    },
     {
       label: 'Left out',
       text: 'People’s own passwords, and photos, documents and all other data of apps. Copy the folder “instances” of the data directory (usually /var/lib/hearth/instances) and your shared folders as well.',

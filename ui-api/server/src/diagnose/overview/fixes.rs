@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use hearth_agent_client::approvals::Grant;
-use hearth_api::overview::{Action, Diagnosis, Fix, Input};
+use hearth_api::overview::{Action, Diagnosis, Fix, Input, View};
 use hearth_engine::Object;
 use hearth_kinds::Container;
 use hearth_meta::labels::{PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
@@ -199,17 +199,17 @@ impl Situation<'_> {
     fn logs(&self) -> Option<Fix> {
         allowed(self.caller, "get", &self.cause.key().reference(), "log")
             .filter(|_| self.subject.kind == "App")?;
-        Some(Fix::new("ReadLogs", "Read the logs", self.open("get", "logs")?))
+        Some(Fix::new("ReadLogs", "Read the logs", self.open("get", View::Logs)?))
     }
 
     fn configure(&self) -> Option<Fix> {
-        Some(Fix::new("Configure", "Change its configuration", self.open("patch", "configuration")?))
+        Some(Fix::new("Configure", "Change its configuration", self.open("patch", View::Configuration)?))
     }
 
-    fn open(&self, verb: &str, view: &str) -> Option<Action> {
+    fn open(&self, verb: &str, view: View) -> Option<Action> {
         let object = self.subject.key().reference();
         let plural = allowed(self.caller, verb, &object, "")?.kind.plural.into();
-        Some(Action::Open { object, plural, view: view.into() })
+        Some(Action::Open { object, plural, view })
     }
 }
 
