@@ -1,15 +1,23 @@
 # shellcheck shell=bash
-# What is checked besides the tests: format, lints, docs, spelling, scripts, and what kubectl gets from the API.
+# What is checked besides the tests: format, lints, spelling, scripts, and what kubectl gets from the API.
 
 PASSED=0
 FAILED=0
 # Lints come late: while cargo runs for them, the test runner could not begin.
-CHECKS=(format spelling scripts conformance dashboard lints docs)
+CHECKS=(format spelling scripts python conformance dashboard lints)
+LONG_CHECKS=(docs benchmarks)
+# These have no type annotations, and ruff and mypy leave them alone.
+UNCHECKED_PYTHON=(
+    testbed/benches/{compose_files,docker_compose,docker_relay,gate,snapshots,update_downtime,watches}.py
+    testbed/conformance/clients/{checks,kubernetes_client,lightkube_client,schemathesis_hooks}.py
+    testbed/machine/summary.py
+)
 
 # start_checks MODE: one after the other in the background. Each runs even if one before it failed, so that one run
 # shows everything.
 start_checks() {
     CHECK_MODE=$1
+    [ "$1" != long ] || CHECKS+=("${LONG_CHECKS[@]}")
     in_background checks run_checks
 }
 
@@ -47,6 +55,21 @@ check_format() { cargo fmt --all --check; }
 check_lints() { nice -n 19 cargo clippy --quiet --locked --workspace --all-targets -- -D warnings; }
 check_docs() { RUSTDOCFLAGS="-D warnings" nice -n 19 cargo doc --quiet --locked --workspace --no-deps; }
 check_spelling() { typos --config .typos.toml; }
+
+check_benchmarks() {
+    CARGO_TARGET_DIR=$TARGET_DIR nice -n 19 cargo check --quiet --locked \
+        --manifest-path "$TESTBED/benches/comparisons/Cargo.toml"
+}
+
+check_python() {
+    local files sources linters=$RUN_DIR/linters/bin
+    mapfile -t files < <(new_python_files)
+    mapfile -t sources < <(new_python_files | grep -vE '(^|/)(tests/|test_[^/]*$)')
+    [ "${#files[@]}" = 0 ] || "$linters/ruff" check --no-cache "${files[@]}"
+    [ "${#sources[@]}" = 0 ] || "$linters/mypy" --strict --follow-imports silent --cache-dir /dev/null "${sources[@]}"
+}
+
+new_python_files() { git ls-files --cached --others --exclude-standard '*.py' "${UNCHECKED_PYTHON[@]/#/:!}"; }
 
 check_scripts() {
     has shellcheck || return 0

@@ -8,14 +8,16 @@ EDGE_HTTP_PORT=${HEARTH_EDGE_HTTP_PORT:-80}
 EDGE_HTTPS_PORT=${HEARTH_EDGE_HTTPS_PORT:-443}
 export EDGE_HTTP_PORT EDGE_HTTPS_PORT
 
-HEARTH=${HEARTH_BINARY:-$TARGET_DIR/debug/hearth}
+# Without optimisation by default, which would take several times as long.
+BUILD_PROFILE=${BUILD_PROFILE:-dev}
+HEARTH=${HEARTH_BINARY:-$TARGET_DIR/${BUILD_PROFILE/dev/debug}/hearth}
 
 start_build() {
     [ -z "${HEARTH_BINARY:-}" ] || return 0
     ensure_cargo
-    # Without optimisation, which would take several times as long. Packages are built with --release.
     : >"$RUN_DIR/build.log"
-    in_background build as_owner cargo build --locked --manifest-path "$REPO/Cargo.toml" --package hearth --bin hearth
+    in_background build as_owner cargo build --locked --profile "$BUILD_PROFILE" --manifest-path "$REPO/Cargo.toml" \
+        --package hearth --bin hearth
     BUILD_PID=$!
 }
 

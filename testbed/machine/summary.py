@@ -51,12 +51,14 @@ def main(reports, passed, failed, mode):
     required = {"--quick": [], "--box": [BOX_SUITE]}.get(mode, REAL_SUITES)
     counts = {name: [0, 0] for name in REAL_SUITES | OTHER_SUITES}
     complaints, times = [], []
+    spent = dict.fromkeys(counts, 0.0)
     for case in cases_in(reports):
         test = f"{case.get('classname')} {case.get('name')}"
         times.append((float(case.get("time", 0)), test))
         suite = suite_of(test)
         is_bad = case.find("failure") is not None or case.find("error") is not None
         counts[suite][is_bad] += 1
+        spent[suite] += times[-1][0]
         output = "".join(case.itertext())
         if suite in required and re.search(r"(^|\.\.\. )skipped: ", output, re.MULTILINE):
             complaints.append(f"{test} was skipped")
@@ -64,12 +66,12 @@ def main(reports, passed, failed, mode):
     print(f"\nThe {SLOWEST} slowest tests:")
     for seconds, test in sorted(times, reverse=True)[:SLOWEST]:
         print(f"    {seconds:6.1f} s  {test}")
-    print("\nTests per backend:")
+    print("\nTests per backend, with the sum of their times:")
     for suite, (good, bad) in counts.items():
-        print(f"    {suite:<34}{good:>5} passed {bad:>4} failed")
+        print(f"    {suite:<34}{good:>5} passed {bad:>4} failed {spent[suite]:6.0f} s")
         if suite in required and good + bad == 0:
             complaints.append(f"the real suite '{suite}' ran no test")
-    print(f"    {'checks (format, lints, docs, ...)':<34}{passed:>5} passed {failed:>4} failed")
+    print(f"    {'checks (format, lints, ...)':<34}{passed:>5} passed {failed:>4} failed")
     for complaint in complaints:
         print(f"error: {complaint}")
 

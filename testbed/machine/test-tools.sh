@@ -1,5 +1,5 @@
 # shellcheck shell=bash
-# The tools that the checks and tests use, from Debian or at the version of tools.txt.
+# The tools that the checks and tests use, from Debian or from the sources of tools.sh.
 
 # What cannot be tried on this machine, each with its reason; printed at the end.
 NOT_TRIED=()
@@ -20,6 +20,8 @@ ensure_test_tools() {
     ensure_tool typos
     ensure_shellcheck
     ensure_browser
+    [ -z "$(new_python_files)" ] || ensure_python_environment linters "$TESTBED/machine/linters.txt"
+    [ "$1" != long ] || ensure_protoc
     { has mkfs.btrfs && has mkfs.xfs; } || [ "$1" != long ] || install_debian btrfs-progs xfsprogs
     if [ "$(uname -m)" = x86_64 ]; then
         ensure_tool docker-compose
@@ -83,13 +85,5 @@ ensure_old_kubectl() {
 # Kubernetes clients in Python, in an environment of their own. Only the long run makes random requests with them.
 ensure_clients() {
     [ "$1" = long ] || return 0
-    local folder=$RUN_DIR/clients requirements=$TESTBED/conformance/clients/requirements.txt
-    cmp -s "$requirements" "$folder/requirements.txt" && return 0
-    rm -rf "$folder"
-    # Debian's Python needs a package of its own for this.
-    python3 -c 'import ensurepip' 2>/dev/null || install_debian python3-venv
-    note "fetching Python clients"
-    quietly clients-folder python3 -m venv "$folder"
-    quietly clients-fetch "$folder/bin/pip" install --disable-pip-version-check --requirement "$requirements"
-    cp "$requirements" "$folder/requirements.txt"
+    ensure_python_environment clients "$TESTBED/conformance/clients/requirements.txt"
 }
