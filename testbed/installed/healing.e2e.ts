@@ -20,6 +20,7 @@ import {
 } from './home';
 import { probeFromApp, probeFromServer } from './isolation';
 import { probeRunc } from './runc';
+import { changeVersion, pack, working } from './versions';
 
 const QUICK = { tag: ['@real', '@box'] };
 const LONG = { tag: ['@real', '@box', '@long'] };
@@ -28,7 +29,7 @@ test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 test.describe.configure({ timeout: 15 * 60_000 });
 
 for (const [platform, tags] of Object.entries({ 'docker-28': QUICK, 'debian-13': LONG, 'debian-12': LONG })) {
-  test(`the package installs, isolates and heals on ${platform}`, tags, ({ launchOptions }) =>
+  test(`the package installs, isolates, heals, upgrades and reboots on ${platform}`, tags, ({ launchOptions }) =>
     withBoxes(launchOptions, ['--platform', platform], async (boxes) => {
       const home = await installHome(boxes);
       const { server } = home;
@@ -43,6 +44,11 @@ for (const [platform, tags] of Object.entries({ 'docker-28': QUICK, 'debian-13':
         await expectSignInRequired(home.laptop);
       });
       await heals(home, "server's container removed", () => server.run('docker rm --force hearth-server'));
+      const next = await pack(home, '2.0.0', working('2'));
+      await changeVersion(home, 'upgrade', async () =>
+        expect(await server.install(next)).toContain('Hearth 2.0.0 is running.'),
+      );
+      await heals(home, 'reboot', server.reboot);
     }),
   );
 }

@@ -1,11 +1,10 @@
-/** Upgrades, downgrades and removal of Hearth itself. Other versions are the same binary with other bytes. */
-import { readFileSync, rmSync, writeFileSync } from 'node:fs';
-import { join } from 'node:path';
+/** Upgrades, downgrades and removal of Hearth itself. */
+import { readFileSync } from 'node:fs';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, setUp } from '../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
 import { BINARY } from '../../ui-api/dashboard/e2e/server';
-import { type Box, buildPackage, buildTarball } from './box';
+import { type Box, buildTarball } from './box';
 import {
   AGENT_PID,
   applyApp,
@@ -17,6 +16,7 @@ import {
   withBoxes,
   withInstalledHome,
 } from './home';
+import { changeVersion, pack, working } from './versions';
 
 const LONG = { tag: ['@real', '@box', '@long'] };
 const LAUNCHER = '/usr/lib/hearth/launcher';
@@ -96,8 +96,6 @@ test('the tarball installs and upgrades without Docker', LONG, ({ launchOptions 
   }),
 );
 
-const working = (suffix: string) => Buffer.concat([readFileSync(BINARY), Buffer.from(suffix)]);
-
 const script = (agent: string) => Buffer.from(`#!/bin/sh\n[ "$1" = agent ] || exit 0\n${agent}\n`);
 
 /** The binary with another last letter in the first occurrences of a text. */
@@ -109,12 +107,6 @@ function patched(text: string, limit = Infinity): Buffer {
   return bytes;
 }
 
-function pack({ directory }: Boxes, version: string, bytes: Buffer, build = buildPackage): Promise<string> {
-  const binary = join(directory, 'hearth');
-  writeFileSync(binary, bytes);
-  return build(directory, version, binary).finally(() => rmSync(binary));
-}
-
 async function installTarball(boxes: Boxes, version: string): Promise<string> {
   await boxes.server.copy(await pack(boxes, version, working(version), buildTarball), '/root/hearth.tar');
   return boxes.server.run(`cd /root; tar -xf hearth.tar; hearth-${version}/install`);
@@ -123,17 +115,6 @@ async function installTarball(boxes: Boxes, version: string): Promise<string> {
 async function heartbeat(server: Box): Promise<{ version: string; held?: { version: string } }> {
   const nodes = await server.run(`curl -fsS --unix-socket ${SERVER_DATA}/hearth.sock http://hearth/api/v1/nodes`);
   return JSON.parse(nodes).items[0].status.agent;
-}
-
-/** Ben's app runs on, and afterwards the server still repairs it. */
-async function changeVersion(home: Home, name: string, change: () => Promise<unknown>): Promise<void> {
-  const diary = containersOf('diary');
-  const startTime = () => home.server.run(`docker inspect --format '{{.State.StartedAt}}' ${diary}`);
-  const before = await startTime();
-  await heals(home, name, change);
-  expect(await startTime()).toBe(before);
-  await home.server.run(`docker rm --force ${diary}`);
-  await eventually(startTime);
 }
 
 async function expectReturn(home: Home, version: string, bytes: Buffer, reason: string): Promise<void> {
