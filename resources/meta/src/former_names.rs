@@ -125,6 +125,16 @@ const CASE_WORDS: [(&str, &str); 14] = [
     ("repair", "mend"),
 ];
 
+/// The current and the former start of a key in `assertMachine.writes`.
+const CASE_WRITES: [(&str, &str); 6] = [
+    ("create data directory", "make leaf"),
+    ("set data directory permissions", "set leaf"),
+    ("remove data directory", "remove leaf"),
+    ("adopt data directory", "adopt leaf"),
+    ("write mounted files", "give files"),
+    ("remove mounted files", "take files back"),
+];
+
 /// The settings file, with every line in its place.
 pub fn accept_in_settings(text: &str) -> String {
     let translate = |line: &str| match line.trim_start().strip_prefix("pretend") {
@@ -200,6 +210,14 @@ fn accept_in_step(step: &mut Value) {
     for place in ["", "result", "break.is"] {
         visit(step, place, &mut |word| accept_word(word, &CASE_WORDS));
     }
+    if let Some(writes) = step.pointer_mut("/assertMachine/writes").and_then(Value::as_object_mut) {
+        let translate = |key: String| {
+            let renamed =
+                |(current, former): &(&str, &str)| Some(format!("{current}{}", key.strip_prefix(former)?));
+            CASE_WRITES.iter().find_map(renamed).unwrap_or(key)
+        };
+        *writes = std::mem::take(writes).into_iter().map(|(key, count)| (translate(key), count)).collect();
+    }
     if step["break"]["exitCode"].is_number() && step["break"]["is"].is_null() {
         step["break"]["is"] = "exited".into();
     }
@@ -273,7 +291,7 @@ mod tests {
     use super::*;
 
     #[test]
-    fn only_a_new_value_of_the_former_annotation_requests_a_reconcile() {
+    fn only_new_value_of_former_annotation_requests_reconcile() {
         let annotated = |former: &str, current: &str| json!({ "metadata": { "annotations": { POKED_AT: former, RECONCILE_REQUESTED_AT: current } } });
         let accepted = |mut object: Value| {
             accept_in_object(&mut object, &annotated("1", "2"));

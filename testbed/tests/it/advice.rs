@@ -5,7 +5,7 @@ use crate::repository::{assert_none, files};
 /// Texts about the all-in-one server itself.
 const ALL_IN_ONE: &[(&str, &str)] = &[
     ("ui-api/server/src/installation.rs", "chooses the command that fits"),
-    ("ui-api/cli/src/lib.rs", "reports a misuse of that command"),
+    ("ui-api/cli/src/commands.rs", "reports a misuse of that command"),
 ];
 
 #[test]

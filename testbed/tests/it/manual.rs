@@ -39,7 +39,8 @@ fn prose(file: &File) -> String {
 
 /// The words of a line that runs `hearth`, up to a pipe or a redirection.
 fn hearth_words(line: &str) -> Option<Vec<String>> {
-    let line = line.trim().trim_start_matches("$ ");
+    // The help explains some of its examples in parentheses.
+    let line = line.split("  (").next()?.trim().trim_start_matches("$ ");
     let line = ["sudo -u hearth ", "sudo "].iter().find_map(|sudo| line.strip_prefix(sudo)).unwrap_or(line);
     line.starts_with("hearth ").then(|| {
         let words = shlex::split(line).unwrap_or_else(|| panic!("{line} has an open quote"));

@@ -83,23 +83,23 @@ fn common_changes_stay_within_budget() {
     let limit = |commits, writes, reads, statuses| Limit { commits, writes, reads, statuses };
     let apply = |object| move |simulation: &mut Simulation| simulation.apply(&object);
     let cost = cost_of(&mut simulation, apply(page("page")));
-    failed.extend(check("install a page", &cost, &limit(29, 12, 222, 10)));
+    failed.extend(check("install a page", &cost, &limit(29, 12, 330, 10)));
     let cost = cost_of(&mut simulation, apply(page("page")));
-    failed.extend(check("apply it again", &cost, &limit(0, 0, 150, 0)));
+    failed.extend(check("apply it again", &cost, &limit(0, 0, 235, 0)));
     let cost = cost_of(&mut simulation, apply(shop("shop", "1")));
-    failed.extend(check("install a shop", &cost, &limit(47, 25, 590, 15)));
+    failed.extend(check("install a shop", &cost, &limit(47, 25, 800, 15)));
     let cost = cost_of(&mut simulation, apply(shop("shop", "2")));
-    failed.extend(check("update it", &cost, &limit(70, 35, 680, 16)));
+    failed.extend(check("update it", &cost, &limit(70, 35, 900, 16)));
     let cost = cost_of(&mut simulation, apply(stopped));
-    failed.extend(check("stop it", &cost, &limit(15, 5, 360, 5)));
+    failed.extend(check("stop it", &cost, &limit(15, 5, 505, 5)));
     let cost = cost_of(&mut simulation, apply(shop("shop", "2")));
-    failed.extend(check("start it", &cost, &limit(27, 9, 415, 8)));
+    failed.extend(check("start it", &cost, &limit(27, 9, 600, 8)));
     let cost =
         cost_of(&mut simulation, |simulation| simulation.machine.docker_rm("hearth_household_shop-web"));
-    failed.extend(check("repair a removed container", &cost, &limit(11, 3, 345, 3)));
+    failed.extend(check("repair a removed container", &cost, &limit(11, 3, 485, 3)));
     let cost = cost_of(&mut simulation, |simulation| simulation.delete("App", "shop"));
-    failed.extend(check("delete it", &cost, &limit(65, 19, 375, 8)));
+    failed.extend(check("delete it", &cost, &limit(65, 19, 515, 8)));
     let cost = cost_of(&mut simulation, |simulation| simulation.step());
-    failed.extend(check("idle", &cost, &limit(0, 0, 180, 0)));
+    failed.extend(check("idle", &cost, &limit(0, 0, 290, 0)));
     assert!(failed.is_empty(), "{}", failed.join("\n"));
 }

@@ -73,6 +73,12 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::RestoreSnapshot, "called only when an update fails or is undone; `updates` tests that"),
     (Op::AdoptDataDir, "called only when a user decides whose data it is"),
     (Op::ListInstances, "called only when the server starts, and for users"),
+    (Op::CheckApproval, "only for grants, which these households lack"),
+    (Op::FindDevices, "only for grants, which these households lack"),
+    (Op::ListListeners, "only for grants, which these households lack"),
+    (Op::ListLanAddresses, "only for grants, which these households lack"),
+    (Op::FindProgram, "only for a port that another program uses"),
+    (Op::RunHealthCheck, "only for a health check with a long interval"),
 ];
 
 /// Backends that the random households do not use. `host_calls` and `people` make their calls fail.

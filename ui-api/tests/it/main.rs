@@ -7,4 +7,5 @@ mod test_server;
 mod bounds;
 mod full_disk;
 mod process;
+mod releases;
 mod terminal;

@@ -20,7 +20,9 @@ async fn start() -> (StoredDeclarations, TempDir) {
     let folder = tempfile::tempdir().unwrap();
     let config = Config::in_folder(folder.path());
     let mut backends = Backends::of(Machine::new(Arc::new(SystemClock::start())));
-    backends.volumes = Arc::new(LinuxVolumes::new(config.instances_dir()).unwrap());
+    let volumes = Arc::new(LinuxVolumes::new(config.instances_dir()).unwrap());
+    backends.instance_files = volumes.clone();
+    backends.volumes = volumes;
     let gate = StoredDeclarations::new(Agent::open(config, backends).await.unwrap());
     let metadata = json!({ "name": "household", "uid": "household", "generation": 1 });
     save(&gate, json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": metadata })).await;

@@ -4,3 +4,5 @@
 mod remote_backends;
 #[cfg(test)]
 mod real_disks;
+#[cfg(test)]
+mod releases;

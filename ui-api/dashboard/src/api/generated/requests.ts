@@ -10,7 +10,7 @@ export interface components {
             /** @description Paths that need no sign-in, with everything below them, such as `/api`. */
             publicPaths?: string[];
             /** @description For an app whose first visitor becomes its administrator. Until it is done, the other fields admit nobody. */
-            setup?: components["schemas"]["Setup"];
+            setup?: components["schemas"]["Setup"] | null;
             /**
              * @description Whether visitors must sign in, and as whom.
              * @default Everyone
@@ -19,8 +19,8 @@ export interface components {
         };
         /** @description `PATCH /hearth/v1/account` */
         AccountChange: {
-            displayName?: string;
-            sshKeys?: string[];
+            displayName?: string | null;
+            sshKeys?: string[] | null;
         };
         /** @description Whether visitors must sign in, and as whom. */
         Audience: "Everyone" | "Household" | "People";
@@ -30,7 +30,7 @@ export interface components {
              * @description Who may open the app; by default it follows from the package and the namespace.
              * @default null
              */
-            access?: components["schemas"]["Access"];
+            access?: components["schemas"]["Access"] | null;
             /**
              * @description By the name of the question.
              * @default {}
@@ -42,17 +42,17 @@ export interface components {
              * @description Text of a compose file.
              * @default null
              */
-            compose?: string;
+            compose?: string | null;
             /**
              * @description The digest of the plan that a person has approved. The request fails if the package has changed since.
              * @default null
              */
-            digest?: string;
+            digest?: string | null;
             /**
              * @description Name of that file.
              * @default null
              */
-            file?: string;
+            file?: string | null;
             /**
              * @description The files next to it by relative path, such as `.env` or `package.yaml`.
              * @default {}
@@ -64,7 +64,7 @@ export interface components {
              * @description Name of its folder, which names an app that has no name of its own.
              * @default null
              */
-            folder?: string;
+            folder?: string | null;
             /**
              * @description Decisions by the id of the grant.
              * @default {}
@@ -76,14 +76,14 @@ export interface components {
              * @description Name of the app; by default that of the package, with a number if it is taken.
              * @default null
              */
-            name?: string;
+            name?: string | null;
             /** @default null */
-            namespace?: string;
+            namespace?: string | null;
             /**
              * @description Name of a package in the catalogue.
              * @default null
              */
-            package?: string;
+            package?: string | null;
             /**
              * @description Plans a new version of the installed app `name`. The caller writes the Secret and the App itself.
              * @default false
@@ -93,14 +93,14 @@ export interface components {
              * @description URL of a compose file.
              * @default null
              */
-            url?: string;
+            url?: string | null;
         };
         RollbackOptions: {
             /**
              * @description The digest of the plan that a person has approved. The request fails if it would now restore something else.
              * @default null
              */
-            digest?: string;
+            digest?: string | null;
             /** @default false */
             dryRun?: boolean;
             /**
@@ -112,12 +112,12 @@ export interface components {
              * @description Name of a Revision or a Snapshot. By default the last update or rollback is undone.
              * @default null
              */
-            to?: string;
+            to?: string | null;
         };
         /** @description The first visit to an app, in which its administrator's account is created. */
         Setup: {
             /** @description Name of the only User who may open the app meanwhile. Without one, its owner and admins may. */
-            by?: string;
+            by?: string | null;
             /**
              * @description Whether a person has confirmed that the app is set up.
              * @default false
@@ -142,7 +142,7 @@ export interface components {
              * @description The digest of the plan that a person has approved. The request fails if App or package have changed since.
              * @default null
              */
-            digest?: string;
+            digest?: string | null;
             /** @default false */
             dryRun?: boolean;
             /**

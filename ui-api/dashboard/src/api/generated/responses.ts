@@ -192,21 +192,19 @@ export interface components {
             };
             /** @description In English. */
             title: string;
-        } & ({
-            request: {
+            request?: {
                 body: unknown;
                 contentType: string;
                 input: components["schemas"]["Input"] | null;
                 method: string;
                 path: string;
             };
-        } | {
-            open: {
+            open?: {
                 object: components["schemas"]["ObjectRef"];
                 plural: string;
-                view: string;
+                view: components["schemas"]["View"];
             };
-        });
+        };
         /** @description What an app may do with the files of a folder. */
         FolderAccess: "Read" | "Write";
         /** @description A shared folder that is mounted into a service. */
@@ -841,6 +839,11 @@ export interface components {
             spec: unknown;
             toVersion?: string;
         };
+        /**
+         * @description A part of an object's page.
+         * @enum {string}
+         */
+        View: "logs" | "configuration";
     };
     responses: never;
     parameters: never;

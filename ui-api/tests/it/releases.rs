@@ -1,0 +1,183 @@
+//! What earlier releases stored opens whole, and programs that were written for them keep working.
+#![expect(clippy::disallowed_methods, reason = "tests the program itself")]
+
+#[path = "../../../testbed/released/unpack.rs"]
+mod record;
+
+use std::collections::BTreeSet;
+use std::io::{BufRead, BufReader};
+use std::path::{Path, PathBuf};
+use std::process::{Child, Command, Stdio};
+use std::sync::Arc;
+
+use hearth_engine::{Key, OpenOptions, Store, SystemClock};
+use serde_json::{Value, json};
+
+use self::record::{listed, unpack};
+
+const HEARTH: &str = env!("CARGO_BIN_EXE_hearth");
+/// Each with the directory of its server.
+const RELEASES: [(&str, &str); 2] = [("aa934a7", "data"), ("62fcddb", "data/server")];
+
+fn run(command: &mut Command) -> String {
+    let output = command.output().unwrap();
+    assert!(output.status.success(), "{command:?}: {}", String::from_utf8_lossy(&output.stderr));
+    String::from_utf8(output.stdout).unwrap()
+}
+
+fn answers(record: &Path, start: &str) -> Vec<String> {
+    let names = std::fs::read_dir(record.join("answers")).unwrap().map(|entry| entry.unwrap().file_name());
+    names.map(|name| name.into_string().unwrap()).filter(|name| name.starts_with(start)).collect()
+}
+
+async fn assert_whole(record: &Path, data_dir: PathBuf) {
+    let kinds = hearth_kinds::all(&hearth_kinds::Settings::default());
+    let options = OpenOptions { data_dir, kinds: kinds.clone(), clock: Arc::new(SystemClock::start()) };
+    let store = Store::open(options).await.unwrap();
+    let objects = Vec::from_iter(answers(record, "api").iter().flat_map(|path| listed(record, path)));
+    assert!(objects.len() > 10, "{objects:?}");
+    for object in objects {
+        let uid = object["metadata"]["uid"].as_str().unwrap();
+        let stored = store.by_uid(uid).unwrap_or_else(|| panic!("lost: {object}")).to_value();
+        assert_eq!(stored["spec"], object["spec"]);
+        let kind = kinds.iter().find(|kind| stored["kind"] == kind.kind).unwrap();
+        let mut changed = stored.clone();
+        hearth_meta::former_names::accept_in_object(&mut changed, &stored);
+        assert_eq!(kind.validate_fully(&changed), [], "cannot be changed any more: {stored}");
+    }
+    let secret = store.get(&Key::new("Secret", "household", "ledger")).unwrap();
+    assert_eq!(secret.to_value()["data"]["password"], "a2VwdA==");
+    store.close().await;
+}
+
+#[tokio::test]
+async fn stores_and_backups_open_whole() {
+    for (release, server) in RELEASES {
+        let record = unpack(release);
+        assert_whole(record.path(), record.path().join(server)).await;
+        let restore = ["restore", "backup.tar", "--data-dir", "restored", "--yes"];
+        run(Command::new(HEARTH).args(restore).current_dir(&record));
+        assert_whole(record.path(), record.path().join("restored")).await;
+    }
+}
+
+#[test]
+fn packages_are_valid_and_have_the_same_index() {
+    let record = unpack("62fcddb");
+    let index = run(Command::new(HEARTH).args(["package", "index", "packages"]).current_dir(&record));
+    assert_eq!(index, std::fs::read_to_string(record.path().join("index.json")).unwrap());
+}
+
+/// A server on a fake machine, started as the first release was.
+struct Server {
+    process: Child,
+    data_dir: PathBuf,
+}
+
+impl Server {
+    fn start(data_dir: PathBuf, arguments: &[&str], variables: &[(&str, &str)]) -> Self {
+        let mut command = Command::new(HEARTH);
+        command.args(["serve", "--listen", "127.0.0.1:0", "--log", "error", "--docker", "unix:///absent"]);
+        command.arg("--data-dir").arg(&data_dir).args(arguments).envs(variables.iter().copied());
+        let mut server = Self { process: command.stdout(Stdio::piped()).spawn().unwrap(), data_dir };
+        let line = BufReader::new(server.process.stdout.take().unwrap()).lines().next();
+        assert_eq!(line.map(Result::unwrap).as_deref(), Some("ready"));
+        server
+    }
+
+    fn hearth(&self, words: &[&str]) -> Command {
+        let mut command = Command::new(HEARTH);
+        command.arg("--kubeconfig").arg(self.data_dir.join("admin.kubeconfig")).args(words);
+        command.current_dir(&self.data_dir);
+        command
+    }
+
+    fn curl(&self, path: &str, arguments: &[&str]) -> String {
+        let mut command = Command::new("curl");
+        command.args(["--silent", "--unix-socket"]).arg(self.data_dir.join("hearth.sock"));
+        run(command.args(arguments).arg(format!("http://hearth/{path}")))
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        self.process.kill().unwrap();
+        self.process.wait().unwrap();
+    }
+}
+
+/// The paths of all fields, without the positions in lists.
+fn fields(path: &str, value: &Value) -> BTreeSet<String> {
+    match value {
+        Value::Array(items) => items.iter().flat_map(|item| fields(path, item)).collect(),
+        Value::Object(own) => {
+            own.iter().flat_map(|(name, field)| fields(&format!("{path}.{name}"), field)).collect()
+        }
+        _ => BTreeSet::from([path.to_owned()]),
+    }
+}
+
+#[test]
+fn answers_keep_their_fields() {
+    for (release, server) in RELEASES {
+        let record = unpack(release);
+        let server = Server::start(record.path().join(server), &["--pretend"], &[]);
+        for name in answers(record.path(), "hearth+") {
+            let fields_of = |text: String| fields(&name, &serde_json::from_str(&text).unwrap());
+            let recorded =
+                fields_of(std::fs::read_to_string(record.path().join("answers").join(&name)).unwrap());
+            let current = fields_of(server.curl(&name.replace('+', "/"), &[]));
+            assert_eq!(Vec::from_iter(recorded.difference(&current)), [""; 0], "lost since {release}");
+        }
+    }
+}
+
+#[test]
+fn former_settings_select_the_fake_machine() {
+    let folder = tempfile::tempdir().unwrap();
+    let file = folder.path().join("hearth.toml").display().to_string();
+    std::fs::write(&file, "pretend = true").unwrap();
+    let by_file = Server::start(folder.path().join("file"), &["--config", &file], &[]);
+    let by_variable = Server::start(folder.path().join("variable"), &[], &[("HEARTH_PRETEND", "true")]);
+    for server in [by_file, by_variable] {
+        run(&mut server.hearth(&[
+            "wait",
+            "container/caddy",
+            "-n",
+            "system",
+            "--for",
+            "ready",
+            "--timeout",
+            "60s",
+        ]));
+    }
+}
+
+#[test]
+fn former_flags_annotations_and_fields_work() {
+    let folder = tempfile::tempdir().unwrap();
+    let server = Server::start(folder.path().join("data"), &["--pretend"], &[]);
+    let token =
+        ["token", "create", "a", "--role", "admin", "--write-kubeconfig", "a", "--reached-at", "https://b:1"];
+    run(&mut server.hearth(&token));
+    assert!(std::fs::read_to_string(server.data_dir.join("a")).unwrap().contains("https://b:1"));
+
+    let container = json!({
+        "apiVersion": "hearth.dev/v1", "kind": "Container",
+        "metadata": { "name": "web", "annotations": { "hearth.dev/poked-at": "now" } },
+        "spec": { "image": "web:1", "surroundings": { "tty": true } },
+    });
+    let path = "apis/hearth.dev/v1/namespaces/household/containers";
+    let created: Value =
+        serde_json::from_str(&server.curl(path, &["--json", &container.to_string()])).unwrap();
+    assert_eq!(created["metadata"]["annotations"]["hearth.dev/reconcile-requested-at"], "now", "{created}");
+    assert_eq!(created["spec"]["runtimeOptions"]["tty"], true);
+
+    let refused = server.hearth(&["drift", "keep", "container/web", "--seen", "1"]).output().unwrap();
+    assert_ne!(refused.status.code(), Some(hearth_cli::exit::Exit::Usage.code().into()));
+    let answer = server
+        .curl("hearth/v1/drift/containers/household/web", &["--json", r#"{"answer":"Keep","seen":"1"}"#]);
+    assert!(answer.contains("Conflict"), "there is no such drift: {answer}");
+    assert!(server.curl("metrics", &[]).contains("\nhearth_controller_turns_total{"));
+    assert!(!run(&mut server.hearth(&["serve", "--help"])).contains("pretend"));
+}
