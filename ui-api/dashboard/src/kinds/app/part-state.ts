@@ -1,5 +1,4 @@
 /** The state of one part of an app, in the same words as the app itself. Pure. */
-import type { Link } from '../../api/overview';
 import { capitalise } from '../../lib/field-name';
 import { t } from '../../texts/texts';
 import type { MarkName } from '../../ui/mark';
@@ -18,7 +17,12 @@ const MARKS: Record<string, MarkName> = {
 /** The summary of such a part is Degraded, but it does not run. */
 const EXITED = ['Restarting', 'CrashLoopBackOff', 'OutOfMemory'];
 
-export function partState({ summary, reason }: Pick<Link, 'summary'> & { reason?: string | null }): { mark: MarkName; text: string } {
+interface PartStatus {
+  summary?: string | null;
+  reason?: string | null;
+}
+
+export function partState({ summary, reason }: PartStatus): { mark: MarkName; text: string } {
   if (reason === 'Stopped') return { mark: 'stopped', text: t.app.marks.stopped };
   if (reason === 'Completed') return { mark: 'ready', text: t.details.status.done };
   const mark = EXITED.includes(reason ?? '') ? 'fault' : (MARKS[summary ?? ''] ?? 'busy');
