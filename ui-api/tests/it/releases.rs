@@ -30,6 +30,16 @@ fn answers(record: &Path, start: &str) -> Vec<String> {
     names.map(|name| name.into_string().unwrap()).filter(|name| name.starts_with(start)).collect()
 }
 
+fn contains(whole: &Value, part: &Value) -> bool {
+    match (whole, part) {
+        (_, Value::Object(fields)) => fields.iter().all(|(name, field)| contains(&whole[name], field)),
+        (Value::Array(all), Value::Array(items)) => {
+            all.len() == items.len() && all.iter().zip(items).all(|(whole, part)| contains(whole, part))
+        }
+        _ => whole == part,
+    }
+}
+
 async fn assert_whole(record: &Path, data_dir: PathBuf) {
     let kinds = hearth_kinds::all(&hearth_kinds::Settings::default());
     let options = OpenOptions { data_dir, kinds: kinds.clone(), clock: Arc::new(SystemClock::start()) };
@@ -39,7 +49,10 @@ async fn assert_whole(record: &Path, data_dir: PathBuf) {
     for object in objects {
         let uid = object["metadata"]["uid"].as_str().unwrap();
         let stored = store.by_uid(uid).unwrap_or_else(|| panic!("lost: {object}")).to_value();
-        assert_eq!(stored["spec"], object["spec"]);
+        // The store adds defaults.
+        for (name, field) in object["spec"].as_object().into_iter().flatten() {
+            assert!(contains(&stored["spec"][name], field), "spec.{name} is lost: {stored}");
+        }
         let kind = kinds.iter().find(|kind| stored["kind"] == kind.kind).unwrap();
         let mut changed = stored.clone();
         hearth_meta::former_names::accept_in_object(&mut changed, &stored);
@@ -121,7 +134,9 @@ fn fields(path: &str, value: &Value) -> BTreeSet<String> {
 fn answers_keep_their_fields() {
     for (release, server) in RELEASES {
         let record = unpack(release);
-        let server = Server::start(record.path().join(server), &["--pretend"], &[]);
+        // Away from the directory of the agent, which would launch this server itself.
+        std::fs::rename(record.path().join(server), record.path().join("alone")).unwrap();
+        let server = Server::start(record.path().join("alone"), &["--pretend"], &[]);
         for name in answers(record.path(), "hearth+") {
             let fields_of = |text: String| fields(&name, &serde_json::from_str(&text).unwrap());
             let recorded =
@@ -165,7 +180,7 @@ fn former_flags_annotations_and_fields_work() {
     let container = json!({
         "apiVersion": "hearth.dev/v1", "kind": "Container",
         "metadata": { "name": "web", "annotations": { "hearth.dev/poked-at": "now" } },
-        "spec": { "image": "web:1", "surroundings": { "tty": true } },
+        "spec": { "image": { "ref": "web", "digest": format!("sha256:{:064}", 0) }, "surroundings": { "tty": true } },
     });
     let path = "apis/hearth.dev/v1/namespaces/household/containers";
     let created: Value =
