@@ -227,7 +227,7 @@ pub(super) fn references(copies: &[Arc<Object>]) -> Copies {
     copies.iter().map(|copy| (copy.uid().to_owned(), copy.key().reference())).collect()
 }
 
-fn is_bound(copy: &Object) -> bool {
+pub(super) fn is_bound(copy: &Object) -> bool {
     copy.annotation(LINEAGE).is_some()
 }
 

@@ -15,7 +15,7 @@ use tokio::net::UnixStream;
 use tokio::sync::watch;
 
 use super::Mirror;
-use super::apply::references;
+use super::apply::{is_bound, references};
 use crate::upgrade;
 
 /// After a long absence the server gets only the newest events.
@@ -43,7 +43,10 @@ impl Mirror {
             self.count_trigger("reconnect");
             self.engine.reconcile_all();
         }
-        Ok(references(&self.store.all()))
+        // A pruned copy disappears by itself, and the server would report it as unknown for the whole session.
+        let mut copies = self.store.all();
+        copies.retain(|copy| is_bound(copy) || copy.metadata.deletion_timestamp.is_none());
+        Ok(references(&copies))
     }
 
     pub(super) fn session(&self) -> Result<Arc<tokio::sync::Mutex<Session>>, BackendError> {

@@ -103,6 +103,7 @@ async fn other_store_is_refused_and_deletes_nothing() {
     assert_eq!(agent.mirror.prune().await.unwrap().len(), 3);
     eventually("the share is removed", async || host.machine.connect_to_share("films", "anna").is_none())
         .await;
+    eventually("nothing is unknown", async || empty.mirror.state().unknown.is_empty()).await;
     // Replaced copies load again.
     agent.stop().await;
     assert!(host.start_agent().await.store.by_uid(folder.uid()).is_some());
