@@ -18,7 +18,8 @@ test('the manual opens from the dashboard, and its links lead on', async ({ page
 
 test('somebody who cannot sign in can read the manual', async ({ browser, server }) => {
   const page = await (await newDevice(browser, server.url)).newPage();
-  await page.goto('/manual/troubleshooting.html');
+  await page.goto('/manual');
+  await page.getByRole('link', { name: 'Troubleshooting' }).click();
   await expect(heading(page)).toHaveText('Find out what is wrong');
   await page.context().close();
 });

@@ -121,7 +121,7 @@ async fn create(
     print_summary(&file, &manifest, &info, out);
     out.note("This file contains every secret and the admin's credential. Keep it in a safe place.");
     out.note(
-        "The data of apps is not included: copy the folder \"instances\" of the data directory as well.",
+        "The data of apps and people's files are not included: copy the folders \"instances\" and \"folders\" of the data directory as well.",
     );
     Ok(Exit::Done)
 }
@@ -218,7 +218,12 @@ pub(super) fn file_error(error: anyhow::Error) -> Failure {
 }
 
 fn write_error(path: &Path, error: &std::io::Error) -> Failure {
-    Failure::new(Exit::Rejected, format!("cannot write {}: {error}", path.display()))
+    let missing = path.parent().filter(|folder| !folder.as_os_str().is_empty() && !folder.exists());
+    let message = match missing {
+        Some(folder) => format!("the folder {} does not exist", folder.display()),
+        None => format!("cannot write {}: {error}", path.display()),
+    };
+    Failure::new(Exit::Rejected, message)
 }
 
 fn create_private_file(path: &Path) -> Result<File, Failure> {

@@ -7,7 +7,7 @@ use axum::http::header::{
 };
 use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode};
 use axum::middleware::Next;
-use axum::response::{IntoResponse, Response};
+use axum::response::{IntoResponse, Redirect, Response};
 
 use crate::credentials::{fingerprint, generate_token};
 
@@ -55,6 +55,9 @@ pub(super) async fn serve(request: Request, next: Next) -> Response {
     let is_api = API.contains(&path.split('/').next().unwrap_or_default());
     if is_api || !matches!(*request.method(), Method::GET | Method::HEAD) {
         return next.run(request).await;
+    }
+    if path.trim_end_matches('/') == "manual" {
+        return Redirect::temporary("/manual/index.html").into_response();
     }
     if let Some(asset) = ASSETS.iter().find(|asset| asset.path == path && path != PAGE) {
         return file(asset, request.headers());
