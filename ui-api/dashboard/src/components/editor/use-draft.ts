@@ -58,7 +58,7 @@ export function useDraft(object: Resource, plural: string): Draft {
   }, [isChanged, saved, storageKey]);
 
   const parsed = useMemo(() => parseText(settled), [settled]);
-  const plan = useQuery({
+  const plan = useQuery<Preview>({
     queryKey: ['preview', object.metadata.uid, object.metadata.generation, settled],
     queryFn: ({ signal }) => {
       // What others have changed meanwhile is kept by saving, so it is no difference.
@@ -67,6 +67,8 @@ export function useDraft(object: Resource, plural: string): Draft {
       return preview(withEdits(object, merged as Editable), signal);
     },
     enabled: parsed.object !== undefined && settled !== original,
+    // Somebody else's change must not disable the button that a person is about to press.
+    placeholderData: (previous, query) => (query?.queryKey.at(-1) === settled ? previous : undefined),
     retry: false,
     staleTime: 0,
   });
