@@ -39,6 +39,7 @@ test('a page is loaded again when the server returns with another version', asyn
   let loads = 0;
   page.on('load', () => loads++);
   const restart = async () => {
+    await expect(tile(page, 'Notes')).toBeVisible();
     await server.kill();
     await expect(page.getByText('Reconnecting')).toBeVisible();
     const asked = page.waitForResponse((response) => new URL(response.url()).pathname === '/');

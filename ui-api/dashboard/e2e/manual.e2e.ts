@@ -1,5 +1,5 @@
 /** The manual, as the server itself serves it. */
-import { expectAccessibleInBothSchemes } from './accessibility';
+import { expectAccessible } from './accessibility';
 import { expect, heading, newDevice, test } from './browser';
 
 test('the manual opens from the dashboard, and its links lead on', async ({ page }) => {
@@ -13,7 +13,9 @@ test('the manual opens from the dashboard, and its links lead on', async ({ page
   await manual.getByRole('link', { name: 'Back up and recover' }).click();
   await manual.getByRole('link', { name: 'Restore the store' }).first().click();
   await expect(manual.getByRole('heading', { name: 'Restore the store' })).toBeInViewport();
-  await expectAccessibleInBothSchemes(manual);
+  await expectAccessible(manual);
+  await manual.emulateMedia({ colorScheme: 'dark' });
+  await expectAccessible(manual, 'color-contrast');
 });
 
 test('somebody who cannot sign in can read the manual', async ({ browser, server }) => {

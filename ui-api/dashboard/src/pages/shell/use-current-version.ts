@@ -1,4 +1,5 @@
-import { useEffect, useRef } from 'react';
+import { useEffect } from 'react';
+import { openedBundle } from '../../api/bundle';
 import { useConnection } from '../../api/live';
 
 /** Whether the server would send other scripts than this page runs. Their names contain a hash. */
@@ -11,11 +12,8 @@ async function isOutdated(): Promise<boolean> {
 /** Loads the page again after Hearth was upgraded, which always interrupts the live connection. */
 export function useCurrentVersion(): void {
   const { isLive } = useConnection();
-  const wasConnected = useRef(false);
   useEffect(() => {
-    if (!isLive) return;
     // If the server does not answer, the connection is lost again, and the next one asks again.
-    if (wasConnected.current) isOutdated().then((outdated) => outdated && location.reload(), console.debug);
-    wasConnected.current = true;
+    if (isLive && !openedBundle()) isOutdated().then((outdated) => outdated && location.reload(), console.debug);
   }, [isLive]);
 }
