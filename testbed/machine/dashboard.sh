@@ -47,8 +47,7 @@ check_dashboard() {
     npm run check
 }
 
-# run_browser_tests MODE: only checks of low priority may run meanwhile. A browser needs the processor, and it aborts its
-# requests when other tests create networks.
+# run_browser_tests MODE: only checks of low priority may run meanwhile. A browser needs the processor.
 run_browser_tests() {
     BROWSER_REPORT=$RUN_DIR/browser.xml
     rm -f "$BROWSER_REPORT"

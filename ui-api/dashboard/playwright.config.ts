@@ -1,11 +1,31 @@
 import { defineConfig } from '@playwright/test';
+import { STEADY_NETWORK } from './e2e/steady-network';
 
 /** Generous, since other work may slow the machine down. */
 const PATIENCE = 30_000;
 
+const launchOptions = {
+  executablePath: process.env.HEARTH_CHROMIUM ?? '/usr/bin/chromium-headless-shell',
+  args: [
+    '--no-sandbox',
+    '--disable-dev-shm-usage',
+    '--disable-background-networking',
+    '--disable-gpu',
+    '--no-proxy-server',
+    '--host-resolver-rules=MAP *.local 127.0.0.1, MAP *.example 127.0.0.1',
+  ],
+};
+
 export default defineConfig({
   testDir: 'e2e',
-  projects: [{ name: 'dashboard' }, { name: 'installed', testDir: '../../testbed/installed' }],
+  projects: [
+    {
+      name: 'dashboard',
+      use: { launchOptions: { ...launchOptions, env: { ...process.env, LD_PRELOAD: STEADY_NETWORK } } },
+    },
+    { name: 'installed', testDir: '../../testbed/installed' },
+  ],
+  globalSetup: './e2e/steady-network.ts',
   testMatch: '*.e2e.ts',
   workers: 1,
   timeout: 6 * PATIENCE,
@@ -13,16 +33,6 @@ export default defineConfig({
   reporter: 'list',
   use: {
     actionTimeout: PATIENCE,
-    launchOptions: {
-      executablePath: process.env.HEARTH_CHROMIUM ?? '/usr/bin/chromium-headless-shell',
-      args: [
-        '--no-sandbox',
-        '--disable-dev-shm-usage',
-        '--disable-background-networking',
-        '--disable-gpu',
-        '--no-proxy-server',
-        '--host-resolver-rules=MAP *.local 127.0.0.1, MAP *.example 127.0.0.1',
-      ],
-    },
+    launchOptions,
   },
 });

@@ -13,8 +13,6 @@ const test = shared.extend<object, { machine: RealMachine }>({
     await page.context().close();
   },
 });
-// Chromium aborts a connection that it is just opening when Docker adds a network interface (ERR_NETWORK_CHANGED).
-test.describe.configure({ retries: 1 });
 const REAL = { tag: '@real' };
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 
