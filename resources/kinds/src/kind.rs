@@ -1,4 +1,4 @@
-//! [`Kind`]: all that the rest of Hearth needs to know about a kind, declared in the kind's own file.
+//! `Kind`: all that the rest of Hearth needs to know about a kind, declared in the kind's own file.
 
 use hearth_meta::{KindInfo, Problem, Resource};
 use kube::CustomResourceExt;

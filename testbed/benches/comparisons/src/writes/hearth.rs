@@ -147,11 +147,12 @@ async fn write(store: Store, writer: usize, change: Change, end: Instant) -> any
 
 /// Updates the spec, if the object has not changed since it was read.
 async fn update_spec(store: &Store, key: &Key, read: &Object, color: String) -> anyhow::Result<Arc<Object>> {
-    let (mut new, version) = (lamp("den", &key.name, color)?, read.resource_version());
+    let (new, version) = (lamp("den", &key.name, color)?, read.resource_version());
     let change = move |now: &Object| {
         if now.resource_version() != version {
             return Err(WriteError::Conflict("it has changed".into()));
         }
+        let mut new = new.clone();
         new.metadata.uid.clone_from(&now.metadata.uid);
         Ok(new)
     };
