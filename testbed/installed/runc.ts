@@ -1,4 +1,4 @@
-/** The runc that Docker uses in a box, where Debian's has the flaw CVE-2025-31133 before Docker 28. */
+/** The runc that Docker uses in a box, where that of Debian 12 has the flaw CVE-2025-31133. */
 
 import { expect } from '../../ui-api/dashboard/e2e/browser';
 import { WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
@@ -23,7 +23,10 @@ export async function probeRunc(box: Box): Promise<void> {
     return;
   }
   await box.run(`${SELECT} remove`);
-  expect(await box.run(READ_THROUGH_LINK), "with Debian's runc").toContain('Linux version');
+  // Debian 13 has patched its runc, which the version does not show.
+  if ((await box.run('cat /etc/debian_version')).startsWith('12')) {
+    expect(await box.run(READ_THROUGH_LINK), "with Debian's runc").toContain('Linux version');
+  }
 
   const system = await box.run('command -v runc');
   await box.run(`ln -s ${system} ${LINK}`);
