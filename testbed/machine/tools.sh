@@ -33,7 +33,7 @@ ensure_tool() {
     typos) unpack_wheel typos "$folder" ;;
     caddy) fetch_caddy "$sources" "$folder" ;;
     *) download_tool "$program" "${sources% *}" "$folder" || install_from_conda "${sources#* }" "$folder" ;;
-    esac || fail "cannot download $program: check the network, or install micromamba"
+    esac || fail "cannot download $program: check the network"
     chmod -R go+rX "$folder"
     link_tool "$program" "$folder"
     echo "$sources" >"$folder.sources"
@@ -60,7 +60,10 @@ download_tool() {
 
 # install_from_conda PACKAGE FOLDER
 install_from_conda() {
-    has micromamba || return
+    if ! has micromamba; then
+        note "its makers cannot be reached; with micromamba installed, it would come from conda-forge"
+        return 1
+    fi
     note "that failed; fetching conda-forge's $1"
     rm -rf "$2"
     quietly "micromamba-${1%%=*}" micromamba create --yes --override-channels --channel conda-forge --prefix "$2" "$1"
