@@ -36,14 +36,13 @@ MADE
     expect 1 'Runing' patch app photos --type=merge -p '{"spec":{"state":"Runing"}}'
     expect 1 'does not fit' patch app photos --type=json -p '[{"op":"test","path":"/spec/state","value":"x"}]'
     expect 0 'patched' patch app notes --subresource=status --type=merge -p '{"status":{"message":"by hand"}}'
-    expect 0 'no change' patch app photos --type=merge -p '{"spec":{"state":"Running"}}'
 
-    "$kubectl" get app photos -o yaml >read.yaml
+    # For these, kubectl compares two reads. An App may get a new status between them, and a Secret cannot.
+    expect 0 'no change' patch secret pw --type=merge -p '{"metadata":{"labels":{"by":"strategy"}}}'
+    "$kubectl" get secret pw -o yaml | sed 's/by: strategy/by: replace/' >read.yaml
     expect 0 'replaced' replace -f read.yaml
-    "$kubectl" label app photos moved=on >/dev/null
-    sed -i 's/tier: home/tier: house/' read.yaml
+    expect_output 'replace' get secret pw -o 'jsonpath={.metadata.labels.by}'
     expect 1 'Conflict|has been modified' replace -f read.yaml
-    "$kubectl" label app photos moved- >/dev/null
 
     EDITOR="sed -i s/home\$/edited/" expect 0 'edited' edit app photos
     expect_output 'edited' get app photos -o 'jsonpath={.metadata.labels.tier}'
