@@ -28,6 +28,16 @@ pub trait Clock: Send + Sync {
     }
 }
 
+impl dyn Clock + '_ {
+    /// Runs a future for at most this time. Returns `None` if it takes longer.
+    pub async fn timeout<T>(&self, limit: Duration, work: impl Future<Output = T>) -> Option<T> {
+        tokio::select! { biased;
+            output = work => Some(output),
+            () = self.sleep(limit) => None,
+        }
+    }
+}
+
 /// The machine's clock.
 #[derive(Clone, Copy, Debug)]
 pub struct SystemClock {

@@ -200,14 +200,6 @@ impl<C: Controller> ControllerRunner<C> {
             self.queue.done(&key);
         }
     }
-
-    /// Runs a future of the controller. `None` if it takes too long.
-    async fn with_timeout<T>(&self, timeout: Duration, work: impl Future<Output = T>) -> Option<T> {
-        tokio::select! { biased;
-            output = work => Some(output),
-            () = self.clock.sleep(timeout) => None,
-        }
-    }
 }
 
 #[async_trait]

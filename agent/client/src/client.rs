@@ -1,15 +1,18 @@
 //! [`Client`]: requests to the agent.
 
-use std::fmt::Display;
-use std::path::{Path, PathBuf};
+use std::fmt::{self, Display};
+use std::path::PathBuf;
 use std::sync::Arc;
 use std::time::Duration;
 
-use axum::body::{Body, to_bytes};
+use async_trait::async_trait;
+use axum::BoxError;
+use axum::body::{Body, Bytes, to_bytes};
 use hearth_backends::BackendError;
 use hearth_backends::remote::decode;
+use hearth_engine::{Clock, SystemClock};
 use hyper::header::{CONTENT_TYPE, HOST};
-use hyper::{Method, Request};
+use hyper::{Method, Request, Response};
 use hyper_util::rt::TokioIo;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
@@ -27,15 +30,48 @@ const PROBE_TIMEOUT: Duration = Duration::from_secs(7);
 ///
 /// Every request has its own connection, so a restarted agent is reached at once. A request has no time limit, since
 /// deleting data takes as long as the disk needs. It fails when the agent stops answering health checks.
-#[derive(Clone, Debug)]
+#[derive(Clone)]
 pub struct Client {
-    socket: Arc<Path>,
+    link: Arc<dyn Link>,
+    clock: Arc<dyn Clock>,
+}
+
+/// Carries a request to the agent and its response back: over the agent's socket, or within a simulation.
+#[async_trait]
+pub trait Link: Send + Sync {
+    /// The error says why there is no response.
+    async fn send(&self, request: Request<Body>) -> Result<Response<Bytes>, BoxError>;
+}
+
+struct Socket(PathBuf);
+
+#[async_trait]
+impl Link for Socket {
+    async fn send(&self, request: Request<Body>) -> Result<Response<Bytes>, BoxError> {
+        let stream = UnixStream::connect(&self.0).await.map_err(|error| error.kind().to_string())?;
+        let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
+        // Dropping the set closes the connection.
+        let mut tasks = tokio::task::JoinSet::new();
+        tasks.spawn(connection);
+        let (head, body) = sender.send_request(request).await?.into_parts();
+        Ok(Response::from_parts(head, to_bytes(Body::new(body), MAX_BODY_BYTES).await?))
+    }
+}
+
+impl fmt::Debug for Client {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        f.debug_struct("Client").finish_non_exhaustive()
+    }
 }
 
 impl Client {
     /// It does not connect yet, so the agent need not be running.
     pub fn new(socket: impl Into<PathBuf>) -> Self {
-        Self { socket: socket.into().into() }
+        Self::over(Socket(socket.into()), Arc::new(SystemClock::start()))
+    }
+
+    pub fn over(link: impl Link + 'static, clock: Arc<dyn Clock>) -> Self {
+        Self { link: Arc::new(link), clock }
     }
 
     pub async fn get<R: DeserializeOwned>(&self, path: &str) -> Result<R, BackendError> {
@@ -52,7 +88,7 @@ impl Client {
 
     pub async fn check_health(&self) -> Result<(), BackendError> {
         let probe = self.exchange(Method::GET, HEALTH_PATH, Body::empty());
-        tokio::time::timeout(PROBE_TIMEOUT, probe).await.map_err(|_| unavailable("timed out"))?.map(drop)
+        self.clock.timeout(PROBE_TIMEOUT, probe).await.ok_or_else(|| unavailable("timed out"))?.map(drop)
     }
 
     pub(crate) async fn request(
@@ -71,9 +107,9 @@ impl Client {
     /// Resolves when a health check times out. A refused one does not count: a stopping agent completes open requests.
     async fn frozen(&self) {
         loop {
-            tokio::time::sleep(PROBE_INTERVAL).await;
+            self.clock.sleep(PROBE_INTERVAL).await;
             let probe = self.exchange(Method::GET, HEALTH_PATH, Body::empty());
-            if tokio::time::timeout(PROBE_TIMEOUT, probe).await.is_err() {
+            if self.clock.timeout(PROBE_TIMEOUT, probe).await.is_none() {
                 return;
             }
         }
@@ -93,14 +129,7 @@ impl Client {
             .header(PROTOCOL_HEADER, PROTOCOL)
             .body(body)
             .map_err(|error| BackendError::Rejected(format!("invalid request {path}: {error}")))?;
-        let stream = UnixStream::connect(&self.socket).await.map_err(|error| unavailable(error.kind()))?;
-        let (mut sender, connection) =
-            hyper::client::conn::http1::handshake(TokioIo::new(stream)).await.map_err(unavailable)?;
-        // Dropping the set closes the connection.
-        let mut tasks = tokio::task::JoinSet::new();
-        tasks.spawn(connection);
-        let (head, body) = sender.send_request(request).await.map_err(unavailable)?.into_parts();
-        let body = to_bytes(Body::new(body), MAX_BODY_BYTES).await.map_err(unavailable)?;
+        let (head, body) = self.link.send(request).await.map_err(unavailable)?.into_parts();
         if head.status.is_success() {
             return Ok(body.into());
         }

@@ -7,7 +7,7 @@ mod client;
 pub mod mirror;
 
 pub use backends::{CHANGE_PATH, READ_PATH, UNPACK_PATH};
-pub use client::{Client, is_agent_away};
+pub use client::{Client, Link, is_agent_away};
 pub use hearth_backends::BackendError;
 
 /// The major version of the protocol. A server and an agent work together only if theirs are equal.

@@ -17,7 +17,6 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 use tokio::sync::watch;
-use tokio::time::{Instant, sleep, timeout};
 use tokio_util::sync::CancellationToken;
 
 use self::messages::{AcceptChanges, Heartbeat, Metric};
@@ -78,23 +77,24 @@ impl Mirror {
     }
 
     async fn stay_connected(&self) {
-        let mut last_report = Instant::now();
+        let clock = self.store.clock();
+        let mut last_report = clock.elapsed();
         loop {
             let Err(error) = session::run(self, &mut last_report).await;
             self.state.send_modify(|state| state.delivered = None);
             if let BackendError::Conflict(message) = error {
                 status::report_problem(self, Blocked { reason: Reason::AgentRefused, message }).await;
-                sleep(REFUSED_DELAY).await;
+                clock.sleep(REFUSED_DELAY).await;
                 continue;
             }
-            if last_report.elapsed() >= GRACE_PERIOD {
+            if clock.elapsed().saturating_sub(last_report) >= GRACE_PERIOD {
                 let message = match error {
                     BackendError::Unavailable(message) => message,
                     other => format!("the agent cannot be updated: {other}"),
                 };
                 status::report_problem(self, Blocked { reason: Reason::AgentUnavailable, message }).await;
             }
-            sleep(RECONNECT_DELAY).await;
+            clock.sleep(RECONNECT_DELAY).await;
         }
     }
 
@@ -108,7 +108,8 @@ impl Mirror {
         }
         let (version, mut states) = (Some(self.store.resource_version()), self.state.subscribe());
         let settled = states.wait_for(|state| state.delivered >= version || state.problem.is_some());
-        let state = timeout(SILENCE_TIMEOUT, settled).await.ok().and_then(Result::ok).ok_or_else(silence)?;
+        let state = self.store.clock().timeout(SILENCE_TIMEOUT, settled).await;
+        let state = state.and_then(Result::ok).ok_or_else(silence)?;
         state.problem.clone().map_or(Ok(()), |problem| Err(BackendError::Unavailable(problem.message)))
     }
 
@@ -146,7 +147,7 @@ impl Mirror {
 
     /// The agent's counters; `None` if it does not answer in time for a scrape.
     pub async fn metrics(&self) -> Option<Vec<Metric>> {
-        timeout(GRACE_PERIOD, self.call(messages::METRICS, &())).await.ok()?.ok()
+        self.store.clock().timeout(GRACE_PERIOD, self.call(messages::METRICS, &())).await?.ok()
     }
 
     /// The heartbeat shows whether the agent is alive, so these calls need no health checks.
@@ -156,7 +157,7 @@ impl Mirror {
         request: &(impl Serialize + Sync),
     ) -> Result<R, BackendError> {
         let answer = Box::pin(self.client.exchange(Method::POST, path, encode(request)?.into()));
-        decode(&timeout(SILENCE_TIMEOUT, answer).await.map_err(|_| silence())??)
+        decode(&self.store.clock().timeout(SILENCE_TIMEOUT, answer).await.ok_or_else(silence)??)
     }
 }
 

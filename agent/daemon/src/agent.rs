@@ -1,10 +1,12 @@
 //! [`Agent`]: the state that all parts of the agent share.
 
+use std::path::PathBuf;
 use std::sync::Arc;
 
 use hearth_backends::Backends;
 use hearth_backends::remote::Remote;
-use hearth_engine::Store;
+use hearth_engine::store::StoreHooks;
+use hearth_engine::{Clock, Store, SystemClock};
 
 use crate::approvals::Approvals;
 use crate::launch::Launcher;
@@ -21,12 +23,35 @@ pub struct Agent {
     pub(crate) approvals: Approvals,
 }
 
+/// Where and how an agent keeps its store and its approvals.
+pub struct StateOptions {
+    pub directory: PathBuf,
+    pub clock: Arc<dyn Clock>,
+    pub hooks: StoreHooks,
+    /// Whether Hearth has never created an account on the machine.
+    pub is_new_machine: bool,
+}
+
 impl Agent {
     /// Opens the agent's state and starts nothing. The store's lock keeps a second agent out.
     pub async fn open(config: Config, backends: Backends) -> anyhow::Result<Arc<Self>> {
-        let store = open_store(&config.agent_dir()).await?;
-        let is_new_machine = hearth_linux::LinuxAccounts::has_records() == Ok(false);
-        let approvals = Approvals::open(&config.agent_dir(), store.clone(), is_new_machine)?;
+        let state = StateOptions {
+            directory: config.agent_dir(),
+            clock: Arc::new(SystemClock::start()),
+            hooks: StoreHooks::default(),
+            is_new_machine: hearth_linux::LinuxAccounts::has_records() == Ok(false),
+        };
+        Self::open_with(config, backends, &state).await
+    }
+
+    /// Like [`Agent::open`], for a simulation.
+    pub async fn open_with(
+        config: Config,
+        backends: Backends,
+        state: &StateOptions,
+    ) -> anyhow::Result<Arc<Self>> {
+        let store = open_store(state).await?;
+        let approvals = Approvals::open(&state.directory, store.clone(), state.is_new_machine)?;
         let backends = policy::guard(backends, &approvals, &config);
         let mirror = Mirror::new(store.clone(), &backends, &config);
         Ok(Arc::new(Self { config, launcher: Launcher::default(), store, mirror, backends, approvals }))

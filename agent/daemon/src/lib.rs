@@ -20,6 +20,6 @@ pub mod socket;
 mod systemd;
 pub mod upgrade;
 
-pub use agent::Agent;
+pub use agent::{Agent, StateOptions};
 pub use config::{Account, Config};
 pub use run::run;

@@ -101,7 +101,8 @@ impl<C: Controller> ControllerRunner<C> {
     /// Lists once and returns the orphans to remove.
     async fn list_once(&self) -> Vec<ExternalResource> {
         let resources = self
-            .with_timeout(OBSERVE_TIMEOUT, self.controller.list_external())
+            .clock
+            .timeout(OBSERVE_TIMEOUT, self.controller.list_external())
             .await
             .unwrap_or_else(|| Err(no_answer()));
         match resources {
@@ -159,7 +160,7 @@ impl<C: Controller> ControllerRunner<C> {
         timeout: Duration,
         orphan: &ExternalResource,
     ) -> Result<(), StepError> {
-        let removed = self.with_timeout(timeout, catch_panic(self.controller.remove_orphan(orphan))).await;
+        let removed = self.clock.timeout(timeout, catch_panic(self.controller.remove_orphan(orphan))).await;
         match removed {
             Some(Ok(removed)) => removed,
             Some(Err(message)) => {

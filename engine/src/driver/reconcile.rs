@@ -189,7 +189,7 @@ impl<C: Controller> ControllerRunner<C> {
         desired: &[Desired<C::Kind>],
     ) -> Result<(C::Observed, Vec<Assessment>), Unavailable> {
         let observed =
-            self.with_timeout(OBSERVE_TIMEOUT, self.controller.observe(Subject::of(desired))).await;
+            self.clock.timeout(OBSERVE_TIMEOUT, self.controller.observe(Subject::of(desired))).await;
         let observed = observed.unwrap_or_else(|| Err(no_answer()))?;
         let assessments = desired.iter().map(|desired| self.assess(desired, &observed)).collect();
         Ok((observed, assessments))

@@ -29,7 +29,8 @@ impl<C: Controller> ControllerRunner<C> {
         let context =
             StepContext { store: self.store.clone(), cancel: Default::default(), progress: Arc::new(|_| {}) };
         let timeout = step.timeout();
-        self.with_timeout(timeout, self.controller.act(step, Subject::of(desired), &context))
+        self.clock
+            .timeout(timeout, self.controller.act(step, Subject::of(desired), &context))
             .await
             .unwrap_or_else(|| {
                 context.cancel.cancel();

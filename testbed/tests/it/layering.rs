@@ -58,6 +58,8 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
             "hearth-linux",
             "hearth-fake",
             "hearth-server",
+            "hearth-agent",
+            "hearth-agent-client",
         ],
         &[],
     ),

@@ -1,26 +1,29 @@
-//! The machine's own kinds become ready although each call of their backends fails or loses its reply.
+//! The machine's own kinds and an app with grants become ready although each call of their backends fails or loses its reply.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
 use std::rc::Rc;
+use std::time::Duration;
 
+use hearth_backends::host::Listener;
 use hearth_backends::{BackendError, Op};
+use hearth_kinds::permissions::Protocol;
 use hearth_simulation::crash::Change;
 use hearth_simulation::{Fault, Operation};
 use serde_json::{Value, json};
 
 use crate::crash::crash_everywhere;
+use crate::manifests::{RADIO_STICK, object, radio};
+use crate::schedule::CALLS_OF_RADIO;
 use crate::settling::settled;
 
 fn objects() -> Vec<Value> {
-    let object = |kind: &str, metadata: Value, spec: Value| json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": metadata, "spec": spec });
-    let films = json!({ "name": "films", "namespace": "household" });
     vec![
-        object("Folder", films.clone(), json!({})),
-        object("Share", films, json!({ "folder": "films" })),
-        object("HomeNetwork", json!({ "name": "home" }), json!({ "reach": "Home" })),
-        object("HostFile", json!({ "name": "journal-size" }), json!({ "maxMebibytes": 100 })),
-        object("HostUnit", json!({ "name": "fstrim.timer" }), json!({ "enabled": true })),
+        object("Folder", "films", &json!({})),
+        object("Share", "films", &json!({ "folder": "films" })),
+        object("HomeNetwork", "home", &json!({ "reach": "Home" })),
+        object("HostFile", "journal-size", &json!({ "maxMebibytes": 100 })),
+        object("HostUnit", "fstrim.timer", &json!({ "enabled": true })),
     ]
 }
 
@@ -35,10 +38,15 @@ fn host_kinds_become_ready_despite_failing_calls() {
             let count = *counted.borrow_mut().entry(*op).and_modify(|count| *count += 1).or_insert(1);
             if count <= 2 { fault.clone() } else { Fault::None }
         });
-        objects().iter().for_each(|object| simulation.apply(object));
+        simulation.machine.plug_in_device(RADIO_STICK);
+        let listener = Listener { address: [0, 0, 0, 0].into(), port: 9000, protocol: Protocol::Tcp };
+        simulation.machine.start_listener("icecast", listener);
+        simulation.after(Duration::from_secs(600), |simulation| simulation.machine.stop_listener("icecast"));
+        objects().iter().chain([&radio()]).for_each(|object| simulation.apply(object));
         simulation.settle();
         simulation.check_all_ready();
-        for op in [Op::CreateFolder, Op::MountFolder, Op::WriteShare, Op::WriteFilter, Op::WriteHostFile] {
+        let writes = [Op::CreateFolder, Op::MountFolder, Op::WriteShare, Op::WriteFilter, Op::WriteHostFile];
+        for op in writes.into_iter().chain(CALLS_OF_RADIO) {
             assert!(calls.borrow().contains_key(&op), "{op:?} was never called");
         }
     }

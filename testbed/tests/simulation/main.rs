@@ -5,6 +5,7 @@
 //! - `app_changes`, `edits`: every field of an app is changed, also to invalid values, in any order.
 //! - `updates`: updates and rollbacks lose no data, whatever interrupts them.
 //! - `readiness`: an app is ready when it works, and what has a deadline.
+//! - `split_mode`: server and agent as two processes, each of which dies alone, with messages that get lost.
 //! - `initial_states`, `restored_store`: the server starts with any combination of store and machine.
 //! - `mounted_files`, `replaced_resources`, `jobs`, `people`, `host_calls`: single guarantees. `budgets`, `overload`: the
 //!   cost of changes.
@@ -49,6 +50,7 @@ mod settling;
 mod shares;
 mod shrink;
 mod simulation;
+mod split_mode;
 mod update_history;
 mod updates;
 mod snapshots;

@@ -89,6 +89,30 @@ pub(crate) fn page(name: &str) -> Value {
     )
 }
 
+/// An app with a port on the local network, a device, a capability that needs approval and a folder, but
+/// without a health check.
+pub(crate) fn radio() -> Value {
+    let permissions = json!({
+        "ports": [{ "name": "stream", "containerPort": 8000, "hostPort": 9000, "address": "Lan" }],
+        "devices": [{ "path": RADIO_STICK }],
+        "capabilities": [{ "name": "NET_ADMIN" }],
+        "folders": [{ "folder": "films", "path": "/films" }],
+    });
+    let services = json!({ "web": { "image": "registry.home/web:1", "expose": ["8080"] } });
+    with(app("radio", &services), &json!({ "permissions": permissions }))
+}
+
+pub(crate) const RADIO_STICK: &str = "/dev/ttyUSB0";
+
+/// An object of any kind. Users and the machine's own kinds have no namespace.
+pub(crate) fn object(kind: &str, name: &str, spec: &Value) -> Value {
+    let mut metadata = json!({ "name": name });
+    if ["Folder", "Share"].contains(&kind) {
+        metadata["namespace"] = "household".into();
+    }
+    json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": metadata, "spec": spec })
+}
+
 /// An app with these services, of which `web` is the main one.
 pub(crate) fn app(name: &str, services: &Value) -> Value {
     json!({

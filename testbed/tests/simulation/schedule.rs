@@ -73,21 +73,27 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::RestoreSnapshot, "called only when an update fails or is undone; `updates` tests that"),
     (Op::AdoptDataDir, "called only when a user decides whose data it is"),
     (Op::ListInstances, "called only when the server starts, and for users"),
-    (Op::CheckApproval, "only for grants, which these households lack"),
-    (Op::FindDevices, "only for grants, which these households lack"),
-    (Op::ListListeners, "only for grants, which these households lack"),
-    (Op::ListLanAddresses, "only for grants, which these households lack"),
-    (Op::FindProgram, "only for a port that another program uses"),
-    (Op::RunHealthCheck, "only for a health check with a long interval"),
 ];
 
 /// Backends that the random households do not use. `host_calls` and `people` make their calls fail.
 const UNUSED_BACKENDS: [&str; 5] = ["Accounts", "Folders", "HostConfig", "Perimeter", "Shares"];
 
+/// Calls that only an app with grants or without a health check causes. `host_calls` makes them fail.
+pub(crate) const CALLS_OF_RADIO: [Op; 6] = [
+    Op::CheckApproval,
+    Op::FindDevices,
+    Op::ListListeners,
+    Op::ListLanAddresses,
+    Op::FindProgram,
+    Op::ProbePort,
+];
+
 /// Calls that may fail.
 pub(crate) fn calls() -> Vec<Op> {
     let is_excluded = |op: &Op| {
-        UNUSED_BACKENDS.contains(&op.trait_name()) || EXCLUDED.iter().any(|(excluded, _)| excluded == op)
+        UNUSED_BACKENDS.contains(&op.trait_name())
+            || CALLS_OF_RADIO.contains(op)
+            || EXCLUDED.iter().any(|(excluded, _)| excluded == op)
     };
     Op::all().filter(|op| !is_excluded(op)).collect()
 }

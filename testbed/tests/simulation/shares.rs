@@ -10,21 +10,12 @@ use hearth_simulation::crash::{Change, crash_everywhere};
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
-use crate::manifests::with;
+use crate::manifests::{object, with};
 use crate::settling::settled;
 use crate::simulation::Simulation;
 
 const READS: Option<bool> = Some(false);
 const WRITES: Option<bool> = Some(true);
-
-fn object(kind: &str, name: &str, spec: &Value) -> Value {
-    let metadata = if kind == "User" {
-        json!({ "name": name })
-    } else {
-        json!({ "name": name, "namespace": "household" })
-    };
-    json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": metadata, "spec": spec })
-}
 
 /// Hearth has no User `pi`.
 fn films() -> Value {

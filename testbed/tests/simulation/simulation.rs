@@ -17,6 +17,10 @@ impl Simulation {
         Self(hearth_simulation::Simulation::new(seed).unwrap())
     }
 
+    pub(crate) fn split(seed: u64) -> Self {
+        Self(hearth_simulation::Simulation::split(seed).unwrap())
+    }
+
     pub(crate) fn fork(&self, seed: u64) -> Self {
         Self(self.0.fork(seed).unwrap())
     }

@@ -148,8 +148,9 @@ impl RunningServer {
         backends: Backends,
     ) -> anyhow::Result<Self> {
         let store = store::open(config, clock).await?;
-        if let Some(socket) = config.agent.as_ref().filter(|_| store.initial_resource_version() == 0) {
-            wait_for_agent(&Client::new(socket)).await;
+        let agent = config.agent.as_ref().map(Client::new);
+        if let Some(agent) = agent.as_ref().filter(|_| store.initial_resource_version() == 0) {
+            wait_for_agent(agent).await;
         }
         observe_only_if_store_lost(&store, &backends).await?;
         create_namespaces(&store).await?;
@@ -161,7 +162,7 @@ impl RunningServer {
             tracing::warn!(error = format!("{error:#}"), "apps are served without HTTPS");
         }
         let catalog = Arc::new(Catalog::new(&config.data_dir).with_agent(machine::remote_backends(config)));
-        let controllers = wiring::start_controllers(&store, backends, catalog, config).await?;
+        let controllers = wiring::start_controllers(&store, backends, agent, catalog, config).await?;
         let options = ServerOptions {
             listen: config.listen,
             lan_listen: config.lan_listen,

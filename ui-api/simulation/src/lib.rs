@@ -7,6 +7,7 @@
 //! the machine.
 //!
 //! - [`scheduler`], [`backends`]: hold every operation back until it is released.
+//! - `agent`: the agent as a second process, for the split mode.
 //! - [`step`]: chooses the next operation and injects faults.
 //! - [`settle`]: runs until nothing changes any more; applies and deletes objects.
 //! - [`steady_state`]: checks that a settled system stays as it is.
@@ -43,6 +44,7 @@ pub mod random;
 pub mod trace;
 pub mod scheduler;
 pub mod backends;
+mod agent;
 mod catalog;
 pub mod settle;
 pub mod step;
@@ -57,8 +59,9 @@ pub use scheduler::{EventKind, Fault, Operation, Scheduler};
 pub use step::{Observation, is_write};
 pub use trace::Trace;
 
+use agent::AgentProcess;
 use random::Random;
-use step::{OperationKind, run_until_idle};
+use step::OperationKind;
 
 /// Prefix of container and network names in the simulated Docker.
 pub(crate) const PREFIX: &str = "hearth";
@@ -101,6 +104,7 @@ pub struct Simulation {
     restart_at: Option<u64>,
     uids: Arc<AtomicU64>,
     process: Option<Process>,
+    agent: AgentProcess,
     weights: BTreeMap<OperationKind, u64>,
     /// Sorted by time.
     timers: Vec<(Duration, Timer)>,
@@ -164,6 +168,7 @@ impl Simulation {
             restart_at: None,
             uids: Arc::new(AtomicU64::new(uids)),
             process: None,
+            agent: AgentProcess::default(),
             weights: BTreeMap::new(),
             timers: Vec::new(),
         })
@@ -182,40 +187,44 @@ impl Simulation {
         fork.event_delays = self.event_delays.clone();
         fork.timers = self.timers.clone();
         copy_store(&self.config.data_dir, &fork.config.data_dir).map_err(SimulationError::setup)?;
+        if self.is_split() {
+            fork.config.agent = self.config.agent.clone();
+            copy_store(&self.agent_dir(), &fork.agent_dir()).map_err(SimulationError::setup)?;
+        }
         Ok(fork)
     }
 
-    /// Opens the store and starts all controllers.
+    /// Opens the store and starts all controllers. In the split mode, it first starts the agent unless that runs.
     pub fn start(&mut self) -> Result<(), SimulationError> {
-        let scheduler = self.scheduler.clone();
-        let idle = scheduler.idle.clone();
-        let runtime = tokio::runtime::Builder::new_current_thread()
-            .on_thread_park(move || idle.on_park())
-            .build()
-            .map_err(SimulationError::setup)?;
+        if self.is_split() && self.agent.runtime.is_none() {
+            self.start_agent()?;
+        }
+        let runtime = self.new_runtime()?;
         let kinds =
             admission::kinds(&Settings { network_pool: self.config.network_pool, ..Settings::default() });
         let clock: Arc<dyn Clock> = Arc::new(self.clock.clone());
         let options = OpenOptions { data_dir: self.config.data_dir.clone(), kinds, clock };
-        let hooks = StoreHooks { commit: Some(Arc::new(scheduler)), uid_bits: Some(uid_source(&self.uids)) };
+        let hooks = self.store_hooks(self.scheduler.clone());
         let store =
             runtime.block_on(Store::open_with_hooks(options, hooks)).map_err(SimulationError::setup)?;
         let backends = backends::scheduled(&self.machine, &self.scheduler, &self.clock);
+        let (backends, agent) = match self.is_split() {
+            true => {
+                let (backends, agent) = self.through_agent(backends);
+                (backends, Some(agent))
+            }
+            false => (backends, None),
+        };
         let (config, server_store) = (self.config.clone(), store.clone());
         let starting = runtime.spawn(async move {
             create_namespaces(&server_store).await?;
-            wiring::start_controllers(
-                &server_store,
-                backends,
-                Arc::new(catalog::EmptySources::default()),
-                &config,
-            )
-            .await
+            let catalog = Arc::new(catalog::EmptySources::default());
+            wiring::start_controllers(&server_store, backends, agent, catalog, &config).await
         });
         while !starting.is_finished() {
-            run_until_idle(&runtime, &self.scheduler);
+            self.run_until_idle(Some(&runtime));
             if !starting.is_finished() {
-                self.step_runtime(&runtime, Some(&store))?;
+                self.release_next(Some((&runtime, &store)))?;
             }
         }
         let started = runtime.block_on(starting).map_err(SimulationError::setup)?;
@@ -224,13 +233,33 @@ impl Simulation {
         Ok(())
     }
 
-    /// Kills the server. The files of the store and the state of the machine remain.
+    fn new_runtime(&self) -> Result<Runtime, SimulationError> {
+        let idle = self.scheduler.idle.clone();
+        let mut builder = tokio::runtime::Builder::new_current_thread();
+        if self.is_split() {
+            // The agent's heartbeat tries Docker's socket, which does not exist here.
+            builder.enable_io();
+        }
+        builder.on_thread_park(move || idle.on_park()).build().map_err(SimulationError::setup)
+    }
+
+    fn store_hooks(&self, scheduler: Scheduler) -> StoreHooks {
+        StoreHooks { commit: Some(Arc::new(scheduler)), uid_bits: Some(uid_source(&self.uids)) }
+    }
+
+    /// Kills the server and the agent. The files of their stores and the state of the machine remain.
     pub fn crash(&mut self) {
+        self.crash_server();
+        self.crash_agent();
+        self.scheduler = Scheduler::default();
+    }
+
+    /// Kills only the server.
+    pub fn crash_server(&mut self) {
         if let Some(process) = self.process.take() {
             detach_store(&self.config.data_dir).expect("the simulation can write to its own folder");
             drop(process);
         }
-        self.scheduler = Scheduler::default();
     }
 
     /// Replaces the seed of a stopped simulation.

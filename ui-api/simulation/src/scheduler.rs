@@ -35,6 +35,10 @@ pub enum Operation {
     Event(u64, BackendEvent),
     /// The end of a listener's event stream.
     StreamEnd(u64),
+    /// A request to the agent, with its path. Any fault loses it.
+    Request(String),
+    /// The agent's response to it. Any fault loses it.
+    Response(String),
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
@@ -94,6 +98,8 @@ enum Waiter {
 pub struct Scheduler {
     pending: Arc<Mutex<Pending>>,
     pub(crate) idle: Arc<IdleDetector>,
+    /// Put before each change of a commit, to tell the agent's store from the server's.
+    store_name: &'static str,
 }
 
 #[derive(Default)]
@@ -133,6 +139,10 @@ impl IdleDetector {
 }
 
 impl Scheduler {
+    pub(crate) fn for_agent(&self) -> Self {
+        Self { store_name: "agent ", ..self.clone() }
+    }
+
     fn lock(&self) -> MutexGuard<'_, Pending> {
         self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -257,7 +267,7 @@ impl CommitHook for Scheduler {
 
     async fn after_commit(&self, commit: &Commit) {
         self.idle.busy.fetch_sub(1, Ordering::SeqCst);
-        self.wait(Operation::Committed(describe(commit))).await;
+        self.wait(Operation::Committed(describe(commit, self.store_name))).await;
         self.idle.busy.fetch_add(1, Ordering::SeqCst);
     }
 
@@ -274,7 +284,7 @@ impl CommitHook for Scheduler {
     }
 }
 
-fn describe(commit: &Commit) -> String {
+fn describe(commit: &Commit, store_name: &str) -> String {
     let describe_change = |change: &Arc<hearth_engine::store::Change>| {
         let verb = match (&change.old, &change.new) {
             (_, None) => "deleted",
@@ -293,7 +303,7 @@ fn describe(commit: &Commit) -> String {
     if commit.events > 0 {
         parts.push(format!("{} events", commit.events));
     }
-    parts.join(", ")
+    Vec::from_iter(parts.iter().map(|part| format!("{store_name}{part}"))).join(", ")
 }
 
 impl fmt::Display for Operation {
@@ -301,6 +311,8 @@ impl fmt::Display for Operation {
         match self {
             Self::Call(op, object) => write!(f, "call {op:?} {object}"),
             Self::Reply(op, object) => write!(f, "reply {op:?} {object}"),
+            Self::Request(path) => write!(f, "request {path}"),
+            Self::Response(path) => write!(f, "response {path}"),
             Self::Commit => write!(f, "commit"),
             Self::Committed(changes) => write!(f, "committed {changes}"),
             Self::Event(listener, event) => write!(f, "event for listener {listener}: {event:?}"),

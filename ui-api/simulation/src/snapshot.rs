@@ -72,6 +72,10 @@ impl Simulation {
             let count = snapshot.entry(format!("revisions {namespace}/{app}")).or_insert(Value::from(0));
             *count = Value::from(count.as_u64().unwrap_or_default() + 1);
         }
+        for copy in self.agent_store().iter().flat_map(|store| store.all()) {
+            let value = normalized(&copy.to_value(), &names, VOLATILE_OBJECT_FIELDS);
+            snapshot.insert(format!("agent {}", copy.key()), value);
+        }
         snapshot.extend(self.machine_snapshot(&names));
         snapshot
     }

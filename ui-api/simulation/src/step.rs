@@ -7,7 +7,7 @@ use hearth_fake::{Machine, Op};
 use tokio::runtime::Runtime;
 
 use super::random::Random;
-use super::scheduler::{EventKind, Fault, Operation, Scheduler};
+use super::scheduler::{EventKind, Fault, Operation};
 use super::{ErrorKind, Simulation, SimulationError};
 
 /// Each seed gives every kind of operation one of these, so that some kinds are delayed much longer than
@@ -45,16 +45,17 @@ pub(super) enum OperationKind {
     Call(Op),
     Commit,
     Event(u64),
+    Message,
 }
 
 impl Simulation {
     /// Runs all tasks that can continue, then releases one operation, or advances the clock if none is
     /// pending.
     pub fn step(&mut self) -> Result<(), SimulationError> {
-        let process = self.process.take().expect("the server is started");
-        run_until_idle(&process.runtime, &self.scheduler);
-        let stepped = self.step_runtime(&process.runtime, Some(&process.store));
-        self.process = Some(process);
+        let process = self.process.take();
+        self.run_until_idle(process.as_ref().map(|process| &process.runtime));
+        let stepped = self.release_next(process.as_ref().map(|process| (&process.runtime, &process.store)));
+        self.process = process;
         stepped
     }
 
@@ -72,18 +73,23 @@ impl Simulation {
 
     /// Runs all tasks that can continue, without releasing an operation.
     pub fn run_ready_tasks(&self) {
-        run_until_idle(&self.process().runtime, &self.scheduler);
+        self.run_until_idle(self.process.as_ref().map(|process| &process.runtime));
+    }
+
+    /// Returns when no task can continue until an operation is released or the clock advances. A released request goes
+    /// from the server to the agent, and a released response back.
+    pub(super) fn run_until_idle(&self, server: Option<&Runtime>) {
+        let agent = self.agent.runtime.as_ref();
+        for runtime in [server, agent, server.filter(|_| agent.is_some())].into_iter().flatten() {
+            runtime.block_on(self.scheduler.idle.reached());
+        }
     }
 
     pub fn has_pending_operations(&self) -> bool {
         !self.scheduler.is_empty()
     }
 
-    pub(super) fn step_runtime(
-        &mut self,
-        runtime: &Runtime,
-        store: Option<&Store>,
-    ) -> Result<(), SimulationError> {
+    pub(super) fn release_next(&mut self, server: Option<(&Runtime, &Store)>) -> Result<(), SimulationError> {
         self.run_due_timers();
         let Some((id, operation)) = self.choose() else {
             let timer = self.timers.first().map(|(at, _)| at.saturating_sub(self.clock.elapsed()));
@@ -102,9 +108,9 @@ impl Simulation {
             self.deliver_after(time, id);
         }
         let duration = Duration::from_millis(self.random.below(MAX_OPERATION_MS + 1) as u64);
-        run_until_idle(runtime, &self.scheduler);
+        self.run_until_idle(server.map(|(runtime, _)| runtime));
         let mut checked = Ok(());
-        if let Some(store) = store {
+        if let Some((runtime, store)) = server {
             let (machine, now, count) = (&self.machine, self.clock.elapsed(), self.trace.operations);
             let mut observation =
                 Observation { store, machine, now, operation: &operation, fault: &fault, count, runtime };
@@ -150,6 +156,7 @@ impl Simulation {
             let kind = match operation {
                 Operation::Call(op, _) | Operation::Reply(op, _) => OperationKind::Call(*op),
                 Operation::Commit | Operation::Committed(_) => OperationKind::Commit,
+                Operation::Request(_) | Operation::Response(_) => OperationKind::Message,
                 Operation::Event(listener, _) | Operation::StreamEnd(listener) => {
                     OperationKind::Event(*listener)
                 }
@@ -184,11 +191,6 @@ impl Simulation {
 /// Whether this call changes the machine.
 pub fn is_write(operation: &Operation) -> bool {
     matches!(operation, Operation::Call(op, _) if op.write_name().is_some())
-}
-
-/// Returns when no task can continue until an operation is released or the clock advances.
-pub(super) fn run_until_idle(runtime: &Runtime, scheduler: &Scheduler) {
-    runtime.block_on(scheduler.idle.reached());
 }
 
 #[cfg(test)]

@@ -3,12 +3,12 @@
 use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::pin::pin;
+use std::time::Duration;
 
 use hearth_backends::BackendError;
 use hearth_engine::Store;
 use hearth_engine::store::{EventQuery, NewEvent};
 use hearth_meta::Timestamp;
-use tokio::time::Instant;
 
 use super::delivery::Delivery;
 use super::messages::{CONNECT, Connect, Heartbeat, Report, STATUS, WATCH};
@@ -18,7 +18,7 @@ use super::{Mirror, status, store_error};
 const REPORTER_PREFIX: &str = "agent/";
 
 /// Runs until a call fails.
-pub(super) async fn run(mirror: &Mirror, last_report: &mut Instant) -> Result<Infallible, BackendError> {
+pub(super) async fn run(mirror: &Mirror, last_report: &mut Duration) -> Result<Infallible, BackendError> {
     let store = &mirror.store;
     // First, so that attempts to reach an absent agent cost nothing.
     let heartbeat: Heartbeat = mirror.call(STATUS, &()).await?;
@@ -39,7 +39,7 @@ pub(super) async fn run(mirror: &Mirror, last_report: &mut Instant) -> Result<In
             _ = commits.changed() => continue,
         };
         next_report.set(mirror.call::<Report>(WATCH, &()));
-        *last_report = Instant::now();
+        *last_report = store.clock().elapsed();
         mirror.state.send_modify(|state| state.heartbeat = Some(report.heartbeat));
         for event in report.events {
             super::approvals::reconcile_if_approved(store, &event).await;

@@ -56,7 +56,7 @@ impl Mirror {
     pub(super) async fn next_report(&self) -> Result<Report, BackendError> {
         let mut session = self.session()?.lock_owned().await;
         self.state().last_contact = Some(self.store.clock().now());
-        let _ = tokio::time::timeout(HEARTBEAT_INTERVAL, session.commits.changed()).await;
+        self.store.clock().timeout(HEARTBEAT_INTERVAL, session.commits.changed()).await;
         let mut objects = self.store.all();
         objects.retain(|object| is_run_by_agent(&object.kind));
         let versions = objects.iter().map(|object| object.resource_version()).collect();

@@ -1,20 +1,21 @@
 //! Opens the agent's store, which has only the mirrored kinds.
 
 use std::path::Path;
-use std::sync::Arc;
 
 use anyhow::Context;
 use hearth_agent_client::mirror::copy::mirrored_kinds;
 use hearth_engine::store::OpenError;
-use hearth_engine::{OpenOptions, Store, SystemClock};
+use hearth_engine::{OpenOptions, Store};
 use hearth_kinds::Settings;
 use hearth_meta::KindInfo;
 
-pub(crate) async fn open_store(directory: &Path) -> anyhow::Result<Store> {
+use crate::StateOptions;
+
+pub(crate) async fn open_store(state: &StateOptions) -> anyhow::Result<Store> {
     let kinds = hearth_kinds::all(&Settings::default()).into_iter().filter_map(for_copies).collect();
-    let clock = Arc::new(SystemClock::start());
-    let opened = Store::open(OpenOptions { data_dir: directory.to_owned(), kinds, clock }).await;
-    let store = opened.map_err(|error| explain(error, directory))?;
+    let options = OpenOptions { data_dir: state.directory.clone(), kinds, clock: state.clock.clone() };
+    let opened = Store::open_with_hooks(options, state.hooks.clone()).await;
+    let store = opened.map_err(|error| explain(error, &state.directory))?;
     // An older copy needs no decision by a person: the server brings it up to date.
     if store.observe_only().is_some() {
         store.accept("agent").await.context("accepting an older copy of the agent's store")?;

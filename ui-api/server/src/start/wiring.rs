@@ -29,6 +29,7 @@ use crate::system::bundle::{self, API_SOCKET_IN_CONTAINER, Bundle};
 pub struct Controllers {
     backends: Backends,
     engine: Engine,
+    agent: Option<Client>,
     mirror: Option<Mirror>,
     manifests: Option<ManifestsFolder>,
     stop: CancellationToken,
@@ -41,10 +42,9 @@ impl Controllers {
     }
 
     pub async fn machine(&self, config: &Config) -> MachineAccess {
-        let agent = config.agent.as_ref().map(Client::new);
         MachineAccess {
-            addresses: Addresses::follow(agent.clone()).await,
-            agent,
+            addresses: Addresses::follow(self.agent.clone()).await,
+            agent: self.agent.clone(),
             backends: self.backends.clone(),
             mirror: self.mirror.clone(),
             naming: Naming::new(&config.name_prefix),
@@ -89,11 +89,11 @@ pub(super) fn proxy_access(config: &Config) -> Option<ProxyAccess> {
 pub async fn start_controllers(
     store: &Store,
     mut backends: Backends,
+    agent: Option<Client>,
     catalog: Arc<dyn CatalogCopies>,
     config: &Config,
 ) -> anyhow::Result<Controllers> {
-    let agent = config.agent.as_ref().map(Client::new);
-    let mirror = agent.map(|agent| Mirror::new(store.clone(), agent));
+    let mirror = agent.clone().map(|agent| Mirror::new(store.clone(), agent));
     if let Some(mirror) = &mirror {
         backends = backends.with_layer(mirror.clone());
     }
@@ -117,7 +117,7 @@ pub async fn start_controllers(
         .chain(folder)
         .chain(mirroring)
         .collect();
-    Ok(Controllers { backends, engine, mirror, manifests, stop, running })
+    Ok(Controllers { backends, engine, agent, mirror, manifests, stop, running })
 }
 
 /// Creates the engine with the controllers of the machine, except those that an agent runs.

@@ -38,14 +38,14 @@ pub(super) fn matches_machine(observation: &Observation<'_>, object: &Object) ->
 }
 
 /// Dependents that are being deleted do not count, because the app no longer declares them. Neither do the
-/// Revisions, Snapshots and Images of versions that do not run.
+/// Revisions, Snapshots and Images of versions that do not run, nor a name, since the app still answers at its port.
 fn are_dependents_ready(store: &Store, app: &Object) -> bool {
     let images = store.list(&Query::of::<Image>().with_label(labels::OWNER_UID, app.uid())).items;
     let dependents = store.dependents(app.uid());
     let is_used = |image: &Object| dependents.iter().any(|it| it.spec()["image"]["ref"] == image.name());
     let mut counted =
         dependents.iter().chain(images.iter().filter(|image| is_used(image))).filter(|object| {
-            !["Revision", "Snapshot"].contains(&object.kind.as_str()) && !object.is_terminating()
+            !["Revision", "Snapshot", "MdnsName"].contains(&object.kind.as_str()) && !object.is_terminating()
         });
     counted.all(|object| is_ready(object))
 }

@@ -1,0 +1,204 @@
+//! The agent of the split mode, which the package installs. It is a process of its own, so it can be killed alone.
+//!
+//! The real agent runs with its store, mirror, policy and approvals. Only its socket is replaced: every request and every
+//! response waits for the scheduler, and can be lost. The gate speaks Docker's protocol, which the fake machine does
+//! not, so [`Gate`] stands in for the two things about it that the server has to cope with.
+
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use async_trait::async_trait;
+use axum::body::{Body, Bytes, to_bytes};
+use axum::{BoxError, Router};
+use futures::StreamExt;
+use futures::stream::{self, BoxStream};
+use hearth_agent::api::{self, Peer};
+use hearth_agent::{Agent, Config, StateOptions};
+use hearth_agent_client::approvals::{APPROVE_PATH, Approval, LIST_PATH, Listing};
+use hearth_agent_client::{Client, Link};
+use hearth_backends::containers::ObservedContainer;
+use hearth_backends::layer::{Call, Layer, Pending};
+use hearth_backends::remote::Remote;
+use hearth_backends::{BackendError, Backends, Events, Op};
+use hearth_controllers::Naming;
+use hearth_engine::Store;
+use hearth_kinds::container::ExitCause;
+use http::{Request, Response};
+use tokio::runtime::{Handle, Runtime};
+use tokio_util::sync::CancellationToken;
+use tower::ServiceExt;
+
+use crate::scheduler::EventResult;
+use crate::{ErrorKind, Fault, Operation, PREFIX, Scheduler, Simulation, SimulationError, backends};
+
+/// The agent's policy admits paths below its data directory, so this is where the fake machine keeps its data.
+const DATA_DIR: &str = "/srv/fake";
+const FOLDER_MOUNTS: &str = "/run/hearth-folders";
+
+/// The agent's process and its socket.
+#[derive(Default)]
+pub(crate) struct AgentProcess {
+    pub(crate) runtime: Option<Runtime>,
+    socket: Socket,
+}
+
+/// Leads to the agent while it accepts requests. Clones share it.
+#[derive(Clone, Default)]
+struct Socket(Arc<Mutex<Option<Serving>>>);
+
+#[derive(Clone)]
+struct Serving {
+    runtime: Handle,
+    router: Router,
+    store: Store,
+}
+
+impl Socket {
+    fn lock(&self) -> MutexGuard<'_, Option<Serving>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Simulation {
+    /// A new server and a new agent on a new machine, not started yet.
+    pub fn split(seed: u64) -> Result<Self, SimulationError> {
+        let mut simulation = Self::new(seed)?;
+        simulation.config.agent = Some(Path::new(DATA_DIR).join(hearth_agent_client::SOCKET_NAME));
+        Ok(simulation)
+    }
+
+    pub(crate) fn is_split(&self) -> bool {
+        self.config.agent.is_some()
+    }
+
+    pub(crate) fn agent_dir(&self) -> PathBuf {
+        self.config.data_dir.with_file_name("agent")
+    }
+
+    /// Opens the agent's store, and starts its controllers and its API.
+    pub fn start_agent(&mut self) -> Result<(), SimulationError> {
+        let runtime = self.new_runtime()?;
+        let scheduler = self.scheduler.for_agent();
+        let backends = backends::scheduled(&self.machine, &scheduler, &self.clock);
+        let state = StateOptions {
+            directory: self.agent_dir(),
+            clock: Arc::new(self.clock.clone()),
+            hooks: self.store_hooks(scheduler),
+            is_new_machine: true,
+        };
+        let config = Config { data_dir: DATA_DIR.into(), ..Config::in_folder(&state.directory) };
+        let agent = runtime.block_on(Agent::open_with(config, backends, &state));
+        let agent = agent.map_err(|error| SimulationError::setup(format!("{error:#}")))?;
+        runtime.spawn(agent.mirror.clone().run(CancellationToken::new()));
+        let (store, router) = (agent.store.clone(), api::router(agent));
+        *self.agent.socket.lock() = Some(Serving { runtime: runtime.handle().clone(), router, store });
+        self.agent.runtime = Some(runtime);
+        Ok(())
+    }
+
+    /// Kills the agent. The server keeps running, and loses its open requests and its events from Docker.
+    pub fn crash_agent(&mut self) {
+        if let Some(runtime) = self.agent.runtime.take() {
+            crate::detach_store(&self.agent_dir()).expect("the simulation can write to its own folder");
+            self.agent.socket.lock().take();
+            drop(runtime);
+            self.machine.end_event_streams();
+        }
+    }
+
+    /// The store of the running agent.
+    pub fn agent_store(&self) -> Option<Store> {
+        self.agent.socket.lock().as_ref().map(|serving| serving.store.clone())
+    }
+
+    /// Approves every grant that waits, as `sudo hearth agent approve` does.
+    pub fn approve_grants(&mut self) -> Result<(), SimulationError> {
+        let root = self.client(Peer::Root);
+        let approved = self.run_task(async move {
+            let Listing { pending, .. } = root.get(LIST_PATH).await?;
+            root.post(APPROVE_PATH, &Approval { grants: pending, password: None }).await
+        })?;
+        approved.map_err(|error: BackendError| self.error(ErrorKind::Rejected, error.to_string()))
+    }
+
+    /// The backends of a server that reaches only the proxy without the agent, and its client of the agent.
+    pub(crate) fn through_agent(&self, machine: Backends) -> (Backends, Client) {
+        let (client, socket) = (self.client(Peer::Server), self.agent.socket.clone());
+        let events = Arc::new(GatedEvents { events: machine.events.clone(), socket: socket.clone() });
+        let proxy = machine.proxy.clone();
+        let Backends { containers, networks, images, .. } = machine.with_layer(Gate(socket));
+        let remote = Backends::of(Remote::new(client.clone(), FOLDER_MOUNTS.into()));
+        (Backends { containers, networks, images, events, proxy, ..remote }, client)
+    }
+
+    fn client(&self, peer: Peer) -> Client {
+        let link =
+            ScheduledLink { socket: self.agent.socket.clone(), scheduler: self.scheduler.clone(), peer };
+        Client::over(link, Arc::new(self.clock.clone()))
+    }
+}
+
+struct ScheduledLink {
+    socket: Socket,
+    scheduler: Scheduler,
+    peer: Peer,
+}
+
+#[async_trait]
+impl Link for ScheduledLink {
+    /// As on the real socket, the agent completes a request even if the caller has died.
+    async fn send(&self, request: Request<Body>) -> Result<Response<Bytes>, BoxError> {
+        let (mut head, body) = request.into_parts();
+        head.extensions.insert(self.peer);
+        let (path, body) = (head.uri.path().to_owned(), to_bytes(body, usize::MAX).await?);
+        let fault = self.scheduler.wait(Operation::Request(path.clone())).await;
+        let serving = self.socket.lock().clone().filter(|_| fault == Fault::None);
+        let Serving { runtime, router, .. } = serving.ok_or("connection refused")?;
+        let scheduler = self.scheduler.clone();
+        let served = runtime.spawn(async move {
+            let Ok(response) = router.oneshot(Request::from_parts(head, Body::from(body))).await;
+            let (head, body) = response.into_parts();
+            let response = Response::from_parts(head, to_bytes(body, usize::MAX).await.ok()?);
+            (scheduler.wait(Operation::Response(path)).await == Fault::None).then_some(response)
+        });
+        Ok(served.await.ok().flatten().ok_or("connection closed")?)
+    }
+}
+
+/// Docker is unreachable while the agent is away, and creates no container of which the agent has no copy.
+struct Gate(Socket);
+
+#[async_trait]
+impl Layer for Gate {
+    async fn call<'a, T: Send + 'a>(&self, call: Call, pending: Pending<'a, T>) -> Result<T, BackendError> {
+        let store = self.0.lock().as_ref().map(|serving| serving.store.clone()).ok_or_else(gate_is_away)?;
+        let copy = Naming::new(PREFIX).key("Container", &call.target).and_then(|key| store.get(&key));
+        if call.op == Op::CreateContainer && copy.is_none() {
+            return Err(BackendError::Rejected(format!("container {} is not declared", call.target)));
+        }
+        pending.await
+    }
+}
+
+struct GatedEvents {
+    events: Arc<dyn Events>,
+    socket: Socket,
+}
+
+#[async_trait]
+impl Events for GatedEvents {
+    fn subscribe(&self) -> BoxStream<'static, EventResult> {
+        match self.socket.lock().is_some() {
+            true => self.events.subscribe(),
+            false => stream::iter([Err(gate_is_away())]).boxed(),
+        }
+    }
+
+    async fn exit_cause(&self, container: &ObservedContainer) -> Result<ExitCause, BackendError> {
+        self.events.exit_cause(container).await
+    }
+}
+
+fn gate_is_away() -> BackendError {
+    BackendError::Unavailable("the gate does not answer".into())
+}
