@@ -2,7 +2,7 @@
 //!
 //! What Hearth reads is translated before it is checked (`accept_*`), and what it answers has both names (`add_*`).
 
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::labels::RECONCILE_REQUESTED_AT;
 
@@ -75,8 +75,12 @@ pub const DOCTOR: &[Renamed] = &[("checks.*", "status", "standing")];
 /// The result of `hearth test`.
 pub const TEST_REPORT: &[Renamed] =
     &[("cases.*.failure", "timeline", "last"), ("cases.*.failure.fields.*", "expected", "wanted")];
-/// The `report.json` of `hearth import`.
-pub const IMPORT_REPORT: &[Renamed] = &[("", "rejected", "refused")];
+/// The `manifest.json` of a support bundle.
+pub const SUPPORT_MANIFEST: &[Renamed] =
+    &[("", "server", "program"), ("missing.*", "name", "what"), ("missing.*", "reason", "why")];
+
+const UNSUPPORTED_REASONS: [(&str, &str); 3] =
+    [("invalidFile", "unreadable"), ("needsBuild", "build"), ("managesHost", "host")];
 
 const METRICS: [(&str, &str); 4] = [
     ("hearth_controller_reconciles_total", "hearth_controller_turns_total"),
@@ -193,6 +197,28 @@ pub fn add_to_metrics(text: &mut String) {
     }
 }
 
+/// Adds to the `report.json` of `hearth import` what is now in the spec of its package.
+pub fn add_to_import_report(report: &mut Value, package: &Value) {
+    let items = |list: &Value| list.as_array().cloned().unwrap_or_default().into_iter();
+    let (main, port) = (&package["mainService"], &package["mainPort"]);
+    let route = |service: &Value, port: &Value| json!({ "service": service, "port": port });
+    let other_routes = items(&package["permissions"]["ports"])
+        .map(|other| route(other.get("service").unwrap_or(main), &other["containerPort"]));
+    let value = |item: &Value, kind: &str| json!({ "name": item["name"], "kind": kind, "default": item["default"].as_str().unwrap_or_default() });
+    let (asked, plain): (Vec<_>, Vec<_>) =
+        items(&package["questions"]).partition(|it| it["required"] == true);
+    let values =
+        plain.iter().map(|item| value(item, "plain")).chain(asked.iter().map(|item| value(item, "asked")));
+    let unsupported = UNSUPPORTED_REASONS.iter().find(|(current, _)| report["unsupported"] == *current);
+    report["setApart"] = json!(unsupported.map(|(_, former)| former));
+    report["refused"] = report["rejected"].clone();
+    (report["mainService"], report["mainPort"]) = (main.clone(), port.clone());
+    report["routes"] = port.is_number().then(|| route(main, port)).into_iter().chain(other_routes).collect();
+    report["values"] = values.chain(items(&package["secrets"]).map(|item| value(&item, "secret"))).collect();
+    report["devices"] = items(&package["permissions"]["devices"]).map(|it| it["path"].clone()).collect();
+    report["asked"] = asked.iter().map(|it| json!({ "field": it["name"], "reason": it["title"] })).collect();
+}
+
 pub fn accept_in_case(case: &mut Value) {
     accept(case, &[("", "neverSettles", "restless")]);
     visit(case, "steps.*", &mut |step| {
@@ -257,7 +283,7 @@ fn copy(parent: &mut Value, from: &str, to: &str) {
 }
 
 /// A field that is given by both names keeps both, and is then refused as unknown.
-fn accept(value: &mut Value, fields: &[Renamed]) {
+pub fn accept(value: &mut Value, fields: &[Renamed]) {
     for (place, current, former) in fields {
         visit(value, place, &mut |parent| {
             if let Some(parent) = parent.as_object_mut().filter(|parent| !parent.contains_key(*current))
@@ -286,8 +312,6 @@ fn visit(value: &mut Value, place: &str, action: &mut dyn FnMut(&mut Value)) {
 
 #[cfg(test)]
 mod tests {
-    use serde_json::{Value, json};
-
     use super::*;
 
     #[test]
@@ -308,6 +332,24 @@ mod tests {
         add_to_response("/hearth/v1/manifests", &mut body);
         assert_eq!(body["manifests"]["question"]["why"], "many");
         assert_eq!(body["manifests"]["question"]["removes"], json!(["app/a"]));
+    }
+
+    #[test]
+    fn import_report_repeats_what_the_package_says() {
+        let mut report = json!({ "rejected": [], "unsupported": null });
+        let package = json!({
+            "mainService": "web", "mainPort": 80, "secrets": [{ "name": "KEY" }],
+            "questions": [{ "name": "MAIL", "title": "Your address", "default": "", "required": true }],
+            "permissions": { "ports": [{ "containerPort": 22 }], "devices": [{ "path": "/dev/dri" }] },
+        });
+        add_to_import_report(&mut report, &package);
+        assert_eq!(
+            report["routes"],
+            json!([{ "service": "web", "port": 80 }, { "service": "web", "port": 22 }])
+        );
+        assert_eq!(report["values"][1], json!({ "name": "KEY", "kind": "secret", "default": "" }));
+        assert_eq!(report["asked"], json!([{ "field": "MAIL", "reason": "Your address" }]));
+        assert_eq!(report["devices"], json!(["/dev/dri"]));
     }
 
     #[test]

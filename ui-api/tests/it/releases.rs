@@ -169,6 +169,27 @@ fn former_settings_select_the_fake_machine() {
 }
 
 #[test]
+fn case_in_former_words_passes() {
+    let folder = tempfile::tempdir().unwrap();
+    let compose = "services: { web: { image: 'registry.home/web:1', expose: ['80'] } }";
+    let app = json!({ "apiVersion": "hearth.dev/v1", "kind": "App", "metadata": { "name": "page" }, "spec": { "compose": compose } });
+    let steps = json!([
+        { "apply": app },
+        "settle",
+        { "break": { "container": "page-web", "is": "failing", "exits": 3, "after": "2s" } },
+        { "until": { "app/page": { "status": { "summary": "Degraded" } } }, "within": "1h" },
+        { "mend": "page-web" },
+        { "break": { "part": "docker", "is": "pruned" } },
+        "settle",
+        { "assertMachine": { "changes": { "create network page": 1 } } },
+    ]);
+    let case =
+        json!({ "apiVersion": "test.hearth.dev/v1", "kind": "Case", "name": "former words", "steps": steps });
+    std::fs::write(folder.path().join("case.yaml"), case.to_string()).unwrap();
+    run(Command::new(HEARTH).arg("test").arg(folder.path()));
+}
+
+#[test]
 fn former_flags_annotations_and_fields_work() {
     let folder = tempfile::tempdir().unwrap();
     let server = Server::start(folder.path().join("data"), &["--pretend"], &[]);
@@ -193,6 +214,9 @@ fn former_flags_annotations_and_fields_work() {
     let answer = server
         .curl("hearth/v1/drift/containers/household/web", &["--json", r#"{"answer":"Keep","seen":"1"}"#]);
     assert!(answer.contains("Conflict"), "there is no such drift: {answer}");
-    assert!(server.curl("metrics", &[]).contains("\nhearth_controller_turns_total{"));
+    let metrics = server.curl("metrics", &[]);
+    for metric in ["hearth_controller_turns_total{", "hearth_store_disk_full 0", "hearth_store_reserve "] {
+        assert!(metrics.contains(&format!("\n{metric}")), "{metric}");
+    }
     assert!(!run(&mut server.hearth(&["serve", "--help"])).contains("pretend"));
 }

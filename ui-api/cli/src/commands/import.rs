@@ -4,7 +4,8 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use hearth_charts::import::{ImportReport, ImportRequest, LocalFiles, ReportEntry, import, read_from_disk};
-use hearth_meta::former_names::{IMPORT_REPORT, with_former_names};
+use hearth_meta::former_names::add_to_import_report;
+use serde_json::json;
 
 use super::compose::note_ignored_override;
 use crate::exit::{Exit, Failure, Outcome};
@@ -50,7 +51,8 @@ pub(super) fn run(args: &Import, out: &Output) -> Outcome {
         out.note(&format!("question {}: {}", question.name, question.title));
     }
     let mut files = package.files();
-    let report = with_former_names(serde_json::json!(outcome.report), IMPORT_REPORT);
+    let mut report = json!(outcome.report);
+    add_to_import_report(&mut report, &json!(package.file.spec));
     files.insert("report.json".to_owned(), format!("{report:#}\n").into_bytes());
     write_package(&folder, &files)?;
     // Without `./`, the name could be that of a package in the catalogue.

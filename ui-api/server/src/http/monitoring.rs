@@ -103,6 +103,11 @@ fn store_metrics(text: &mut String, access: &ServerAccess) {
     gauge("hearth_store_disk_size_bytes", "Size of the store's disk", space.map(|s| s.total_bytes));
     let low = space.map(|space| u64::from(space.is_low()));
     gauge("hearth_store_disk_low", "Whether new objects are refused because the disk is nearly full", low);
+    let full = space.map(|space| u64::from(space.free_bytes == 0));
+    gauge("hearth_store_disk_full", "Whether the store's disk has no space left", full);
+    let reserve = std::fs::read_dir(access.store().data_dir().join(hearth_engine::reserve::FOLDER));
+    let has_reserve = reserve.is_ok_and(|mut files| files.next().is_some());
+    gauge("hearth_store_reserve", "Whether space is set aside for a full disk", Some(has_reserve.into()));
     let newest = copies.newest.and_then(|at| u64::try_from(at.as_second()).ok());
     gauge("hearth_store_copy_timestamp_seconds", "Time of the newest copy of the store", newest);
     let failing = Some(u64::from(copies.error.is_some()));
