@@ -397,5 +397,13 @@ impl Client {
     }
 }
 
+/// Reads an answer of the server as a type of the API.
+pub(super) fn parse_answer<T: serde::de::DeserializeOwned>(answer: &Value) -> Result<T, Failure> {
+    T::deserialize(answer).map_err(|error| {
+        Failure::new(Exit::Bug, format!("cannot read the server's answer: {error}"))
+            .hint("compare the versions with `hearth version`")
+    })
+}
+
 #[cfg(test)]
 mod tests;

@@ -6,8 +6,8 @@ use hearth_api::usage::{DiskUsage, Item, ItemKind};
 use hearth_server::config::{Config, ServeOptions};
 use hearth_server::diagnose::disk_usage::PATH;
 
-use crate::client::Client;
-use crate::exit::{Exit, Failure, Outcome};
+use crate::client::{Client, parse_answer};
+use crate::exit::{Exit, Outcome};
 use crate::output::Output;
 use crate::output::table::Table;
 use crate::wait::progress;
@@ -32,9 +32,7 @@ pub(crate) async fn run(args: Disk, client: &Client, out: &Output) -> Outcome {
         out.json(&response);
         return Ok(Exit::Done);
     }
-    let usage: DiskUsage = serde_json::from_value(response).map_err(|error| {
-        Failure::new(Exit::Bug, format!("the server's answer is not understood: {error}"))
-    })?;
+    let usage: DiskUsage = parse_answer(&response)?;
     if let Some(disk) = usage.capacity {
         out.line(&format!("{} free of {}", size(disk.free_bytes), size(disk.total_bytes)));
     }

@@ -5,6 +5,7 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use clap::{Args, Subcommand, ValueEnum};
+use hearth_api::recover::RecoveryStatus;
 use hearth_engine::{Clock, SystemClock};
 use hearth_server::config::{Config, ServeOptions};
 use hearth_server::machine;
@@ -13,7 +14,7 @@ use hearth_server::recover::store_condition::check_store;
 use http::Method;
 use serde_json::{Value, json};
 
-use crate::client::{Client, ConnectionOptions, JSON};
+use crate::client::{Client, ConnectionOptions, JSON, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 
@@ -111,18 +112,20 @@ pub(super) async fn run(args: Recover, connection: &ConnectionOptions<'_>, out: 
         }
         RecoverCommand::Status(Status { output, .. }) => {
             let client = connect(connection).await?;
-            let status =
+            let answer =
                 client.get(RECOVER_PATH).await.map_err(|error| suggest_offline_status(error.into()))?;
+            let status: RecoveryStatus = parse_answer(&answer)?;
             let folder = manifests::load_status(&client).await?;
             match output {
-                Some(OutputFormat::Json) => out.json(&status),
+                Some(OutputFormat::Json) => out.json(&answer),
                 None => {
                     status::server_lines(&status).iter().for_each(|line| out.line(line));
                     manifests::print_status(&folder, out);
                 }
             }
-            let needs_decision = orphans::need_decision(&status) || manifests::needs_decision(&folder);
-            let is_healthy = status["observeOnly"].is_null() && status["disk"].is_null() && !needs_decision;
+            let needs_decision =
+                orphans::need_decision(&status.questions) || manifests::needs_decision(&folder);
+            let is_healthy = status.observe_only.is_none() && status.disk.is_none() && !needs_decision;
             Ok(if is_healthy { Exit::Done } else { Exit::Unhealthy })
         }
         RecoverCommand::Accept => {

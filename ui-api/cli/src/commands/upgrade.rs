@@ -11,10 +11,10 @@ use serde_json::{Value, json};
 use super::apply::ApplyOptions;
 use super::edit::editable_fields;
 use super::export::remove_requests;
-use super::install::planned::{reject_problems, unreadable_plan};
+use super::install::planned::reject_problems;
 use super::install::{AppSource, GrantFlags, dialog, parse_app, progress_output};
 use super::rollback::undo_hint;
-use crate::client::{Client, JSON};
+use crate::client::{Client, JSON, parse_answer};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
@@ -194,5 +194,5 @@ pub(crate) async fn send(
     client: &Client,
 ) -> Result<UpdatePlan, Failure> {
     let answer = client.send(Method::POST, &update_plan::path(app, "update"), JSON, &json!(options)).await?;
-    serde_json::from_value(answer).map_err(|error| unreadable_plan(&error))
+    parse_answer(&answer)
 }

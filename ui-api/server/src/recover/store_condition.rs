@@ -10,7 +10,7 @@ use serde_json::{Value, json};
 /// The condition of a store.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct StoreCondition {
-    /// One of [`STORE_STATES`].
+    /// `Ready`, `ObserveOnly`, `None`, `InUse`, `Lost`, `Damaged`, `Newer`, `WrongKey` or `Unreadable`.
     pub state: &'static str,
     pub message: String,
     /// Possible next steps, the safest first.
@@ -18,10 +18,6 @@ pub struct StoreCondition {
     /// `None` if the store cannot be read.
     pub store: Option<StoreInspection>,
 }
-
-/// Every value of [`StoreCondition::state`].
-pub const STORE_STATES: [&str; 9] =
-    ["Ready", "ObserveOnly", "None", "InUse", "Lost", "Damaged", "Newer", "WrongKey", "Unreadable"];
 
 impl StoreCondition {
     /// Whether `hearth recover rebuild` may replace the store.

@@ -15,7 +15,7 @@ use http::Method;
 use serde_json::json;
 
 use super::{Install, PULL_TIMEOUT, dialog, parse_app, progress_output, read_compose};
-use crate::client::{Client, JSON};
+use crate::client::{Client, JSON, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, one_line, prompt};
 use crate::wait::{Goal, wait_for_all};
@@ -185,10 +185,5 @@ pub(crate) async fn send(
     client: &Client,
 ) -> Result<InstallPlan, Failure> {
     let answer = client.send(Method::POST, &format!("/hearth/v1/{endpoint}"), JSON, &json!(request)).await?;
-    serde_json::from_value(answer).map_err(|error| unreadable_plan(&error))
-}
-
-pub(crate) fn unreadable_plan(error: &serde_json::Error) -> Failure {
-    Failure::new(Exit::Bug, format!("cannot read the server's plan: {error}"))
-        .hint("compare the versions with `hearth version`")
+    parse_answer(&answer)
 }

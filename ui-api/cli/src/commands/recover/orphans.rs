@@ -1,11 +1,12 @@
 //! Resources on the machine that belong to no object, and the decision to remove or keep them.
 
 use clap::Args;
+use hearth_api::recover::RecoveryStatus;
 use http::Method;
 use serde_json::{Value, json};
 
 use super::RECOVER_PATH;
-use crate::client::{Client, JSON};
+use crate::client::{Client, JSON, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 use crate::resource::{find_kind, kind_by_name};
@@ -24,17 +25,13 @@ pub(super) struct Orphans {
 }
 
 /// Whether nobody has decided yet about some of the orphans.
-pub(super) fn need_decision(status: &Value) -> bool {
-    orphan_groups(status).any(|group| !group["undecided"].is_null())
+pub(super) fn need_decision(groups: &[Value]) -> bool {
+    groups.iter().any(|group| !group["undecided"].is_null())
 }
 
-fn orphan_groups(status: &Value) -> impl Iterator<Item = &Value> {
-    status["questions"].as_array().into_iter().flatten()
-}
-
-pub(super) fn lines(status: &Value) -> Vec<String> {
+pub(super) fn lines(groups: &[Value]) -> Vec<String> {
     let mut lines = Vec::new();
-    for group in orphan_groups(status) {
+    for group in groups {
         let kind = group["kind"].as_str().unwrap_or_default();
         let plural = kind_by_name(kind).map_or_else(|| kind.to_lowercase(), |kind| kind.plural.to_owned());
         let undecided = &group["undecided"];
@@ -71,8 +68,8 @@ fn text(value: &Value) -> &str {
 
 pub(super) async fn decide(args: &Orphans, decision: &str, client: &Client, out: &Output) -> Outcome {
     let kind = find_kind(&args.kind)?;
-    let status = client.get(RECOVER_PATH).await?;
-    let group = orphan_groups(&status).find(|group| group["kind"] == kind.kind);
+    let status: RecoveryStatus = parse_answer(&client.get(RECOVER_PATH).await?)?;
+    let group = status.questions.iter().find(|group| group["kind"] == kind.kind);
     // Without undecided orphans, the decision about the kept ones can be changed.
     let sets = group.into_iter().flat_map(|group| [&group["undecided"], &group["kept"]]);
     let Some(current) = sets.into_iter().find(|set| !set.is_null()) else {

@@ -1,44 +1,45 @@
 //! The text of `hearth recover status`: every finding with the command that resolves it.
 
+use hearth_api::recover::{ForeignStore, LostVolume, MissingSecret, OrphanCount, RecoveryStatus};
 use hearth_server::recover::store_condition::StoreCondition;
-use serde_json::Value;
 
 const MAX_NAMED: usize = 5;
 
 /// The findings of a running server.
-pub(super) fn server_lines(status: &Value) -> Vec<String> {
+pub(super) fn server_lines(status: &RecoveryStatus) -> Vec<String> {
     let mut next: Vec<(String, &str)> = Vec::new();
-    let mut lines = vec![match status["observeOnly"].as_str() {
+    let mut lines = vec![match &status.observe_only {
         Some(why) => format!("Automatic changes are disabled: {why}."),
         None => "Automatic changes are enabled.".to_owned(),
     }];
-    lines.push(format!("Store {} at version {}", text(status, "lineage"), text(status, "resourceVersion")));
-    if let Some(why) = status["unavailable"].as_str() {
-        lines.push(format!("The state of the machine is unavailable: {why}"));
-    }
-    lines.extend(status["disk"].as_str().map(|error| format!("Disk: {error}")));
-    lines.extend(match (status["copies"]["failing"].as_str(), status["copies"]["newest"].as_str()) {
+    lines.push(format!("Store {} at version {}", status.lineage, status.resource_version));
+    lines.extend(
+        status.unavailable.iter().map(|why| format!("The state of the machine is unavailable: {why}")),
+    );
+    lines.extend(status.disk.iter().map(|error| format!("Disk: {error}")));
+    lines.extend(match (&status.copies.failing, &status.copies.newest) {
         (Some(why), _) => Some(format!("Automatic copies of the store: the last one failed: {why}")),
-        (None, newest) => newest.map(|at| format!("Automatic copies of the store: the latest is from {at}")),
+        (None, Some(at)) => Some(format!("Automatic copies of the store: the latest is from {at}")),
+        (None, None) => None,
     });
-    let paused = list(status, "paused").iter().filter_map(Value::as_str);
-    lines.extend(paused.map(|paused| format!("Paused: {paused}")));
-    lines.extend(super::orphans::lines(status));
-    lines.extend(orphans(status));
-    lines.extend(foreign(status));
+    lines.extend(status.paused.iter().map(|paused| format!("Paused: {paused}")));
+    lines.extend(super::orphans::lines(&status.questions));
+    lines.extend(status.orphans.iter().map(describe_orphans));
+    lines.extend(status.foreign.iter().flatten().map(describe_foreign));
     lines.extend(instances(status, &mut next));
     lines.extend(kept(status, &mut next));
     lines.extend(volumes(status, &mut next));
-    lines.extend(secrets(status));
-    let tokens: Vec<&str> = list(status, "tokens").iter().filter_map(Value::as_str).collect();
-    if !tokens.is_empty() {
+    lines.extend(status.secrets.iter().map(|MissingSecret { name, key, app }| {
+        format!("Secret {name} with key {key} is missing, but app {app} needs it: create it again")
+    }));
+    if let Some(tokens) = status.tokens.as_ref().filter(|tokens| !tokens.is_empty()) {
         lines.push(format!(
             "Tokens that become valid again when you accept, even if they were revoked: {}",
             tokens.join(", ")
         ));
         next.push(("hearth token revoke NAME".to_owned(), "for each token that must stay revoked"));
     }
-    if !status["observeOnly"].is_null() {
+    if status.observe_only.is_some() {
         next.push(("hearth get all -A".to_owned(), "check the state, then use hearth diff KIND/NAME"));
         next.push(("hearth recover accept".to_owned(), "approve this store and enable automatic changes"));
         next.push((
@@ -65,46 +66,25 @@ pub(super) fn store_lines(condition: &StoreCondition) -> Vec<String> {
     lines
 }
 
-fn list<'a>(status: &'a Value, field: &str) -> &'a [Value] {
-    status[field].as_array().map_or(&[], Vec::as_slice)
+fn describe_orphans(OrphanCount { kind, orphans, breaker }: &OrphanCount) -> String {
+    let kept = breaker.as_ref().map(|why| format!("; they are kept: {why}")).unwrap_or_default();
+    format!("{orphans} orphaned resources of kind {kind}{kept}")
 }
 
-fn text<'a>(value: &'a Value, field: &str) -> &'a str {
-    value[field].as_str().unwrap_or_default()
+fn describe_foreign(ForeignStore { lineage, resources }: &ForeignStore) -> String {
+    let (named, rest) = resources.split_at(resources.len().min(MAX_NAMED));
+    let more = if rest.is_empty() { String::new() } else { format!(" and {} more", rest.len()) };
+    let (count, named) = (resources.len(), named.join(", "));
+    format!("{count} resources of another store ({lineage}), which are not changed: {named}{more}")
 }
 
-fn orphans(status: &Value) -> Vec<String> {
-    let describe = |group: &Value| {
-        let kept = group["breaker"].as_str().map(|why| format!("; they are kept: {why}")).unwrap_or_default();
-        format!("{} orphaned resources of kind {}{kept}", group["orphans"], text(group, "kind"))
-    };
-    list(status, "orphans").iter().map(describe).collect()
-}
-
-fn foreign(status: &Value) -> Vec<String> {
-    let describe = |store: &Value| {
-        let resources = list(store, "things");
-        let named: Vec<&str> = resources.iter().take(MAX_NAMED).filter_map(Value::as_str).collect();
-        let rest = resources.len().saturating_sub(MAX_NAMED);
-        let more = if rest > 0 { format!(" and {rest} more") } else { String::new() };
-        let lineage = text(store, "lineage");
-        format!(
-            "{} resources of another store ({lineage}), which are not changed: {}{more}",
-            resources.len(),
-            named.join(", ")
-        )
-    };
-    list(status, "foreign").iter().map(describe).collect()
-}
-
-fn instances(status: &Value, next: &mut Vec<(String, &'static str)>) -> Vec<String> {
+fn instances(status: &RecoveryStatus, next: &mut Vec<(String, &'static str)>) -> Vec<String> {
     let mut lines = Vec::new();
-    for instance in list(status, "instances") {
-        let (name, folders) = (text(instance, "name"), list(instance, "folders").len());
-        let data = format!("{folders} data directories in instances/{name}");
-        lines.push(match (instance["app"].as_str(), instance["unreadable"].as_str()) {
+    for instance in status.instances.iter().flatten() {
+        let data = format!("{} data directories in instances/{}", instance.folders.len(), instance.name);
+        lines.push(match (&instance.app, &instance.unreadable) {
             (_, Some(why)) => format!("Unreadable app instance: {why}; {data}"),
-            (Some(app), _) if instance["deleted"] == true => {
+            (Some(app), _) if instance.deleted => {
                 next.push((
                     format!("hearth recover adopt app/{app}"),
                     "restore the deleted app with its data",
@@ -118,7 +98,7 @@ fn instances(status: &Value, next: &mut Vec<(String, &'static str)>) -> Vec<Stri
             (None, None) => format!("Data that belongs to no app: {data}"),
         });
     }
-    if status["systemResources"].as_u64().is_some_and(|count| count > 0) {
+    if status.system_resources.is_some_and(|count| count > 0) {
         lines.push("The proxy and other system resources were created by another store".to_owned());
         next.push((
             "hearth recover adopt --all".to_owned(),
@@ -128,41 +108,31 @@ fn instances(status: &Value, next: &mut Vec<(String, &'static str)>) -> Vec<Stri
     lines
 }
 
-fn kept(status: &Value, next: &mut Vec<(String, &'static str)>) -> Vec<String> {
-    let kept = list(status, "kept");
+fn kept(status: &RecoveryStatus, next: &mut Vec<(String, &'static str)>) -> Vec<String> {
+    let kept = status.kept.as_deref().unwrap_or_default();
     if !kept.is_empty() {
         next.push(("hearth apply -f FILE".to_owned(), "declare the objects again to take these over"));
     }
-    let describe = |kept: &Value| {
-        format!("{} {} exists, but its object is missing", text(kept, "kind"), text(kept, "name"))
-    };
-    kept.iter().map(describe).collect()
+    kept.iter().map(|kept| format!("{} {} exists, but its object is missing", kept.kind, kept.name)).collect()
 }
 
-fn volumes(status: &Value, next: &mut Vec<(String, &'static str)>) -> Vec<String> {
+fn volumes(status: &RecoveryStatus, next: &mut Vec<(String, &'static str)>) -> Vec<String> {
     let mut lines = Vec::new();
-    for volume in list(status, "volumes") {
-        let name = text(volume, "name");
-        lines.push(format!("Volume {name}: {}", text(volume, "message")));
+    for LostVolume { name, message, .. } in &status.volumes {
+        lines.push(format!("Volume {name}: {}", message.as_deref().unwrap_or_default()));
         let purpose = "confirm that its current folder is the right one";
         next.push((format!("hearth recover adopt volume/{name}"), purpose));
     }
     lines
 }
 
-fn secrets(status: &Value) -> Vec<String> {
-    let describe = |secret: &Value| {
-        let (name, key, app) = (text(secret, "name"), text(secret, "key"), text(secret, "app"));
-        format!("Secret {name} with key {key} is missing, but app {app} needs it: create it again")
-    };
-    list(status, "secrets").iter().map(describe).collect()
-}
-
 #[cfg(test)]
 mod tests {
     use serde_json::json;
 
-    use super::server_lines;
+    fn server_lines(status: serde_json::Value) -> Vec<String> {
+        super::server_lines(&serde_json::from_value(status).unwrap())
+    }
 
     #[test]
     fn lists_findings_with_next_commands() {
@@ -173,13 +143,13 @@ mod tests {
             "instances": [
                 {"name": "u1", "app": "household/old", "deleted": true, "folders": ["a"]},
                 {"name": "u2", "app": "household/photos", "deleted": false, "folders": []},
-                {"name": "u3", "unreadable": "its record is not JSON", "folders": []},
+                {"name": "u3", "deleted": false, "unreadable": "its record is not JSON", "folders": []},
             ],
-            "kept": [{"kind": "Container", "name": "household/mine"}],
+            "kept": [{"kind": "Container", "name": "household/mine", "uid": "u4"}],
             "volumes": [{"name": "household/rows", "reason": "DataMissing", "message": "The data is gone"}],
             "secrets": [{"name": "household/photos", "key": "pw", "app": "household/photos"}],
         });
-        let lines = server_lines(&status);
+        let lines = server_lines(status);
         assert!(lines.len() < 30, "{lines:#?}");
         let screen = lines.join("\n");
         for part in [
@@ -199,7 +169,7 @@ mod tests {
             assert!(screen.contains(part), "{part} in\n{screen}");
         }
         let without_findings =
-            server_lines(&json!({"observeOnly": null, "lineage": "home", "resourceVersion": "12"}));
+            server_lines(json!({"observeOnly": null, "lineage": "home", "resourceVersion": "12"}));
         assert_eq!(without_findings, ["Automatic changes are enabled.", "Store home at version 12"]);
     }
 }

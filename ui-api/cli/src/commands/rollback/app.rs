@@ -6,8 +6,8 @@ use http::Method;
 use serde_json::{Value, json};
 
 use super::Rollback;
-use crate::client::{Client, JSON};
-use crate::commands::install::planned::{reject_problems, unreadable_plan};
+use crate::client::{Client, JSON, parse_answer};
+use crate::commands::install::planned::reject_problems;
 use crate::commands::upgrade::{self, plan_text};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
@@ -62,5 +62,5 @@ pub(super) async fn roll_back(args: Rollback, target: &Target, client: &Client, 
 async fn send(app: &Target, options: &RollbackOptions, client: &Client) -> Result<RollbackPlan, Failure> {
     let answer =
         client.send(Method::POST, &update_plan::path(app, "rollback"), JSON, &json!(options)).await?;
-    serde_json::from_value(answer).map_err(|error| unreadable_plan(&error))
+    parse_answer(&answer)
 }
