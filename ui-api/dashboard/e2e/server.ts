@@ -131,9 +131,11 @@ export class Server {
   async editMachine(edit: (machine: any) => unknown): Promise<void> {
     await this.kill();
     const file = join(this.dataDir, 'fake.json');
-    const machine = JSON.parse(readFileSync(file, 'utf8'));
+    // The last complete line is the current state, except for the large tables, such as that of containers.
+    const lines = readFileSync(file, 'utf8').split('\n').slice(0, -1);
+    const machine = JSON.parse(lines.pop() ?? '');
     edit(machine);
-    writeFileSync(file, JSON.stringify(machine));
+    writeFileSync(file, [...lines, JSON.stringify(machine)].join('\n'));
     await this.start();
   }
 

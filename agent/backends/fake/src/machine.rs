@@ -1,7 +1,6 @@
 //! The machine with its lock and its clock, and the steps common to all calls.
 
 use std::collections::BTreeMap;
-use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
@@ -13,6 +12,7 @@ use tokio::sync::{Notify, mpsc, watch};
 
 use crate::containers::lifecycle;
 use crate::faults::{Delay, Delivery, Faults};
+use crate::persistence::StateFile;
 use crate::state::{Moment, State};
 
 /// A fake machine. Clones share its state.
@@ -42,7 +42,7 @@ struct Guarded {
     state: State,
     faults: Faults,
     subscribers: Vec<mpsc::UnboundedSender<Result<BackendEvent, BackendError>>>,
-    file: Option<PathBuf>,
+    file: Option<StateFile>,
     creations: Option<mpsc::UnboundedSender<NewContainer>>,
 }
 
@@ -207,7 +207,7 @@ impl Machine {
     }
 
     /// Replaces the state with a saved one, and saves to this file from now on.
-    pub(crate) fn restore(&self, saved: Option<State>, file: PathBuf) {
+    pub(crate) fn restore(&self, saved: Option<State>, file: StateFile) {
         let mut guarded = self.lock();
         if let Some(mut state) = saved {
             lifecycle::rebase_times(&mut state, self.inner.clock.elapsed());
@@ -307,9 +307,9 @@ impl Guarded {
         }
     }
 
-    fn save(&self) {
-        if let Some(file) = &self.file {
-            crate::persistence::save(&self.state, file);
+    fn save(&mut self) {
+        if let Some(file) = &mut self.file {
+            file.save(&mut self.state);
         }
     }
 }

@@ -276,15 +276,6 @@ impl Machine {
         });
     }
 
-    /// `chown` of a data directory.
-    pub fn chown_data_dir(&self, data_dir: &DataDir, to: (u32, u32)) {
-        self.update(|state| {
-            if let Some(Node::Directory { uid, gid, .. }) = state.disk.find_mut(data_dir) {
-                (*uid, *gid) = to;
-            }
-        });
-    }
-
     /// Replaces a data directory with an empty one without marker, as if its disk were not mounted.
     pub fn replace_data_dir_with_empty(&self, data_dir: &DataDir) {
         let empty = Node::Directory {

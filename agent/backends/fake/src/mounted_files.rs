@@ -13,7 +13,7 @@ use crate::volumes::{ROOT, check_instance};
 /// The mounted files of an instance, by container and file name.
 pub(crate) type Files = BTreeMap<String, BTreeMap<String, StoredFile>>;
 
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct StoredFile {
     bytes: Vec<u8>,
     mode: u32,

@@ -16,7 +16,7 @@ use crate::containers::{check_name, no_container};
 use crate::machine::Machine;
 use crate::state::State;
 
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Network {
     pub(crate) id: String,
     pub(crate) name: String,
@@ -27,7 +27,7 @@ pub(crate) struct Network {
 }
 
 /// The first address and the prefix length.
-#[derive(Clone, Copy, Serialize, Deserialize)]
+#[derive(Clone, Copy, PartialEq, Serialize, Deserialize)]
 struct Subnet {
     first: Ipv4Addr,
     bits: u32,

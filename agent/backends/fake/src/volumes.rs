@@ -30,7 +30,7 @@ const MAX_PACKAGE_FILES: usize = 1000;
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct Disk {
-    instances: BTreeMap<String, Instance>,
+    pub(crate) instances: BTreeMap<String, Instance>,
     packages: BTreeMap<String, Package>,
     /// Host directories that exist. Below them nothing else exists.
     pub(crate) folders: BTreeSet<String>,
@@ -45,8 +45,8 @@ pub(crate) struct Disk {
     last_id: u64,
 }
 
-#[derive(Clone, Default, Serialize, Deserialize)]
-struct Instance {
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub(crate) struct Instance {
     files: Option<BTreeMap<String, Vec<u8>>>,
     #[serde(default)]
     mounted_files: mounted_files::Files,
@@ -55,7 +55,7 @@ struct Instance {
 }
 
 /// An entry of the disk.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) enum Node {
     Link,
     File,

@@ -71,7 +71,9 @@ fn next_event(state: &State) -> Option<(Duration, String)> {
         let ends = run.exits_at.map(|(due, _)| due);
         [ends, run.next_health_check, run.restarts_at, run.writes_at].into_iter().flatten().min()
     };
-    state.containers.values().filter_map(|container| Some((due(container)?, container.name.clone()))).min()
+    let next =
+        state.containers.values().filter_map(|container| Some((due(container)?, &container.name))).min();
+    next.map(|(due, name)| (due, name.clone()))
 }
 
 fn run_event(state: &mut State, name: &str, due: Duration) {

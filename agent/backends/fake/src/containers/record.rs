@@ -14,7 +14,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::images::Image;
 
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Container {
     pub(crate) id: String,
     pub(crate) name: String,
@@ -29,7 +29,7 @@ pub(crate) struct Container {
 }
 
 /// The effective settings.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Settings {
     pub(crate) command: Vec<String>,
     pub(crate) entrypoint: Vec<String>,
@@ -62,7 +62,7 @@ pub(crate) struct Settings {
 }
 
 /// The connection to a network.
-#[derive(Clone, Default, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Endpoint {
     /// Empty until the first start (observed).
     pub(crate) network_id: String,
@@ -75,7 +75,7 @@ pub(crate) struct Endpoint {
 }
 
 /// The runtime state.
-#[derive(Clone, Default, Serialize, Deserialize)]
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Run {
     pub(crate) status: Status,
     pub(crate) exit_code: i64,
@@ -131,7 +131,7 @@ pub(crate) enum HealthStatus {
 }
 
 /// A log line.
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub(crate) struct Line {
     pub(crate) at: Time,
     pub(crate) is_error: bool,

@@ -196,6 +196,24 @@ async fn persisted_machine_resumes_after_restart() {
 }
 
 #[tokio::test]
+async fn persisted_machine_has_every_complete_change() {
+    let folder = TempDir::new().unwrap();
+    let file = folder.path().join("machine.json");
+    let (first, _) = machine();
+    first.persist_to(&file).unwrap();
+    for name in ["b", "c", "a"] {
+        run(&first, name).await;
+    }
+    first.docker_rm("c");
+    run(&first, "d").await;
+    std::fs::write(&file, std::fs::read_to_string(&file).unwrap() + r#"{"containers":{"e":"#).unwrap();
+
+    let (second, _) = machine();
+    second.persist_to(&file).unwrap();
+    assert_eq!(second.as_value(), first.as_value());
+}
+
+#[tokio::test]
 async fn invalid_state_file_returns_error_and_is_kept() {
     let folder = TempDir::new().unwrap();
     let file = folder.path().join("machine.json");
