@@ -36,6 +36,7 @@ use crate::naming::{Naming, store_version};
 
 mod watches;
 mod observe;
+mod known_images;
 mod mounted_files;
 mod mounts;
 mod grants;
@@ -61,11 +62,12 @@ pub struct ContainerController {
     backends: Backends,
     naming: Naming,
     host: OnceLock<HostInfo>,
+    known_images: known_images::KnownImages,
 }
 
 impl ContainerController {
     pub fn new(store: Store, backends: Backends, naming: Naming) -> Self {
-        Self { store, backends, naming, host: OnceLock::new() }
+        Self { store, backends, naming, host: OnceLock::new(), known_images: Default::default() }
     }
 
     fn backend_name(&self, desired: &Desired<Container>) -> String {

@@ -8,6 +8,7 @@
 //! - **When a pull fails** the status shows `ImagePullFailed` and the pull is retried with increasing delays.
 //!   A pull without progress is cancelled and retried; a pull whose Image object is deleted is cancelled.
 
+use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -24,10 +25,11 @@ use hearth_kinds::{Container, Image, ImageStatus};
 use hearth_meta::labels::OWNER_UID;
 use hearth_meta::{Condition, Progress, Reason, Time, Unit};
 
+use self::canonical::canonical;
 use crate::backend_events;
 use crate::database::find_database;
 use crate::errors::{step_error, unavailable};
-use crate::typed::{ResourceExt, TypedObjects};
+use crate::typed::TypedObjects;
 
 pub use crate::naming::image_name;
 pub use credentials::{find_credentials, pull_secrets};
@@ -106,15 +108,19 @@ impl Controller for ImageController {
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
-        let mut resources = Vec::new();
-        for image in self.typed.list::<Image>(&self.store, &Query::of::<Image>())? {
-            let reference = &image.spec.reference;
-            let observed = self.images.inspect(reference).await.map_err(unavailable)?;
+        let (mut resources, mut ids) = (Vec::new(), BTreeMap::new());
+        for image in self.store.list(&Query::of::<Image>()).items {
+            let reference = image.spec()["reference"].as_str().unwrap_or_default().to_owned();
+            // Many apps use the same image of a database.
+            if !ids.contains_key(&reference) {
+                let observed = self.images.inspect(&reference).await.map_err(unavailable)?;
+                ids.insert(reference.clone(), observed.map(|observed| observed.id).unwrap_or_default());
+            }
             resources.push(ExternalResource {
                 uid: image.uid().to_owned(),
                 lineage: self.store.lineage().to_owned(),
-                name: reference.clone(),
-                fingerprint: observed.map(|observed| observed.id).unwrap_or_default(),
+                fingerprint: ids[&reference].clone(),
+                name: reference,
                 store_version: 0,
                 keep_until: None,
             });
@@ -124,8 +130,19 @@ impl Controller for ImageController {
 
     async fn observe(&self, desired: &Desired<Image>) -> Result<ImageObservation, Unavailable> {
         let image = self.images.inspect(&desired.object.spec.reference).await.map_err(unavailable)?;
-        let images = self.typed.list::<Image>(&self.store, &Query::of::<Image>())?;
-        let containers = self.typed.list::<Container>(&self.store, &Query::of::<Container>())?;
+        // Only a removal depends on all other Images and Containers.
+        let status = desired.object.status.as_ref();
+        let may_remove = desired.deleting || status.is_some_and(|status| !status.superseded.is_empty());
+        let is_pulled = status.is_some_and(|status| status.pulled_at.is_some());
+        let name = canonical(&desired.object.spec.reference);
+        let has_same_name =
+            |other: &Object| other.spec()["reference"].as_str().is_some_and(|it| canonical(it) == name);
+        let images = self
+            .typed
+            .select::<Image>(&self.store, |other| may_remove || !is_pulled && has_same_name(other))?;
+        let containers = self.typed.select::<Container>(&self.store, |container| {
+            may_remove || container.spec()["image"]["ref"] == desired.name()
+        })?;
         let mut superseded = refresh::find_superseded(&*self.images, desired, &containers).await?;
         if !superseded.is_empty() {
             let kept = retention::kept_digests(&self.store, &self.typed)?;

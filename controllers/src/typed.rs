@@ -33,9 +33,27 @@ impl TypedObjects {
             return Ok(typed);
         }
         let typed = Arc::new(object.typed::<K>().map_err(Unavailable)?);
-        copies.retain(|_, copy| copy.source.strong_count() > 0);
+        // Only when the table would grow, so that reading an object does not cost more with each other one.
+        if copies.len() == copies.capacity() {
+            copies.retain(|_, copy| copy.source.strong_count() > 0);
+            let room = copies.len() / 4;
+            copies.reserve(room);
+        }
         copies.insert(key, TypedCopy { source: Arc::downgrade(object), typed: typed.clone() });
         Ok(typed)
+    }
+
+    /// The objects of kind `K` that `is_wanted` selects. The others are not converted, which saves time and memory.
+    ///
+    /// # Errors
+    /// One of them does not match its kind; the message names it.
+    pub(crate) fn select<K: Resource>(
+        &self,
+        store: &Store,
+        is_wanted: impl Fn(&Object) -> bool,
+    ) -> Result<Vec<Arc<K>>, Unavailable> {
+        let objects = store.list(&Query::of::<K>()).items;
+        objects.iter().filter(|object| is_wanted(object)).map(|object| self.read(object)).collect()
     }
 
     /// The objects that match a query for kind `K`.

@@ -204,12 +204,7 @@ impl Store {
 
     pub fn list(&self, query: &Query) -> Listing {
         let state = self.state();
-        let items = state
-            .of_kind(&query.kind, query.namespace.as_deref())
-            .filter(|object| query.matches(object))
-            .cloned()
-            .collect();
-        Listing { items, resource_version: state.resource_version }
+        Listing { items: state.select(query), resource_version: state.resource_version }
     }
 
     /// All objects with an owner reference to `uid`.

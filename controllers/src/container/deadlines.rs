@@ -13,12 +13,6 @@ use crate::database::migration::is_migration;
 
 /// A job that runs longer may be a service that was declared with `restart: "no"`.
 const LONG_JOB: SignedDuration = SignedDuration::from_secs(600);
-/// The pause between two probes, by how long the container has run.
-const PROBE_INTERVALS: [(SignedDuration, SignedDuration); 3] = [
-    (SignedDuration::from_secs(10), SignedDuration::from_millis(500)),
-    (SignedDuration::from_secs(120), SignedDuration::from_secs(2)),
-    (SignedDuration::MAX, SignedDuration::from_secs(5)),
-];
 
 pub(super) fn wait_for_service(
     desired: &Desired<Container>,
@@ -92,12 +86,20 @@ pub(super) fn probe_again(
     desired: &Desired<Container>,
     container: &ObservedContainer,
 ) -> Plan<ContainerAction> {
-    let interval = PROBE_INTERVALS.iter().find(|(until, _)| age(desired, container) < *until);
-    let next = interval.and_then(|(_, interval)| desired.now.checked_add(*interval).ok());
+    let next = desired.now.checked_add(probe_interval(desired, container)).ok();
     if let Some(wait) = &mut plan.wait {
         wait.until = wait.until.into_iter().chain(next).min();
     }
     plan
+}
+
+/// The pause between two probes grows with the time for which the container has run.
+pub(super) fn probe_interval(desired: &Desired<Container>, container: &ObservedContainer) -> SignedDuration {
+    match age(desired, container).as_secs() {
+        ..10 => SignedDuration::from_millis(500),
+        10..120 => SignedDuration::from_secs(2),
+        120.. => SignedDuration::from_secs(5),
+    }
 }
 
 fn after(time: Timestamp, seconds: i64) -> Timestamp {

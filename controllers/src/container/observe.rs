@@ -18,6 +18,7 @@ use hearth_meta::{ObjectRef, Resource, Summary, labels};
 use super::ContainerController;
 use super::crashes::{CrashHistory, crash_history};
 use super::grants::ResolvedGrants;
+use super::known_images::FoundImage;
 use super::mounted_files::{Blocker, MountedFilesState};
 use super::readiness::Readiness;
 use super::runs::may_complete;
@@ -25,7 +26,6 @@ use super::user::UserProblem;
 use crate::app::Journal;
 use crate::completed_jobs::{self, CompletedJob};
 use crate::errors::unavailable;
-use crate::image::find_image;
 use crate::naming::{Ownership, ownership};
 use crate::typed::ResourceExt;
 use crate::volume::data_dir;
@@ -105,14 +105,14 @@ impl UnmetDependency {
 }
 
 impl ContainerController {
-    pub(super) async fn observe_container(
+    pub(super) async fn observe_with_image(
         &self,
         desired: &Desired<Container>,
+        image: impl Future<Output = Result<FoundImage, Unavailable>>,
     ) -> Result<ContainerObservation, Unavailable> {
         let spec = &desired.object.spec;
         let name = self.backend_name(desired);
         let container = async { self.backends.containers.inspect(&name).await.map_err(unavailable) };
-        let image = find_image(&self.store, self.backends.images.as_ref(), &spec.image);
         // In parallel, because Docker answers slowly for a container that has just exited.
         let (mut container, (image, image_reference), mut volumes) =
             try_join3(container, image, self.volumes(desired)).await?;

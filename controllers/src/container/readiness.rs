@@ -13,10 +13,9 @@ use hearth_meta::{SignedDuration, Time, Timestamp};
 
 use super::ContainerController;
 use super::crashes::{STABLE_AFTER, crash_history};
+use super::deadlines::probe_interval;
 use crate::errors::unavailable;
 
-/// With an interval up to this, Docker's own checks come soon enough.
-const SHORT_INTERVAL_SECONDS: i64 = 3;
 /// A port that opens within this time never counts as closed, so a quick restart shows visitors no page of Hearth.
 const QUICK_START: SignedDuration = SignedDuration::from_secs(3);
 
@@ -84,7 +83,9 @@ impl ContainerController {
         let spec = &desired.object.spec;
         // The check of a job's image is meant for the service of that image.
         let is_meant = spec.r#type == ContainerType::Service || spec.health.is_some();
-        let is_probed = check.interval_seconds > SHORT_INTERVAL_SECONDS && is_meant && !was_healthy;
+        let is_faster =
+            probe_interval(desired, container) < SignedDuration::from_secs(check.interval_seconds);
+        let is_probed = is_faster && is_meant && !was_healthy;
         if is_probed && early_check.is_none() && !may_crash_again(desired, container) {
             // If the probe is unavailable, Docker's own check still decides.
             let result =

@@ -18,7 +18,8 @@ pub struct ImageObservation {
     pub(super) image: Option<ObservedImage>,
     /// How many Containers refer to this Image object.
     pub(super) container_count: i64,
-    /// Whether a Container refers to the same image, through this or another Image object.
+    /// Whether a Container refers to the same image, through this or another Image object. Like the next two fields, it
+    /// counts only for an Image that is being deleted.
     pub(super) is_used: bool,
     /// Containers that may still run the image but no longer refer to it. They are about to be replaced.
     pub(super) outdated_containers: Vec<ObjectRef>,
@@ -51,6 +52,7 @@ impl ImageObservation {
         let mut others = images.iter().filter(has_same_name).filter(is_other);
         Self {
             outdated_containers: id
+                .filter(|_| desired.deleting)
                 .map(|id| outdated_containers(id, desired, images, containers))
                 .unwrap_or_default(),
             container_count: i64::try_from(count(desired.name())).unwrap_or(i64::MAX),

@@ -65,6 +65,14 @@ impl Query {
         !self.labels.is_empty() || !self.fields.is_empty()
     }
 
+    /// The one value that a label must have, if the query names one.
+    pub(super) fn required_label(&self, name: &str) -> Option<&String> {
+        self.labels.iter().find_map(|requirement| match requirement {
+            Requirement::In(label, values) if label == name && values.len() == 1 => values.first(),
+            _ => None,
+        })
+    }
+
     pub(super) fn matches_kind(&self, kind: &str) -> bool {
         self.kind == kind || self.kind == Self::EVERY_KIND
     }

@@ -7,10 +7,12 @@ use std::collections::{BTreeMap, BTreeSet, HashMap};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use hearth_meta::KindInfo;
+use hearth_meta::labels::OWNER_UID;
 
 use super::intent::Intent;
 use super::recent::Recent;
 use super::recovery::RecoveryState;
+use super::selector::Query;
 use super::watch::{Change, Watcher};
 use crate::object::{Key, Object};
 
@@ -23,6 +25,8 @@ pub(super) struct State {
     pub(super) objects: BTreeMap<Key, Arc<Object>>,
     pub(super) by_uid: HashMap<String, Key>,
     pub(super) dependents: HashMap<String, BTreeSet<Key>>,
+    /// By the value of their label [`OWNER_UID`], with which every reconcile of an App finds its parts.
+    pub(super) labelled: HashMap<String, BTreeSet<Key>>,
     pub(super) claims: HashMap<(&'static str, String), String>,
     pub(super) intents: HashMap<String, Intent>,
     pub(super) recovery: RecoveryState,
@@ -45,6 +49,16 @@ impl State {
         let is_in_list =
             move |key: &Key| key.kind == kind && namespace.is_none_or(|namespace| key.namespace == namespace);
         self.objects.range(first..).take_while(move |(key, _)| is_in_list(key)).map(|(_, object)| object)
+    }
+
+    /// The objects that match a query, by namespace and name.
+    pub(super) fn select(&self, query: &Query) -> Vec<Arc<Object>> {
+        let matches = |object: &&Arc<Object>| query.matches(object);
+        let Some(owner) = query.required_label(OWNER_UID) else {
+            return self.of_kind(&query.kind, query.namespace.as_deref()).filter(matches).cloned().collect();
+        };
+        let keys = self.labelled.get(owner).into_iter().flatten().filter(|key| key.kind == query.kind);
+        keys.filter_map(|key| self.objects.get(key)).filter(matches).cloned().collect()
     }
 
     /// The oldest resourceVersion from which a watch can start.
@@ -83,6 +97,9 @@ impl State {
         for owner in object.owners() {
             self.dependents.entry(owner.to_owned()).or_default().insert(key.clone());
         }
+        if let Some(owner) = owner_label(object) {
+            self.labelled.entry(owner.clone()).or_default().insert(key.clone());
+        }
         for claim in kind.map(|kind| kind.claims_of(|| object.to_value())).into_iter().flatten() {
             self.claims.insert((claim.space, claim.name), object.uid().to_owned());
         }
@@ -92,12 +109,10 @@ impl State {
     fn remove(&mut self, key: &Key, object: &Object, kind: Option<&KindInfo>) {
         self.by_uid.remove(object.uid());
         for owner in object.owners() {
-            if let Some(owned) = self.dependents.get_mut(owner) {
-                owned.remove(key);
-                if owned.is_empty() {
-                    self.dependents.remove(owner);
-                }
-            }
+            remove_from(&mut self.dependents, owner, key);
+        }
+        if let Some(owner) = owner_label(object) {
+            remove_from(&mut self.labelled, owner, key);
         }
         for claim in kind.map(|kind| kind.claims_of(|| object.to_value())).into_iter().flatten() {
             let claim = (claim.space, claim.name);
@@ -129,9 +144,20 @@ impl State {
     }
 }
 
+fn remove_from(index: &mut HashMap<String, BTreeSet<Key>>, owner: &str, key: &Key) {
+    if index.get_mut(owner).is_some_and(|keys| keys.remove(key) && keys.is_empty()) {
+        index.remove(owner);
+    }
+}
+
+fn owner_label(object: &Object) -> Option<&String> {
+    object.metadata.labels.as_ref()?.get(OWNER_UID)
+}
+
 /// Whether the indexes of owners and claims need no update. Claims depend on the spec only.
 fn is_indexed_the_same(old: &Object, new: &Object) -> bool {
     old.uid() == new.uid()
         && old.metadata.owner_references == new.metadata.owner_references
+        && owner_label(old) == owner_label(new)
         && old.spec() == new.spec()
 }

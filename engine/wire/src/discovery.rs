@@ -255,7 +255,11 @@ fn json_response(headers: &HeaderMap, document: &Value) -> Response {
 }
 
 /// Responds 304 if the client has the document already.
-pub(crate) fn cached_response(headers: &HeaderMap, media_type: &'static str, document: &Value) -> Response {
+pub(crate) fn cached_response(
+    headers: &HeaderMap,
+    media_type: &'static str,
+    document: &impl ToString,
+) -> Response {
     let text = document.to_string();
     let etag = format!("{:?}", content_hash(text.as_bytes()));
     let is_current = headers.get_all(IF_NONE_MATCH).iter().any(|known| known.as_bytes() == etag.as_bytes());

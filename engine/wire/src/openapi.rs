@@ -26,28 +26,36 @@ mod builtin_kinds;
 mod metadata;
 mod v2;
 
-/// By path, such as `apis/example.com/v1`.
+/// The encoded documents. They are created at the first request, since most servers never meet a client that wants them,
+/// and as JSON values they would be a third of a small server's memory.
 pub(crate) struct Documents {
-    by_path: BTreeMap<String, Value>,
-    /// Version 2 of the same documents, created at the first request.
+    store: Store,
+    /// By path, such as `apis/example.com/v1`.
+    v3: OnceLock<BTreeMap<String, String>>,
     v2: OnceLock<Bytes>,
 }
 
 impl Documents {
     pub(crate) fn new(store: &Store) -> Self {
+        Self { store: store.clone(), v3: OnceLock::new(), v2: OnceLock::new() }
+    }
+
+    fn v3(&self) -> &BTreeMap<String, String> {
+        self.v3.get_or_init(|| self.build().into_iter().map(|(path, it)| (path, it.to_string())).collect())
+    }
+
+    fn v2(&self) -> Bytes {
+        self.v2.get_or_init(|| v2::encode(self.build().values()).into()).clone()
+    }
+
+    fn build(&self) -> BTreeMap<String, Value> {
         let mut kinds: BTreeMap<String, Vec<&KindInfo>> = BTreeMap::new();
         let events = [events::kind(""), events::kind(events::NEW_GROUP)];
-        for kind in store.kinds().chain(&events) {
+        for kind in self.store.kinds().chain(&events) {
             let prefix = if kind.group.is_empty() { "api" } else { "apis" };
             kinds.entry(format!("{prefix}/{}", kind.api_version())).or_default().push(kind);
         }
-        Self {
-            by_path: kinds
-                .into_iter()
-                .map(|(path, kinds)| (path.clone(), build_document(&path, &kinds)))
-                .collect(),
-            v2: OnceLock::new(),
-        }
+        kinds.into_iter().map(|(path, kinds)| (path.clone(), build_document(&path, &kinds))).collect()
     }
 }
 
@@ -55,10 +63,10 @@ impl Documents {
 pub(crate) async fn v3_index(State(server): State<ApiServer>, headers: HeaderMap) -> Response {
     let paths: Map<String, Value> = server
         .documents
-        .by_path
+        .v3()
         .iter()
         .map(|(path, document)| {
-            let hash = content_hash(document.to_string().as_bytes());
+            let hash = content_hash(document.as_bytes());
             (path.clone(), json!({ "serverRelativeURL": format!("/openapi/v3/{path}?hash={hash}") }))
         })
         .collect();
@@ -71,18 +79,16 @@ pub(crate) async fn v3_document(
     Path(path): Path<String>,
     headers: HeaderMap,
 ) -> Result<Response, ApiError> {
-    let document = server.documents.by_path.get(&path).ok_or_else(ApiError::path_not_found)?;
+    let document = server.documents.v3().get(&path).ok_or_else(ApiError::path_not_found)?;
     Ok(cached_response(&headers, "application/json", document))
 }
 
 /// `/openapi/v2`: clients read only the protobuf encoding of this version.
 pub(crate) async fn v2_document(State(server): State<ApiServer>, headers: HeaderMap) -> Response {
     if accept::accepts_media_type(&headers, "proto-openapi") {
-        let encoded =
-            server.documents.v2.get_or_init(|| v2::encode(server.documents.by_path.values()).into());
         return (
             [(CONTENT_TYPE, "application/com.github.proto-openapi.spec.v2.v1.0+protobuf")],
-            encoded.clone(),
+            server.documents.v2(),
         )
             .into_response();
     }

@@ -52,6 +52,8 @@ fn environment(config: &Config, images: &ImageIds) -> Vec<(&'static str, String)
         ("HEARTH_NETWORK_POOL", config.network_pool.to_string()),
         ("HEARTH_NAME_PREFIX", config.name_prefix.clone()),
         ("HEARTH_LOG", config.log.clone()),
+        // With an arena for each thread, glibc keeps much memory that was freed.
+        ("MALLOC_ARENA_MAX", "1".to_owned()),
     ];
     variables.extend(config.lan_listen.map(|address| ("HEARTH_LAN_LISTEN", inside(address))));
     variables.extend(config.manifests.as_deref().map(|path| ("HEARTH_MANIFESTS", text(path))));

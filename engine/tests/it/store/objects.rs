@@ -313,3 +313,19 @@ async fn lists_exactly_one_namespace() {
     assert_eq!(names(&Query::of_kind("Card").in_namespace("nowhere")), [] as [&str; 0]);
     assert_eq!(names(&Query::of_kind("Card")).len(), 5);
 }
+
+#[tokio::test]
+async fn list_by_owner_label_follows_every_change() {
+    let test = TestStore::new().await;
+    let (one, two) = (test.create(card("one")).await.unwrap(), test.create(card("two")).await.unwrap());
+    test.lamp("a", json!({ "color": "red" })).await;
+    let label = hearth_meta::labels::OWNER_UID;
+    let count = |kind, owner: &Object| {
+        test.store.list(&Query::of_kind(kind).with_label(label, owner.uid())).items.len()
+    };
+    for (owner, expected) in [(Some(one.uid()), [1, 0]), (Some(two.uid()), [0, 1]), (None, [0, 0])] {
+        test.patch(key("Lamp", "a"), json!({ "metadata": { "labels": { label: owner } } })).await.unwrap();
+        assert_eq!([count("Lamp", &one), count("Lamp", &two)], expected);
+        assert_eq!(count("Card", &one), 0);
+    }
+}
