@@ -19,15 +19,16 @@ const launchOptions = {
 export default defineConfig({
   testDir: 'e2e',
   projects: [
+    // First, because a box takes long and mostly waits.
+    { name: 'installed', testDir: '../../testbed/installed' },
     {
       name: 'dashboard',
       use: { launchOptions: { ...launchOptions, env: { ...process.env, LD_PRELOAD: STEADY_NETWORK } } },
     },
-    { name: 'installed', testDir: '../../testbed/installed' },
   ],
   globalSetup: './e2e/steady-network.ts',
   testMatch: '*.e2e.ts',
-  workers: 1,
+  workers: 2,
   timeout: 6 * PATIENCE,
   expect: { timeout: PATIENCE },
   reporter: 'list',

@@ -93,7 +93,8 @@ fn admitted_mounts_stay_inside_allowed_folders() {
         ("DATA_DIR".to_owned(), plain("/etc")),
     ]);
     let mut inside = 0;
-    for seed in 0..20_000 {
+    let seeds = if std::env::var_os("HEARTH_TEST_LONG").is_some() { 40_000 } else { 5_000 };
+    for seed in 0..seeds {
         let mut random = Random::new(seed);
         let text = file(&mut random);
         let files = BTreeMap::from([("compose.yml".to_owned(), text.clone().into_bytes())]);
@@ -110,5 +111,5 @@ fn admitted_mounts_stay_inside_allowed_folders() {
             }
         }
     }
-    assert!(inside > 500, "only {inside} mounts were admitted, which is too few for this test");
+    assert!(inside > seeds / 40, "only {inside} mounts were admitted, which is too few for this test");
 }

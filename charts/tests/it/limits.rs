@@ -226,7 +226,7 @@ fn long_hostile_files_stay_within_time_and_memory_limits() {
 }
 
 #[test]
-fn reads_published_files_within_a_millisecond() {
+fn long_reads_published_files_within_a_millisecond() {
     let (cases, is_corpus) = corpus::cases();
     let names = ["compose.yml".to_owned()];
     let mut times: Vec<Duration> = Vec::new();

@@ -1,7 +1,8 @@
 //! End-to-end stories: what users may rely on, tested with a whole server on a fake and on a real machine.
 //!
 //! A story is a function over a [`TestServer`](crate::test_server::TestServer). The tests above it choose the machine.
-//! A fake run of a story that also runs on the real machine is called `long_fake_...` and belongs to the long run.
+//! At most one of them is in the gate, and none if a scenario or a simulation keeps the same promise. The others are
+//! called `long_...`.
 
 mod app;
 mod manual_changes;

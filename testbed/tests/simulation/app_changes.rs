@@ -220,7 +220,7 @@ fn describe(step: &Step) -> String {
 }
 
 #[test]
-fn final_state_depends_only_on_last_spec() {
+fn long_final_state_depends_only_on_last_spec() {
     for_each_seed(&[31], |seed| {
         let base = with_shop(seed);
         let mut random = Random::new(seed);

@@ -1,4 +1,4 @@
-/** How fast a large home is. Machines differ, so the limits apply only in the long run; the times are always printed. */
+/** How fast a large home is. The times are printed beside their goals; machines differ too much to enforce them. */
 import { createHash, X509Certificate } from 'node:crypto';
 import { once } from 'node:events';
 import { connect } from 'node:tls';
@@ -8,8 +8,7 @@ import { type Server, startFakeServer, webApp } from './server';
 
 /** Each is eight objects. */
 const APPS = Array.from({ length: 63 }, (_, index) => `app${index + 10}`);
-const IS_LONG = Boolean(process.env.HEARTH_TEST_LONG);
-const ROUNDS = IS_LONG ? 5 : 1;
+const ROUNDS = 5;
 const CHANGES = 20;
 const LAST_TILE = `.wall > li:nth-child(${APPS.length})`;
 
@@ -65,11 +64,10 @@ async function timeChange(app: string): Promise<number> {
   return (await painted(() => tile?.textContent !== before)) - start;
 }
 
-function report(name: string, times: number[], limit: number, quantile = 0.5): void {
+function report(name: string, times: number[], goal: number, quantile = 0.5): void {
   expect(times, `${name}: the result appears`).not.toContainEqual(Number.NaN);
   const time = Math.round(times.toSorted((a, b) => a - b)[Math.ceil(times.length * quantile) - 1] ?? 0);
-  console.log(`${String(time).padStart(9)} ms of ${String(limit).padStart(4)}  ${name}`);
-  if (IS_LONG) expect.soft(time, name).toBeLessThan(limit);
+  console.log(`${String(time).padStart(9)} ms of ${String(goal).padStart(4)}  ${name}`);
 }
 
 /** A browser caches nothing from a server whose certificate it merely tolerates. */
@@ -103,7 +101,7 @@ async function measure(page: Page): Promise<void> {
   report('change to screen, p95', changes, 500, 0.95);
 }
 
-test('a home of 500 objects loads and responds quickly', async ({ launchOptions }) => {
+test('a home of 500 objects loads and responds', { tag: '@long' }, async ({ launchOptions }) => {
   test.slow();
   const server = await startFakeServer({ manifests: APPS.map(webApp).join(''), ready: APPS.slice(-1) });
   try {

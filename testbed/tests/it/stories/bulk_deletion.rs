@@ -11,12 +11,12 @@ use crate::test_server::{TestServer, app, on_fake, on_real};
 const APPS: usize = 12;
 
 #[test]
-fn long_fake_twelve_apps_are_deleted_without_confirmation() {
+fn fake_twelve_apps_are_deleted_without_confirmation() {
     on_fake(twelve_apps_are_deleted_without_confirmation);
 }
 
 #[test]
-fn real_twelve_apps_are_deleted_without_confirmation() {
+fn long_real_twelve_apps_are_deleted_without_confirmation() {
     on_real(twelve_apps_are_deleted_without_confirmation);
 }
 
@@ -45,7 +45,7 @@ fn long_fake_apps_missing_in_older_store_keep_running() {
 }
 
 #[test]
-fn real_apps_missing_in_older_store_keep_running() {
+fn long_real_apps_missing_in_older_store_keep_running() {
     on_real(apps_missing_in_older_store_keep_running);
 }
 

@@ -79,7 +79,7 @@ fn long_fake_recovered_crash_loop_ends_after_five_minutes() {
 }
 
 #[test]
-fn real_recovered_crash_loop_ends_after_five_minutes() {
+fn long_real_recovered_crash_loop_ends_after_five_minutes() {
     on_real(recovered_crash_loop_ends_after_five_minutes);
 }
 
@@ -123,7 +123,7 @@ fn long_fake_completed_job_is_not_repeated() {
 }
 
 #[test]
-fn real_completed_job_is_not_repeated() {
+fn long_real_completed_job_is_not_repeated() {
     on_real(completed_job_is_not_repeated);
 }
 

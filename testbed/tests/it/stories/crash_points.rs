@@ -41,7 +41,7 @@ fn long_fake_kill_before_any_step_runs_it_once() {
 }
 
 #[test]
-fn fake_kill_after_any_step_does_not_repeat_it() {
+fn long_fake_kill_after_any_step_does_not_repeat_it() {
     on_fake(async |server| kill_at_every_step(server, Machine::hang_after).await);
 }
 

@@ -14,7 +14,7 @@ fn long_fake_changed_volume_mode_is_restored() {
 }
 
 #[test]
-fn real_changed_volume_mode_is_restored() {
+fn long_real_changed_volume_mode_is_restored() {
     on_real(changed_volume_mode_is_restored);
 }
 
@@ -56,7 +56,7 @@ fn long_fake_copied_data_directory_is_mounted() {
 }
 
 #[test]
-fn real_copied_data_directory_is_mounted() {
+fn long_real_copied_data_directory_is_mounted() {
     on_real(copied_data_directory_is_mounted);
 }
 
@@ -142,7 +142,7 @@ fn long_fake_symlink_instead_of_data_prevents_start() {
 }
 
 #[test]
-fn real_symlink_instead_of_data_prevents_start() {
+fn long_real_symlink_instead_of_data_prevents_start() {
     on_real(symlink_instead_of_data_prevents_start);
 }
 

@@ -58,7 +58,7 @@ fn long_fake_foreground_deletion_removes_app_last() {
 }
 
 #[test]
-fn real_foreground_deletion_removes_app_last() {
+fn long_real_foreground_deletion_removes_app_last() {
     on_real(foreground_deletion_removes_app_last);
 }
 
@@ -86,7 +86,7 @@ fn long_fake_orphaned_app_resources_keep_running() {
 }
 
 #[test]
-fn real_orphaned_app_resources_keep_running() {
+fn long_real_orphaned_app_resources_keep_running() {
     on_real(orphaned_app_resources_keep_running);
 }
 

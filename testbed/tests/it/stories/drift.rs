@@ -108,7 +108,7 @@ fn long_fake_manual_change_of_app_container_cannot_be_kept() {
 }
 
 #[test]
-fn real_manual_change_of_app_container_cannot_be_kept() {
+fn long_real_manual_change_of_app_container_cannot_be_kept() {
     on_real(manual_change_of_app_container_cannot_be_kept);
 }
 
@@ -148,7 +148,7 @@ async fn manual_change_of_app_container_cannot_be_kept(server: &TestServer) {
 }
 
 #[test]
-fn fake_repeated_conflicting_change_slows_down_repair() {
+fn long_fake_repeated_conflicting_change_slows_down_repair() {
     on_fake(repeated_conflicting_change_slows_down_repair);
 }
 

@@ -11,7 +11,7 @@ fn long_fake_drift_policy_decides_between_repair_and_report() {
 }
 
 #[test]
-fn real_drift_policy_decides_between_repair_and_report() {
+fn long_real_drift_policy_decides_between_repair_and_report() {
     on_real(drift_policy_decides_between_repair_and_report);
 }
 

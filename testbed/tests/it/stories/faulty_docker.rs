@@ -15,7 +15,7 @@ const ALWAYS: usize = usize::MAX;
 const ANY_REQUEST: &str = "";
 
 #[test]
-fn real_single_wrong_docker_response_changes_nothing() {
+fn long_real_single_wrong_docker_response_changes_nothing() {
     on_faulty_docker(async |server, docker| {
         server.install(&app("trio", &sample_services(server).await)).await;
         server.wait_until_served("trio").await;
@@ -129,7 +129,7 @@ fn real_lost_docker_responses_cause_no_duplicates() {
 }
 
 #[test]
-fn real_missing_docker_events_are_replaced_by_resyncs() {
+fn long_real_missing_docker_events_are_replaced_by_resyncs() {
     on_faulty_docker(async |server, docker| {
         server.stop().await;
         docker.inject("GET /events", DockerFault::EmptyEventStream, ALWAYS);
@@ -159,7 +159,7 @@ fn real_missing_docker_events_are_replaced_by_resyncs() {
 }
 
 #[test]
-fn real_interrupted_event_stream_misses_no_change() {
+fn long_real_interrupted_event_stream_misses_no_change() {
     on_faulty_docker(async |server, docker| {
         let mut random = SeededRandom::with_seed(SeededRandom::seed_from_env());
         server.install(&web_app(server, "page").await).await;
@@ -196,7 +196,7 @@ fn real_interrupted_event_stream_misses_no_change() {
 }
 
 #[test]
-fn real_failing_docker_is_not_flooded_with_requests() {
+fn long_real_failing_docker_is_not_flooded_with_requests() {
     on_faulty_docker(async |server, docker| {
         server.install(&app("trio", &sample_services(server).await)).await;
         server.wait_until_idle().await;

@@ -11,7 +11,7 @@ fn long_fake_idle_server_writes_nothing() {
 }
 
 #[test]
-fn real_idle_server_writes_nothing() {
+fn long_real_idle_server_writes_nothing() {
     on_real(idle_server_writes_nothing);
 }
 

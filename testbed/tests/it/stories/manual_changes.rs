@@ -17,7 +17,7 @@ fn long_fake_stopped_or_removed_container_is_restored() {
 }
 
 #[test]
-fn real_stopped_or_removed_container_is_restored() {
+fn long_real_stopped_or_removed_container_is_restored() {
     on_real(stopped_or_removed_container_is_restored);
 }
 
@@ -57,7 +57,7 @@ fn long_fake_crashed_process_is_restarted_by_docker_only() {
 }
 
 #[test]
-fn real_crashed_process_is_restarted_by_docker_only() {
+fn long_real_crashed_process_is_restarted_by_docker_only() {
     on_real(crashed_process_is_restarted_by_docker_only);
 }
 
@@ -88,7 +88,7 @@ fn long_fake_disconnected_networks_are_restored() {
 }
 
 #[test]
-fn real_disconnected_networks_are_restored() {
+fn long_real_disconnected_networks_are_restored() {
     on_real(disconnected_networks_are_restored);
 }
 
@@ -161,7 +161,7 @@ fn long_fake_extra_network_is_disconnected() {
 }
 
 #[test]
-fn real_extra_network_is_disconnected() {
+fn long_real_extra_network_is_disconnected() {
     on_real(extra_network_is_disconnected);
 }
 

@@ -7,12 +7,12 @@ use hearth_engine::{Object, WriteOptions};
 use crate::test_server::{TestServer, on_fake, on_real, web_app};
 
 #[test]
-fn long_fake_containers_without_objects_need_a_decision() {
+fn fake_containers_without_objects_need_a_decision() {
     on_fake(async |server: &TestServer| containers_without_objects_need_a_decision(server, 12).await);
 }
 
 #[test]
-fn real_containers_without_objects_need_a_decision() {
+fn long_real_containers_without_objects_need_a_decision() {
     on_real(async |server: &TestServer| containers_without_objects_need_a_decision(server, 3).await);
 }
 

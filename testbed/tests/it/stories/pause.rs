@@ -10,7 +10,7 @@ fn long_fake_paused_server_repairs_nothing_until_pause_ends() {
 }
 
 #[test]
-fn real_paused_server_repairs_nothing_until_pause_ends() {
+fn long_real_paused_server_repairs_nothing_until_pause_ends() {
     on_real(paused_server_repairs_nothing_until_pause_ends);
 }
 

@@ -15,7 +15,7 @@ fn long_fake_edited_proxy_config_is_restored() {
 }
 
 #[test]
-fn real_edited_proxy_config_is_restored() {
+fn long_real_edited_proxy_config_is_restored() {
     on_real(edited_proxy_config_is_restored);
 }
 
@@ -82,7 +82,7 @@ fn long_fake_removed_proxy_is_recreated_with_all_routes() {
 }
 
 #[test]
-fn real_removed_proxy_is_recreated_with_all_routes() {
+fn long_real_removed_proxy_is_recreated_with_all_routes() {
     on_real(removed_proxy_is_recreated_with_all_routes);
 }
 

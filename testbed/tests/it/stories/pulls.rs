@@ -12,12 +12,12 @@ use crate::test_server::{TestServer, app, on_fake, on_real, web_app};
 const HANGING: usize = 4;
 
 #[test]
-fn long_fake_hanging_pulls_do_not_block_other_apps() {
+fn fake_hanging_pulls_do_not_block_other_apps() {
     on_fake(hanging_pulls_do_not_block_other_apps);
 }
 
 #[test]
-fn real_hanging_pulls_do_not_block_other_apps() {
+fn long_real_hanging_pulls_do_not_block_other_apps() {
     on_real(hanging_pulls_do_not_block_other_apps);
 }
 

@@ -58,7 +58,7 @@ fn real_app_opens_once_its_rare_checks_pass() {
 }
 
 #[test]
-fn real_version_that_never_listens_is_rolled_back() {
+fn long_real_version_that_never_listens_is_rolled_back() {
     on_real(async |server| {
         let version = async |tag: &str, start_seconds: u32| {
             let web = json!({

@@ -174,7 +174,7 @@ fn long_fake_older_store_changes_nothing_until_accepted() {
 }
 
 #[test]
-fn real_older_store_changes_nothing_until_accepted() {
+fn long_real_older_store_changes_nothing_until_accepted() {
     on_real(older_store_changes_nothing_until_accepted);
 }
 
@@ -214,12 +214,12 @@ async fn older_store_changes_nothing_until_accepted(server: &TestServer) {
 }
 
 #[test]
-fn long_fake_new_store_adopts_existing_apps_on_request() {
+fn fake_new_store_adopts_existing_apps_on_request() {
     on_fake(new_store_adopts_existing_apps_on_request);
 }
 
 #[test]
-fn real_new_store_adopts_existing_apps_on_request() {
+fn long_real_new_store_adopts_existing_apps_on_request() {
     on_real(new_store_adopts_existing_apps_on_request);
 }
 
@@ -250,7 +250,7 @@ fn long_fake_foreign_store_changes_nothing() {
 }
 
 #[test]
-fn real_foreign_store_changes_nothing() {
+fn long_real_foreign_store_changes_nothing() {
     on_real(foreign_store_changes_nothing);
 }
 
@@ -324,12 +324,12 @@ async fn store_of_newer_version_is_not_opened(server: &TestServer) {
 }
 
 #[test]
-fn long_fake_retained_data_is_adopted_on_request() {
+fn fake_retained_data_is_adopted_on_request() {
     on_fake(retained_data_is_adopted_on_request);
 }
 
 #[test]
-fn real_retained_data_is_adopted_on_request() {
+fn long_real_retained_data_is_adopted_on_request() {
     on_real(retained_data_is_adopted_on_request);
 }
 

@@ -55,12 +55,12 @@ async fn changed_environment_recreates_one_container(server: &TestServer) {
 }
 
 #[test]
-fn long_fake_removed_service_is_deleted_and_keeps_data() {
+fn fake_removed_service_is_deleted_and_keeps_data() {
     on_fake(removed_service_is_deleted_and_keeps_data);
 }
 
 #[test]
-fn real_removed_service_is_deleted_and_keeps_data() {
+fn long_real_removed_service_is_deleted_and_keeps_data() {
     on_real(removed_service_is_deleted_and_keeps_data);
 }
 
@@ -94,7 +94,7 @@ fn long_fake_stopped_app_shows_status_page_and_starts_again() {
 }
 
 #[test]
-fn real_stopped_app_shows_status_page_and_starts_again() {
+fn long_real_stopped_app_shows_status_page_and_starts_again() {
     on_real(stopped_app_shows_status_page_and_starts_again);
 }
 

@@ -136,7 +136,7 @@ async fn flood(server: &TestServer) {
 }
 
 #[tokio::test(flavor = "multi_thread")]
-async fn many_watchers_receive_every_write_beside_a_stalled_one() {
+async fn long_many_watchers_receive_every_write_beside_a_stalled_one() {
     let server = TestServer::start().await;
     for number in 0..OBJECTS {
         server.create_app(&format!("app-{number}")).await;

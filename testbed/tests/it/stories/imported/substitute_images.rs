@@ -36,7 +36,7 @@ fn long_fake_imported_apps_run_with_substitute_images() {
 }
 
 #[test]
-fn real_imported_apps_run_with_substitute_images() {
+fn long_real_imported_apps_run_with_substitute_images() {
     on_real(imported_apps_run_with_substitute_images);
 }
 

@@ -101,7 +101,7 @@ fn real_unhealthy_version_is_rolled_back_with_its_data() {
 }
 
 #[test]
-fn real_granted_port_opens_only_for_a_healthy_version() {
+fn long_real_granted_port_opens_only_for_a_healthy_version() {
     on_real(async |server| {
         let port = free_port();
         let with_port = async |tag| {
