@@ -1,4 +1,4 @@
-//! The pinned images as they were last found, so that checking a container costs one request to Docker and not two.
+//! The pinned images as they were last found, so that checking a container needs no request for its image.
 //!
 //! A digest always names the same image, and Docker cannot delete that of a running container. The name may be gone,
 //! though, so an entry only confirms that nothing differs. No step is ever planned from it.
