@@ -7,7 +7,7 @@ use std::path::{Path, PathBuf};
 use hearth_cli::exit::Exit;
 use hearth_cli::output::Output;
 
-const ALL_CHECKS: &[&str] = &["--check", "idempotent", "--check", "restart", "--check", "crash-anywhere"];
+const CHECK_CRASHES: &[&str] = &["--check", "restart", "--check", "crash-anywhere"];
 
 fn folder() -> PathBuf {
     Path::new(env!("CARGO_MANIFEST_DIR")).join("scenarios")
@@ -29,7 +29,7 @@ async fn matches_record(name: &str) {
     }
     let record = folder().join(format!("{name}.out"));
     assert!(record.is_file(), "there is no {}; HEARTH_WRITE_SCENARIOS=1 creates it", record.display());
-    hearth_test(&file, &[]).await;
+    hearth_test(&file, &["--check", "idempotent"]).await;
 }
 
 /// Two tests for each case file.
@@ -46,7 +46,7 @@ macro_rules! scenarios {
         mod long_same_result_after_restart_and_crashes {$(
             #[tokio::test]
             async fn $name() {
-                super::hearth_test(concat!(stringify!($name), ".yaml"), super::ALL_CHECKS).await;
+                super::hearth_test(concat!(stringify!($name), ".yaml"), super::CHECK_CRASHES).await;
             }
         )+}
     };

@@ -9,7 +9,7 @@ use hearth_simulation::{Fault, Operation};
 use serde_json::{Value, json};
 
 use crate::crash::crash_everywhere;
-use crate::manifests::{RADIO_STICK, object, page, radio, secret, shop, with};
+use crate::manifests::{RADIO_STICK, app, object, page, radio, secret, shop, with};
 use crate::seeds::for_each_seed;
 use crate::simulation::Simulation;
 
@@ -168,8 +168,9 @@ fn long_app_is_installed_whichever_process_dies() {
 #[test]
 fn long_app_and_data_are_removed_whichever_process_dies() {
     for_each_seed(&[37], |seed| {
-        let shop = with(shop("shop", "1"), &json!({ "dataPolicy": "Delete" }));
-        crash_in_every_way(stopped_home(seed, &[shop]), &Change::delete("App", "shop"));
+        let services = json!({ "web": { "image": "registry.home/web:1", "volumes": ["./pages:/data"] } });
+        let notes = with(app("notes", &services), &json!({ "dataPolicy": "Delete" }));
+        crash_in_every_way(stopped_home(seed, &[notes]), &Change::delete("App", "notes"));
     });
 }
 

@@ -30,10 +30,11 @@ async fn stopped_or_removed_container_is_restored(server: &TestServer) {
 
     for stop_it in [true, false] {
         let (before, starts) = (drifted("spec.power").await, started().await);
-        // Until it is restored, `hearth why` names the container.
-        tokio::join!(server.wait_for_why("app/trio", "trio-web"), async {
-            if stop_it { server.machine.stop(&web).await } else { server.machine.kill(&web).await }
-        });
+        // The repair may be over before a status shows the fault, so only the events are certain.
+        match stop_it {
+            true => server.machine.stop(&web).await,
+            false => server.machine.kill(&web).await,
+        }
         server.wait_for_event("Container", "trio-web", "Drifted", "spec.power", before).await;
         server.wait_for_event("Container", "trio-web", "Started", "", starts).await;
         server.wait_until_ready("trio").await;
@@ -43,7 +44,7 @@ async fn stopped_or_removed_container_is_restored(server: &TestServer) {
 
     let before = drifted("it was removed").await;
     let made = server.count_events("Container", "trio-web", "Created", "").await;
-    tokio::join!(server.wait_for_why("app/trio", "trio-web"), server.machine.remove(&web));
+    server.machine.remove(&web).await;
     server.wait_for_event("Container", "trio-web", "Drifted", "it was removed", before).await;
     server.wait_for_event("Container", "trio-web", "Created", "", made).await;
     server.wait_until_ready("trio").await;
