@@ -1,8 +1,7 @@
 //! End-to-end stories: what users may rely on, tested with a whole server on a fake and on a real machine.
 //!
 //! A story is a function over a [`TestServer`](crate::test_server::TestServer). The tests above it choose the machine.
-//! At most one of them is in the gate, and none if a scenario or a simulation keeps the same promise. The others are
-//! called `long_...`.
+//! Those called `long_...` belong to the long run.
 
 mod app;
 mod manual_changes;
