@@ -93,6 +93,24 @@ unpack_into() {
     rm -r "$downloads"
 }
 
+# prepare_release FOLDER RELEASE: fetches the package lists of another Debian release from this machine's mirror into
+# FOLDER, and sets RELEASE_OPTIONS, with which apt uses them. This machine's own lists stay as they are.
+prepare_release() {
+    RELEASE_OPTIONS=(-o "Dir::State::lists=$1/lists" -o "Dir::State::status=$1/status" -o "Dir::Cache=$1"
+        -o Dir::Cache::pkgcache=packages.bin -o "Dir::Etc::sourcelist=$1/sources.list" -o Dir::Etc::sourceparts=-)
+    mkdir -p "$1/lists/partial"
+    touch "$1/status"
+    [ -n "$(release_sources "$2")" ] || update_debian
+    release_sources "$2" >"$1/sources.list"
+    quietly "apt-update-$2" apt-get "${RELEASE_OPTIONS[@]}" --error-on=any update
+}
+
+# release_sources RELEASE: empty until apt has lists of its own.
+release_sources() {
+    # shellcheck disable=SC2016 # a field of apt
+    apt-get indextargets --format 'deb $(REPO_URI) '"$1 main" 'Label: Debian' 'Identifier: Packages' | sort -u
+}
+
 # The benchmarks generate their client of etcd from its protocol definition.
 ensure_protoc() {
     local missing=()

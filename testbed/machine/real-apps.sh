@@ -39,21 +39,15 @@ ensure_real_app_images() {
 
 # unpack_release FOLDER RELEASE PACKAGES: with their libraries into FOLDER/root, from this machine's mirror.
 unpack_release() (
-    local options=(-o "Dir::State::lists=$1/lists" -o "Dir::State::status=$1/status" -o "Dir::Cache=$1"
-        -o Dir::Cache::pkgcache=packages.bin -o "Dir::Etc::sourcelist=$1/sources.list" -o Dir::Etc::sourceparts=-)
     local packages libraries package directory
     note "unpacking $3 of Debian $2"
     read -ra packages <<<"$3"
-    mkdir -p "$1"/{lists/partial,root/usr}
+    mkdir -p "$1/root/usr"
     cd "$1" || exit
-    touch status
-    update_debian
-    # shellcheck disable=SC2016 # a field of apt
-    apt-get indextargets --format 'deb $(REPO_URI) '"$2 main" 'Label: Debian' 'Identifier: Packages' | sort -u >sources.list
-    quietly apt-update-apps apt-get "${options[@]}" --error-on=any update
-    mapfile -t libraries < <(apt-get "${options[@]}" install --simulate --no-install-recommends "${packages[@]}" |
+    prepare_release "$1" "$2"
+    mapfile -t libraries < <(apt-get "${RELEASE_OPTIONS[@]}" install --simulate --no-install-recommends "${packages[@]}" |
         awk '$1 == "Inst" && $2 ~ /^(lib|zlib|python3.*-minimal)/ && $2 !~ /llvm|z3|perl|l10n/ { print $2 }')
-    quietly apt-download-apps apt-get "${options[@]}" download "${packages[@]}" "${libraries[@]}"
+    quietly apt-download-apps apt-get "${RELEASE_OPTIONS[@]}" download "${packages[@]}" "${libraries[@]}"
     for package in *.deb; do dpkg-deb --extract "$package" root; done
     for directory in lib lib64; do ln -sfT "usr/$directory" "root/$directory"; done
 )

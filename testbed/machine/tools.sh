@@ -1,11 +1,23 @@
 # shellcheck shell=bash
-# Programs that Debian lacks or has too old: from their makers, or from conda-forge where those cannot be reached.
+# Programs that Debian lacks or has too old: from their makers, or where those cannot be reached from conda-forge or
+# Debian's testing release.
 
 CADDY_VERSION=2.11.7
 # Of the executable in the makers' release. For other architectures, only the makers' server vouches for it.
 declare -A CADDY_SHA256=([amd64]=678ade3bfc088749c81a681adc603333ee0bb023b6a6cfe3c0f58bef8ff854e9)
 
-# tool_sources PROGRAM: the address of its makers' release, and its package at conda-forge.
+RESTIC_VERSION=0.19.1
+# Of the compressed files in the makers' release.
+declare -A RESTIC_SHA256=(
+    [amd64]=f415415624dcc452f2a02b8c33641791a8c6d6d3b65bbb3543fcf9a25151585c
+    [arm64]=a5f64aaab53d51e311fa3829124c5b703f2d14cf187d8640b6be3b2b49376465
+)
+# Older ones exit with 0 when a source is missing, and when a server refuses to delete a snapshot.
+RESTIC_MIN_VERSION=0.19
+# It moves, so none of its versions is pinned.
+DEBIAN_TESTING=forky
+
+# tool_sources PROGRAM: the address of its makers' release, and its second source.
 tool_sources() {
     local machine architecture releases=releases/download
     machine=$(uname -m) architecture=$(go_architecture)
@@ -15,6 +27,9 @@ tool_sources() {
     docker-compose) echo "https://github.com/docker/compose/$releases/v2.40.3/docker-compose-linux-$machine docker-compose=2.40.1" ;;
     kubectl) echo "https://dl.k8s.io/release/v1.37.1/bin/linux/$architecture/kubectl kubernetes-client=1.34.3" ;;
     node) echo "https://nodejs.org/dist/v24.19.0/node-v24.19.0-linux-${architecture/amd64/x64}.tar.gz nodejs=24.16" ;;
+    rclone) echo "https://github.com/rclone/rclone/$releases/v1.73.3/rclone-v1.73.3-linux-$architecture.zip rclone=1.73.3" ;;
+    restic) echo "https://github.com/restic/restic/$releases/v$RESTIC_VERSION/restic_${RESTIC_VERSION}_linux_$architecture.bz2 $DEBIAN_TESTING" ;;
+    restic-rest-server) echo "$DEBIAN_TESTING" ;;
     typos) grep -A 2 '^typos==' "$TESTBED/machine/tools.txt" ;;
     esac
 }
@@ -32,6 +47,8 @@ ensure_tool() {
     case $program in
     typos) unpack_wheel typos "$folder" ;;
     caddy) fetch_caddy "$sources" "$folder" ;;
+    restic) fetch_restic "${sources% *}" "$folder" ;;
+    restic-rest-server) unpack_from_testing "$program" "$folder" ;;
     *) download_tool "$program" "${sources% *}" "$folder" || install_from_conda "${sources#* }" "$folder" ;;
     esac || fail "cannot download $program: check the network"
     chmod -R go+rX "$folder"
@@ -54,6 +71,7 @@ download_tool() {
     mkdir "$3"
     case $2 in
     *.tar.gz) tar --extract --no-same-owner --directory "$3" --file "$file" && rm "$file" ;;
+    *.zip) python3 -m zipfile --extract "$file" "$3" && rm "$file" ;;
     *) mv "$file" "$3/$1" ;;
     esac
 }
@@ -77,6 +95,36 @@ fetch_caddy() {
     [ -z "$checksum" ] || sha256sum --check --status <<<"$checksum  $(find "$2" -type f -name caddy)" ||
         fail "the download of Caddy $CADDY_VERSION has the wrong checksum"
 }
+
+# fetch_restic URL FOLDER. The versions of conda-forge and of Debian's stable releases are too old.
+fetch_restic() {
+    local checksum=${RESTIC_SHA256[$(go_architecture)]:-} version
+    if [ -n "$checksum" ] && download_tool restic.bz2 "$1" "$2"; then
+        sha256sum --check --status <<<"$checksum  $2/restic.bz2" ||
+            fail "the download of restic $RESTIC_VERSION has the wrong checksum"
+        has bunzip2 || install_debian bzip2
+        bunzip2 "$2/restic.bz2" && chmod 755 "$2/restic" || return
+    else
+        note "that failed; fetching that of Debian $DEBIAN_TESTING"
+        unpack_from_testing restic "$2" || return
+    fi
+    read -r _ version _ < <("$2/restic" version) || fail "$2/restic does not run on this machine"
+    printf '%s\n' "$RESTIC_MIN_VERSION" "$version" | sort --version-sort --check=quiet ||
+        fail "Hearth needs restic $RESTIC_MIN_VERSION or newer, but the download is $version"
+}
+
+# unpack_from_testing PROGRAM FOLDER: from the package of that name, without its libraries. Go programs need only a libc
+# that Debian 12 has.
+unpack_from_testing() (
+    has apt-get || return
+    downloads=$(mktemp -d)
+    trap 'rm -rf "$downloads"' EXIT
+    chmod 755 "$downloads" # apt drops to its own user for downloads
+    prepare_release "$downloads" "$DEBIAN_TESTING" &&
+        (cd "$downloads" && quietly "apt-download-$1" apt-get "${RELEASE_OPTIONS[@]}" download "$1") &&
+        dpkg-deb --extract "$downloads"/*.deb "$downloads/root" &&
+        install -D "$downloads/root/usr/bin/$1" "$2/$1"
+)
 
 # unpack_wheel PACKAGE FOLDER: as pinned in tools.txt. It is not installed, since many systems refuse to let pip change
 # their Python.
