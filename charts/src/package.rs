@@ -29,8 +29,8 @@ pub use permissions::{
     RequestedDevice, RequestedFolder, RequestedHostNetwork, RequestedPermissions, RequestedPort,
 };
 pub use spec::{
-    Access, Category, Choice, DataClass, DataPath, FirstSignIn, GeneratedSecret, Links, PackageSpec,
-    Question, QuestionType,
+    Access, Category, Choice, DataClass, DataPath, FirstSignIn, GeneratedSecret, Links, PackageHook,
+    PackageHookEvent, PackageSpec, Question, QuestionType,
 };
 
 /// Name of the file that describes a package.

@@ -3,7 +3,7 @@
 //! - **Reads** the compose file or package, the app's files in its instance folder, and its child objects.
 //! - **Owns** the app's Images, Network, Volumes, Containers, Route, MdnsName, Revisions and Snapshots, and the
 //!   files in the instance folder. It never calls Docker; the controllers of the children do.
-//! - **Triggered by** changes of the App and of its children.
+//! - **Triggered by** changes of the App and of its children, and by a backup or a restore that needs it stopped (`hold`).
 //! - **Updates** in a transaction that puts back the old version and its data if the new one fails (`update`). It
 //!   deletes data only if the App itself is deleted with `dataPolicy: Delete`.
 //! - **On an invalid compose file** the status shows `InvalidSpec` with every problem, and the app keeps
@@ -20,7 +20,7 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::registry::app_parts;
-use hearth_kinds::{App, AppStatus};
+use hearth_kinds::{App, AppStatus, Backup, Restore};
 use hearth_meta::labels;
 use update::observe::NotesByApp;
 
@@ -28,6 +28,8 @@ use crate::route::app_access::has_new_host;
 use crate::typed::TypedObjects;
 
 mod admission;
+pub(crate) mod hold;
+pub(crate) mod hooks;
 mod address;
 mod available;
 mod local_name;
@@ -53,10 +55,12 @@ mod status;
 pub use admission::{compose_warnings, validate_inline_compose};
 pub use available::{Finding, Findings};
 pub use observe::AppObservation;
+pub(crate) use record::owner;
 pub use record::{RECORD, Record};
 pub use settings::AppSettings;
 pub use step::AppStep;
 pub(crate) use update::journal::Journal;
+pub(crate) use update::restored;
 pub use update::{AppOutline, outline, snapshot_for_rollback};
 
 /// How many apps are installed or updated at once, so that a slow disk is not overloaded.
@@ -109,7 +113,9 @@ impl Controller for AppController {
         let related = app_parts()
             .map(|(kind, _)| Watch::new(kind.name(), apps_of_child).if_changed(is_relevant_change));
         let granted = Watch::of::<App>(apps_that_may_call).if_changed(has_new_host);
-        Watches { owned: Vec::new(), related: related.chain([granted]).collect() }
+        let holds = [Watch::of::<Backup>(hold::apps_of_run), Watch::of::<Restore>(hold::apps_of_run)];
+        let holds = holds.map(|watch| watch.if_changed(hold::has_changed));
+        Watches { owned: Vec::new(), related: related.chain([granted]).chain(holds).collect() }
     }
 
     fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {

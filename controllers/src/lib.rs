@@ -34,6 +34,7 @@ mod host;
 pub mod machine;
 pub mod app;
 pub mod catalog_source;
+pub mod backups;
 
 pub use app::AppController;
 pub use container::ContainerController;

@@ -22,10 +22,21 @@ function proxy(): Record<string, ProxyOptions> {
   return Object.fromEntries(['/apis', '/api/v1', '/hearth', '/openapi', '/version'].map((path) => [path, options]));
 }
 
+/** What the configuration tab loads later uses only chunks that are loaded already, so their names need not be listed. */
+const resolveDependencies = (_: string, chunks: string[], { hostId }: { hostId: string }) =>
+  hostId.includes('configuration-tab') ? [] : chunks;
+
 export default defineConfig({
   plugins: [react()],
   // The server replaces the placeholder in each response.
   html: { cspNonce: '__CSP_NONCE__' },
-  build: { manifest: true, cssCodeSplit: false, assetsInlineLimit: 0, target: 'es2022', chunkSizeWarningLimit: 1000 },
+  build: {
+    manifest: true,
+    modulePreload: { resolveDependencies },
+    cssCodeSplit: false,
+    assetsInlineLimit: 0,
+    target: 'es2022',
+    chunkSizeWarningLimit: 1000,
+  },
   server: { proxy: proxy(), host: '127.0.0.1' },
 });

@@ -1,6 +1,8 @@
 //! The grants that come near root on the host, and the messages that approve them.
 
 use hearth_engine::Object;
+use hearth_kinds::RestoreSpec;
+use hearth_kinds::backup_target::Location;
 use hearth_kinds::permissions::{CapabilityGrant, DeviceGrant, HOST_NETWORK_SENTENCE};
 use hearth_meta::{APP_CAPABILITIES, DeviceClass, ObjectRef, canonical_capability};
 use serde::{Deserialize, Serialize};
@@ -30,6 +32,10 @@ pub enum Privilege {
     UsbDevice(String),
     HostPath(String),
     SshKey(String),
+    /// Where backups go, which hold password hashes.
+    BackupLocation(String),
+    /// With the name of the target.
+    RestoreHome(String),
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -68,6 +74,10 @@ impl Grant {
         matches!(self.privilege, Privilege::SshKey(_))
     }
 
+    pub fn is_for_backups(&self) -> bool {
+        matches!(self.privilege, Privilege::BackupLocation(_) | Privilege::RestoreHome(_))
+    }
+
     /// For the person who decides. It contains text that the server chose.
     pub fn sentence(&self) -> String {
         match self.privilege.clone() {
@@ -75,6 +85,12 @@ impl Grant {
             Privilege::Capability(name) => CapabilityGrant { name, service: None }.sentence(),
             Privilege::UsbDevice(path) => DeviceGrant { path, service: None }.sentence(),
             Privilege::HostPath(path) => format!("Apps and shares can be given everything in {path}."),
+            Privilege::BackupLocation(place) => {
+                format!("All data, with all password hashes, is backed up to {place}.")
+            }
+            Privilege::RestoreHome(target) => {
+                format!("People and their passwords are restored from the backup target {target}.")
+            }
             Privilege::SshKey(key) => {
                 format!("This key gets a shell, which can take over the machine: {key}")
             }
@@ -97,6 +113,13 @@ fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
         "Folder" => Vec::from_iter(spec["path"].as_str().map(|path| Privilege::HostPath(path.into()))),
         "User" if list("allow").any(|way| way == "SSH") => {
             list("sshKeys").map(|key| Privilege::SshKey(key.into())).collect()
+        }
+        "BackupTarget" => {
+            vec![Privilege::BackupLocation(Location::deserialize(spec).unwrap_or_default().describe())]
+        }
+        "Restore" => {
+            let restore = RestoreSpec::deserialize(spec).ok().filter(RestoreSpec::is_whole_home);
+            Vec::from_iter(restore.map(|restore| Privilege::RestoreHome(restore.target)))
         }
         _ => Vec::new(),
     }

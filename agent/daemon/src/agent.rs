@@ -64,6 +64,14 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
     let volumes = hearth_linux::LinuxVolumes::new(config.instances_dir())?;
     let volumes = Arc::new(volumes.with_former_paths(config.agent_dir().join("former-paths")));
     let folders = hearth_linux::LinuxFolders::new(config.data_dir.clone(), config.folder_mounts());
+    let folders = folders.without_system_directories();
+    let state_dir = config.agent_dir().join("backups");
+    let backups = Arc::new(hearth_linux::LinuxBackups::new(
+        state_dir,
+        &config.name_prefix,
+        (*volumes).clone(),
+        folders.clone(),
+    ));
     Ok(Backends {
         containers: docker.clone(),
         probes: docker.clone(),
@@ -72,7 +80,9 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
         volumes: volumes.clone(),
         instance_files: volumes.clone(),
         snapshots: volumes,
-        folders: Arc::new(folders.without_system_directories()),
+        folders: Arc::new(folders),
+        repositories: backups.clone(),
+        transfers: backups,
         shares: Arc::new(hearth_linux::Samba),
         accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir).without_ssh_passwords()),
         host: Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses }),

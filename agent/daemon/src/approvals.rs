@@ -59,6 +59,10 @@ impl Approvals {
         if missing.is_empty() {
             return Ok(());
         }
+        // On a new machine nobody could approve the restore of a home, and the server could as well name an approver.
+        if self.record.read().awaits_first_approver && missing.iter().all(Grant::is_for_backups) {
+            return self.record.update(|record| record.approved.extend(missing));
+        }
         let sentences: Vec<_> = missing.iter().map(Grant::sentence).collect();
         Err(BackendError::ApprovalRequired(format!("{} {HOW_TO_APPROVE}", sentences.join(" "))))
     }
@@ -86,6 +90,11 @@ impl Approvals {
         if grants.iter().any(Grant::needs_root) {
             return Err(BackendError::ApprovalRequired(HOW_TO_APPROVE_SSH.into()));
         }
+        self.approve(grants, &self.authenticate(password).await?).await
+    }
+
+    /// Returns the approver who has this password.
+    pub(crate) async fn authenticate(&self, password: &str) -> Result<String, BackendError> {
         let record = self.record.read();
         let names = record.approvers.keys().map(String::as_str);
         let names = Vec::from_iter(names.filter(|name| !self.is_suspended(name)));
@@ -99,11 +108,11 @@ impl Approvals {
                 "{problem}. To set one, run `sudo hearth agent approver NAME` on the server"
             )));
         };
-        self.approve(grants, &name).await
+        Ok(name)
     }
 
     /// Whether the person is disabled or no admin. Root may also name an approver who is no User.
-    fn is_suspended(&self, name: &str) -> bool {
+    pub(crate) fn is_suspended(&self, name: &str) -> bool {
         let is_admin = |user: User| user.is_active() && user.spec.role == UserRole::Admin;
         self.store.get(&Key::of::<User>("", name)).is_some_and(|user| !user.typed().is_ok_and(is_admin))
     }

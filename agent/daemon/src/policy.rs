@@ -9,6 +9,7 @@ use crate::Config;
 use crate::approvals::Approvals;
 
 mod accounts;
+mod backups;
 mod folders;
 mod paths;
 pub(crate) mod probes;

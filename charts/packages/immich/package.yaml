@@ -2,7 +2,7 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: immich }
 spec:
-  version: 3.1.0-3
+  version: 3.1.0-4
   releaseNotes: >-
     The search for faces and things can be turned off for a machine with little memory. The database gets
     a newer search extension, so Immich builds its search index again at the first start.
@@ -47,3 +47,11 @@ spec:
     - { path: ./database, class: State }
     - { path: ./queue, class: Cache }
     - { path: ./models, class: Cache }
+  # Immich does not start if a marker that it has written is missing.
+  neededFiles:
+    - ./photos/backups/.immich
+    - ./photos/encoded-video/.immich
+    - ./photos/library/.immich
+    - ./photos/profile/.immich
+    - ./photos/thumbs/.immich
+    - ./photos/upload/.immich

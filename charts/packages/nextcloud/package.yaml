@@ -2,10 +2,10 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: nextcloud }
 spec:
-  version: 34.0.3-2
+  version: 34.0.3-3
   releaseNotes: >-
-    An update that leaves Nextcloud in maintenance mode is undone. Nextcloud also answers at the server's other names
-    and addresses, and at the further addresses that you give it.
+    After a restore or an undone update, Nextcloud finds the files that were added in between. An update that leaves it
+    in maintenance mode is undone. It also answers at the server's other names and addresses.
   title: Nextcloud
   summary: Files, calendars and contacts for the whole family
   description: |
@@ -38,3 +38,8 @@ spec:
     - { path: ./html, class: State }
     - { path: ./database, class: State }
     - { path: ./locks, class: Cache }
+  neededFiles: [./files/.ncdata]
+  # The database is the index of the files, and goes back without them.
+  hooks:
+    - { on: afterRestore, service: nextcloud, user: www-data, command: [php, /var/www/html/occ, "files:scan", --all] }
+    - { on: afterRollback, service: nextcloud, user: www-data, command: [php, /var/www/html/occ, "files:scan", --all] }

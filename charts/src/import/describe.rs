@@ -58,6 +58,8 @@ pub(super) fn package(conversion: &Conversion<'_>, services: &Map, compose: &str
         values.questions.iter().filter(|question| used.contains(&question.name)).map(shorten).collect();
     questions.sort_by_key(|question| !question.required);
     let spec = PackageSpec {
+        needed_files: Vec::new(),
+        hooks: Vec::new(),
         version: text(&listing.version, tag, 40),
         release_notes: None,
         title: text(&listing.title, &report.name, 30),

@@ -29,6 +29,7 @@ pub(super) fn check(review: &mut PackageReview<'_>, files: &BTreeMap<String, Vec
             check_services(review, &app);
             check_images(review, &app);
             check_data(review, &app);
+            check_backup_settings(review, &app);
             check_ports(review, files, &values);
         }
         Err(problems) => review.problems.extend(problems),
@@ -108,6 +109,27 @@ fn check_images(review: &mut PackageReview<'_>, app: &AdmittedApp) {
             let message = format!("`{}` needs the tag of a version", service.image);
             review.problems.push(Problem::new(format!("services.{}.image", service.name), message));
         }
+    }
+}
+
+fn check_backup_settings(review: &mut PackageReview<'_>, app: &AdmittedApp) {
+    let spec = &review.package.spec;
+    for (index, hook) in spec.hooks.iter().enumerate() {
+        let is_unknown = app.services.iter().all(|service| service.name != hook.service);
+        review.reject_if(
+            is_unknown,
+            format!("spec.hooks[{index}].service"),
+            "is no service of the compose file",
+        );
+    }
+    for (index, path) in spec.needed_files.iter().enumerate() {
+        let mut folders = spec.data.iter().filter(|data| data.class == super::DataClass::Files);
+        let is_inside = folders.any(|data| std::path::Path::new(path).starts_with(&data.path));
+        review.reject_if(
+            !is_inside,
+            format!("spec.neededFiles[{index}]"),
+            "is in no folder of the class Files",
+        );
     }
 }
 

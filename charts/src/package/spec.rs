@@ -66,6 +66,35 @@ pub struct PackageSpec {
     pub first_sign_in: Option<FirstSignIn>,
     /// The folders that `compose.yaml` mounts, and how their content is treated.
     pub data: Vec<DataPath>,
+    /// Files and folders of the class Files without which the app does not start. A restore test gets only these.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub needed_files: Vec<String>,
+    /// Commands that run around backups, restores and updates.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hooks: Vec<PackageHook>,
+}
+
+/// A command that runs once beside the running app, with the image, the variables and the data of a service.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct PackageHook {
+    pub on: PackageHookEvent,
+    pub service: String,
+    /// The program and its arguments. The entrypoint of the image is not used.
+    #[schemars(length(min = 1))]
+    pub command: Vec<String>,
+    /// By default the user of the service.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub user: Option<String>,
+}
+
+/// When a hook runs.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum PackageHookEvent {
+    BeforeBackup,
+    AfterRestore,
+    BeforeUpdate,
+    AfterRollback,
 }
 
 /// A group of apps in the catalogue.

@@ -84,4 +84,6 @@ backends! {
     host: Host, HostRequest;
     host_config: HostConfig, HostConfigRequest;
     perimeter: Perimeter, PerimeterRequest;
+    repositories: Repositories, RepositoriesRequest;
+    transfers: Transfers, TransfersRequest;
 }

@@ -21,6 +21,7 @@
 #![allow(clippy::panic, reason = "a failed assertion panics, as in any test")]
 
 pub mod accounts;
+pub mod backups;
 pub mod fixture;
 pub mod containers;
 pub mod observed_container;

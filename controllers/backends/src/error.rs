@@ -23,3 +23,16 @@ pub enum BackendError {
     #[error("failed: {0}")]
     Failed(String),
 }
+
+impl BackendError {
+    /// The text without the kind of the error.
+    pub fn message(&self) -> &str {
+        let (Self::Unavailable(message)
+        | Self::Rejected(message)
+        | Self::ApprovalRequired(message)
+        | Self::Conflict(message)
+        | Self::NotFound(message)
+        | Self::Failed(message)) = self;
+        message
+    }
+}

@@ -47,5 +47,6 @@ pub struct SpaceUse {
 pub enum SpaceUser {
     Data { instance: String },
     Snapshots { instance: String },
+    BackupCopy { instance: String },
     Folder { namespace: String, name: String },
 }

@@ -31,7 +31,7 @@ pub trait Host: Send + Sync {
     #[read(FindDevices, target = pattern, remote = Devices)]
     async fn find_devices(&self, pattern: &str) -> Result<Vec<Device>, BackendError>;
 
-    /// Returns [`BackendError::ApprovalRequired`] if the machine would refuse a grant of the Container with this UID.
+    /// Returns [`BackendError::ApprovalRequired`] if the machine would refuse a grant of the object with this UID.
     #[read(CheckApproval, target = uid, needs_declaration, remote = Approval)]
     async fn check_approval(&self, _uid: &str) -> Result<(), BackendError> {
         Ok(())

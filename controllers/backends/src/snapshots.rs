@@ -18,6 +18,11 @@ pub trait Snapshots: Send + Sync {
     #[read(MeasureData, target = instance, remote = MeasureData)]
     async fn measure(&self, instance: &str, paths: &[String]) -> Result<Estimate, BackendError>;
 
+    /// Copies the data directories while the app runs, so that the next snapshot of them only has to copy what has
+    /// changed. It is called like [`Snapshots::create`]. A copy that is not used is listed as incomplete after a while.
+    #[write(PrepareSnapshot, target = instance, remote = PrepareSnapshot)]
+    async fn prepare(&self, instance: &str, paths: &[String]) -> Result<Creation, BackendError>;
+
     /// Starts or continues the creation of a snapshot, and returns after about a second at most. Call it again while it
     /// returns [`Creation::Running`]. Nothing may write to the data directories meanwhile.
     #[write(CreateSnapshot, RestoreSnapshot if new.restore_from.is_some(), target = new.id.uid, remote = CreateSnapshot)]

@@ -2,6 +2,7 @@
 
 use futures::future::join_all;
 use hearth_backends::BackendError;
+use hearth_backends::snapshots::Creation;
 use hearth_engine::controller::{Desired, StepError};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
@@ -22,7 +23,9 @@ impl AppController {
                 let observed = self.observe_again(desired).await?;
                 self.files.save_files(desired.uid(), &observed.files).await.map_err(step_error)
             }
-            AppStep::Decide(journal) => self.save_journal(journal, desired).await,
+            AppStep::Decide(journal) | AppStep::RecordHook(journal) => {
+                self.save_journal(journal, desired).await
+            }
             AppStep::CheckSpace { paths } => self.check_space(paths, desired).await,
             AppStep::RecordDeletion => self.record_deletion(desired).await,
             AppStep::Rename { local_name } => self.rename(desired, local_name.clone()).await,
@@ -64,8 +67,22 @@ impl AppController {
             }
             Err(error) => Err(format!("The app's data cannot be copied: {error}")),
         };
+        if space.is_ok() {
+            self.prepare_snapshot(paths, desired).await?;
+        }
         self.notes.record_space(desired.uid(), space);
         Ok(())
+    }
+
+    /// Without this copy the snapshot only takes longer, so only a missing answer is an error.
+    async fn prepare_snapshot(&self, paths: &[String], desired: &Desired<App>) -> Result<(), StepError> {
+        loop {
+            match self.snapshots.prepare(desired.uid(), paths).await {
+                Ok(Creation::Running(_)) => {}
+                Err(error @ BackendError::Unavailable(_)) => return Err(step_error(error)),
+                Ok(_) | Err(_) => return Ok(()),
+            }
+        }
     }
 
     /// Keeps a name that a person has chosen meanwhile.

@@ -13,7 +13,7 @@ use hearth_engine::garbage_collector::ORPHAN_FINALIZER;
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::registry::{Entry, app_parts};
 use hearth_kinds::{App, AppSpec, Container};
-use hearth_meta::{Problem, labels};
+use hearth_meta::{ObjectRef, Problem, labels};
 
 use super::admission::{admit_app, inline_files};
 use super::children::Children;
@@ -52,6 +52,10 @@ pub struct AppObservation {
     /// The hosts of other apps that this one may call.
     pub(super) granted_hosts: Vec<String>,
     pub(super) updates: UpdateObservation,
+    /// The Backup or Restore that needs the app stopped.
+    pub(super) holder: Option<ObjectRef>,
+    /// The UID of the Backup that waits for the hook `beforeBackup`.
+    pub(super) preparing_for: Option<String>,
 }
 
 /// An admitted source.
@@ -126,6 +130,8 @@ impl AppObservation {
 
 impl AppController {
     pub(super) async fn observe_app(&self, desired: &Desired<App>) -> Result<AppObservation, Unavailable> {
+        // Before the files, which a restore changes until it releases the app.
+        let holder = super::hold::find(&self.store, desired).filter(|_| !desired.deleting);
         let saved = self.files.load_files(desired.uid()).await.map_err(unavailable)?;
         let is_orphaning = is_orphaning(desired);
         let mut objects = list_children(&self.store, desired);
@@ -138,6 +144,8 @@ impl AppController {
         let children = Children::read(objects, &self.typed)?;
         let mut observed = evaluate(desired, declared, saved.clone(), children, &self.settings);
         observed.granted_hosts = granted_hosts(&self.store, desired.namespace(), &desired.object);
+        observed.holder = holder;
+        observed.preparing_for = super::hold::find_preparing(&self.store, desired);
         // Orphaned children keep using the files.
         observed.has_files &= !is_orphaning;
         if let Some(source) = &mut observed.source {
@@ -209,6 +217,8 @@ pub(super) fn evaluate(
         settings: settings.clone(),
         granted_hosts: Vec::new(),
         updates: UpdateObservation::default(),
+        holder: None,
+        preparing_for: None,
     };
     if desired.deleting {
         return without_source;

@@ -1,7 +1,7 @@
 //! Plans the child objects of an app, one step at a time.
 //!
 //! In this order: apply who may open it and stop what should be stopped, whatever else is wrong;
-//! advance an update; save the app's files; delete unused
+//! keep the app stopped for a backup or a restore; advance an update; save the app's files; delete unused
 //! images, which cancels their pull; create the network and a page that says the app is starting; wait for
 //! every image; change the containers; switch the address to the app; save the recovery record.
 
@@ -21,7 +21,7 @@ use super::render::{Rendering, versioned_spec};
 use super::step::{AppStep, delete};
 use super::stop::stop;
 use super::update::images::needed_images;
-use super::{local_name, teardown, update};
+use super::{hold, hooks, local_name, teardown, update};
 use crate::image::History;
 use crate::typed::ResourceExt;
 
@@ -65,10 +65,11 @@ pub(super) fn desired_hash(desired: &Desired<App>, observed: &AppObservation) ->
         let children = declared_children(&rendering, &pins);
         Some(children.iter().map(|child| (child.key().to_string(), child.spec().clone())).collect::<Vec<_>>())
     });
-    match &observed.updates.journal.transaction {
-        // What a transaction does to the children is no drift.
-        Some(transaction) => spec_hash(&(&desired.object.spec, rendered, transaction)),
-        None => spec_hash(&(&desired.object.spec, rendered)),
+    match (&observed.updates.journal.transaction, hold::active(observed)) {
+        // What a transaction or a backup does to the children is no drift.
+        (Some(transaction), _) => spec_hash(&(&desired.object.spec, rendered, transaction)),
+        (None, Some(holder)) => spec_hash(&(&desired.object.spec, rendered, holder)),
+        (None, None) => spec_hash(&(&desired.object.spec, rendered)),
     }
 }
 
@@ -107,12 +108,17 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
         // An app must not stay open while it waits for an image or a decision.
         return Plan::steps(vec![AppStep::Apply(routes)]);
     }
+    if let Some(plan) = hold::plan(desired, observed) {
+        return plan;
+    }
     let stops = stop(desired, &observed.children);
     if !stops.is_empty() {
         // Stopping needs neither an image nor a valid compose file.
         return Plan::steps(stops);
     }
-    update::plan(desired, observed).unwrap_or_else(|| plan_source(observed))
+    update::plan(desired, observed)
+        .or_else(|| hooks::plan_due(desired, observed))
+        .unwrap_or_else(|| plan_source(observed))
 }
 
 /// Makes the children match the source that should run now.

@@ -98,7 +98,7 @@ fn parse_child(child: &Value, app: &Object) -> Result<Object, String> {
 }
 
 /// The owner reference of an app's children.
-pub(super) fn owner(name: &str, uid: &str) -> OwnerReference {
+pub(crate) fn owner(name: &str, uid: &str) -> OwnerReference {
     OwnerReference {
         api_version: labels::API_VERSION.to_owned(),
         kind: "App".to_owned(),

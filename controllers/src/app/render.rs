@@ -97,6 +97,12 @@ impl<'a> Rendering<'a> {
     }
 
     pub(super) fn has_route(&self) -> bool {
+        let is_test =
+            self.app().metadata.labels.as_ref().is_some_and(|all| all.contains_key(labels::RESTORE_TEST));
+        self.has_web_page() && !is_test
+    }
+
+    pub(super) fn has_web_page(&self) -> bool {
         self.app().spec.slug.is_some() && self.main_port() != MainPort::Missing
     }
 

@@ -97,7 +97,7 @@ pub(super) fn ignored_settings(service: &Service) -> Vec<String> {
 /// The port that the app's address leads to.
 fn readiness_port(rendering: &Rendering<'_>, service: &Service) -> Option<i32> {
     let MainPort::Known(port) = rendering.main_port() else { return None };
-    (rendering.has_route() && !service.job && rendering.main()?.name == service.name).then_some(port)
+    (rendering.has_web_page() && !service.job && rendering.main()?.name == service.name).then_some(port)
 }
 
 /// The proxy calls the main service at an address that no other container can get.

@@ -20,7 +20,7 @@ use super::observe::AppObservation;
 use super::render::Rendering;
 use super::teardown::must_revert_update;
 use super::update::machine::Stage;
-use super::{local_name, update};
+use super::{hold, local_name, update};
 use crate::typed::ResourceExt;
 
 /// The stages of an installation: pull, start, route.
@@ -67,6 +67,7 @@ pub(super) fn report(
             status.revision = current_revision(&rendering, children, version).or(status.revision);
         }
         match outcome {
+            Outcome::Waiting(_) if hold::active(observed).is_some() => {}
             Outcome::Waiting(_) => match observed.updates.journal.transaction.as_ref().map(|it| it.stage) {
                 None => summarize(&mut common, &rendering, children),
                 Some(stage) => summarize_update(&mut common, stage, observed),
@@ -78,6 +79,7 @@ pub(super) fn report(
             _ => {}
         }
     }
+    status.stopped_for = hold::stopped_for(observed);
     update::report::add_to_status(&mut status, observed);
     if desired.deleting && !must_revert_update(desired, observed) {
         // Snapshots are not deleted while the status shows an unfinished update.

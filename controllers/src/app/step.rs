@@ -9,8 +9,8 @@ use hearth_meta::{ObjectMeta, Resource};
 use super::update::journal::Journal;
 use super::update::report::activity;
 
-/// Measuring visits every file, which may be millions on a slow disk.
-const MEASURE_TIMEOUT: Duration = Duration::from_mins(30);
+/// It reads every file, which may be millions on a slow disk.
+const MEASURE_TIMEOUT: Duration = Duration::from_hours(6);
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum AppStep {
@@ -24,7 +24,9 @@ pub enum AppStep {
     Rename { local_name: String },
     /// Saves the journal with the next stage of an update.
     Decide(Box<Journal>),
-    /// Measures whether these data directories can be copied.
+    /// Saves the journal with the result of a hook.
+    RecordHook(Box<Journal>),
+    /// Measures whether these data directories can be copied, and copies most of them while the app still runs.
     CheckSpace { paths: Vec<String> },
     /// Creates or updates these children, in this order.
     Apply(Vec<Object>),
@@ -57,6 +59,7 @@ impl Step for AppStep {
             Self::Decide(journal) => {
                 activity(journal).map_or("End the update".into(), |it| format!("Begin {it}"))
             }
+            Self::RecordHook(_) => "Record the result of the hook".into(),
             Self::CheckSpace { .. } => "Check the disk space for the update".into(),
             Self::Apply(children) => format!("Apply {}", names(children)),
             Self::Delete { kind, name, .. } => format!("Delete {kind} {name}"),
@@ -92,6 +95,12 @@ impl Step for AppStep {
             ),
             Self::Decide(journal) => {
                 ("Updating", activity(journal).map_or("Ended the update".into(), |it| format!("Began {it}")))
+            }
+            Self::RecordHook(journal) => {
+                match journal.last_hook.as_ref().and_then(super::hooks::describe_failure) {
+                    Some(failure) => ("HookFailed", failure),
+                    None => ("HookEnded", "Recorded the end of a hook".into()),
+                }
             }
             Self::CheckSpace { .. } => ("Updating", "Checked the disk space for the update".into()),
             Self::Apply(children) => ("Applied", format!("Applied {}", names(children))),

@@ -60,6 +60,8 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
         is_recorded: false,
         has_files: true,
         updates: Default::default(),
+        holder: None,
+        preparing_for: None,
         children: read(children),
         settings: super::AppSettings::default(),
         granted_hosts: desired

@@ -11,9 +11,13 @@
 
 use hearth_engine::controller::{Desired, Plan};
 use hearth_kinds::App;
+use hearth_kinds::app::HookEvent;
 
+use super::hooks;
 use super::observe::AppObservation;
+use super::plan::plan_source;
 use super::step::AppStep;
+use journal::{Journal, Transaction};
 use machine::{Event, Stage};
 use stages::Work;
 
@@ -26,6 +30,7 @@ pub(super) mod machine;
 pub(super) mod observe;
 mod ports;
 pub(super) mod report;
+pub(crate) mod restored;
 pub(super) mod sources;
 mod stages;
 mod start;
@@ -42,7 +47,9 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
     };
     let event = match start::cancellation(&transaction, desired, observed) {
         Some(cause) => Event::Cancelled(cause),
-        None => match stages::work(&mut transaction, desired, observed) {
+        None => match run_hook(&transaction, desired, observed)
+            .unwrap_or_else(|| stages::work(&mut transaction, desired, observed))
+        {
             Work::Pending(plan) => return Some(keep_slot(plan, transaction.stage)),
             Work::Done => Event::Done,
             Work::Failed(message) => Event::Failed(message),
@@ -50,7 +57,32 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
     };
     // An app waits for its install slot while it still serves.
     let holds_slot = transaction.stage == Stage::Checking && event == Event::Done;
-    Some(Plan { holds_slot, ..decide(machine::advance(journal, transaction, event, desired.now)) })
+    let has_restored =
+        transaction.stage == Stage::Starting && event == Event::Done && transaction.restore_from.is_some();
+    let mut next = machine::advance(journal, transaction, event, desired.now);
+    if has_restored && desired.object.spec.hooks.iter().any(|hook| hook.on == HookEvent::AfterRollback) {
+        next.due_hook = Some((HookEvent::AfterRollback, occasion(journal)));
+    }
+    Some(Plan { holds_slot, ..decide(next) })
+}
+
+fn occasion(journal: &Journal) -> String {
+    format!("change {}", journal.transactions)
+}
+
+/// The hook `beforeUpdate` begins the stage `Checking`. `None` once the stage can go on.
+fn run_hook(transaction: &Transaction, desired: &Desired<App>, observed: &AppObservation) -> Option<Work> {
+    if transaction.stage != Stage::Checking || transaction.is_rollback() {
+        return None;
+    }
+    let (journal, on) = (&observed.updates.journal, HookEvent::BeforeUpdate);
+    desired.object.spec.hooks.iter().find(|hook| hook.on == on)?;
+    match journal.last_hook.as_ref().filter(|last| last.on == on && last.occasion == occasion(journal)) {
+        Some(result) => hooks::describe_failure(result).map(Work::Failed),
+        None => Some(Work::Pending(
+            hooks::plan(desired, observed, on, &occasion(journal)).unwrap_or_else(|| plan_source(observed)),
+        )),
+    }
 }
 
 /// An app that is down keeps its install slot, but its steps never queue for one.

@@ -20,9 +20,12 @@ use crate::policy::{DataPolicy, DriftPolicy, Power};
 
 mod address;
 mod data;
+mod hooks;
 mod updates;
 
 pub use data::{AppData, DataClass};
+pub use hooks::{Hook, HookEvent, HookResult};
+pub(crate) use updates::parse_time_of_day;
 pub use updates::{
     AvailableUpdate, ImagePullSecret, RollbackRequest, UpdateCheck, UpdateHazard, UpdatePhase, UpdatePolicy,
     UpdateStatus, UpdateTrigger, UpdateWindow, Updates,
@@ -113,6 +116,13 @@ pub struct AppSpec {
     /// Classes of the data directories. One that is not listed has the class that its package gives it, or else State.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub data: Vec<AppData>,
+    /// Files and directories of the class Files without which the app does not start, such as `./photos/.marker`. A restore
+    /// test and a copy beside the original get only these.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub needed_files: Vec<String>,
+    /// Commands that run around backups, restores and updates.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hooks: Vec<Hook>,
     /// When new versions are installed. By default a person installs them.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub updates: Option<Updates>,
@@ -213,6 +223,12 @@ pub struct AppStatus {
     /// Class of each data directory, by the path of its Volume.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub data: Vec<AppData>,
+    /// The hook that ran last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_hook: Option<HookResult>,
+    /// The Backup or Restore for which the app is stopped, such as `backup/usb-20261226-0330`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stopped_for: Option<String>,
     /// State of each service.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
@@ -358,6 +374,7 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
     problems.extend(address::validate(spec));
     problems.extend(spec.access.iter().flat_map(Access::check));
     problems.extend(data::validate(&spec.data));
+    problems.extend(hooks::validate(&spec.hooks));
     problems.extend(spec.updates.iter().flat_map(|updates| &updates.window).flat_map(UpdateWindow::check));
     problems.extend(check_values(&spec.values));
     problems.extend(grants::validate(&spec.permissions, old.map(|old| &old.spec.permissions)));

@@ -27,7 +27,7 @@ pub const STANDARD_FOLDERS: [StandardFolder; 3] = [
 ];
 
 /// An app that can write to one of these directories can take over the machine or an account.
-const SYSTEM_DIRECTORIES: &str =
+pub(crate) const SYSTEM_DIRECTORIES: &str =
     "bin boot dev etc home lib lib32 lib64 libx32 opt proc root run sbin snap sys usr var";
 
 /// The name of a subfolder is part of a file name, together with that of its Folder.
@@ -128,7 +128,7 @@ pub(crate) fn check_reference(field: &str, reference: &str) -> Option<Problem> {
 }
 
 /// `reserved` are directories of the top level, separated by spaces.
-fn check_path(path: &str, reserved: &str, example: &str) -> Option<String> {
+pub(crate) fn check_path(path: &str, reserved: &str, example: &str) -> Option<String> {
     let Some(relative) = path.strip_prefix('/').filter(|path| path.split('/').all(is_file_name)) else {
         return Some(format!(
             "{path:?} must be an absolute path without . or .. or a final /, such as {example}"
@@ -138,6 +138,6 @@ fn check_path(path: &str, reserved: &str, example: &str) -> Option<String> {
     Some(format!("must not be in /{top}, which the system depends on; use a path such as {example}"))
 }
 
-fn is_file_name(name: &str) -> bool {
+pub(crate) fn is_file_name(name: &str) -> bool {
     !["", ".", ".."].contains(&name) && !name.contains(|c: char| c == '/' || c.is_control())
 }

@@ -52,6 +52,9 @@ pub static KINDS: &[Entry] = &[
     Entry::of::<crate::host_file::HostFile>(),
     Entry::of::<crate::host_package::HostPackage>(),
     Entry::of::<crate::host_unit::HostUnit>(),
+    Entry::of::<crate::backup_target::BackupTarget>(),
+    Entry::of::<crate::backup::Backup>(),
+    Entry::of::<crate::restore::Restore>(),
 ];
 
 /// What a kind declares about itself.

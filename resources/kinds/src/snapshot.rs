@@ -66,6 +66,8 @@ pub enum SnapshotMethod {
     Reflink,
     /// As tar archives, compressed with zstd.
     Archive,
+    /// As plain files, most of which were copied while the app still ran.
+    Copy,
     /// As the original directories, which a restore moved aside.
     Move,
 }

@@ -18,6 +18,8 @@ pub const PACKAGE_VERSION: &str = "hearth.dev/package-version";
 pub const PACKAGE_ORIGIN: &str = "hearth.dev/package-origin";
 /// Label on a Package: name of its CatalogSource.
 pub const CATALOG_SOURCE: &str = "hearth.dev/catalog-source";
+/// Label on an App: it is the temporary copy of a restore test, and has no address. The value names the Restore.
+pub const RESTORE_TEST: &str = "hearth.dev/restore-test";
 /// Label: name of the service in the App.
 pub const SERVICE: &str = "hearth.dev/service";
 /// Label on containers, networks and other backend resources: UID of their object.

@@ -130,6 +130,18 @@ reasons! {
     PortUnavailable: NeedsInput, "Free or allow the port named in the message, or choose another hostPort in spec.permissions.ports of the app";
     /// The Secret does not exist or lacks the key.
     SecretNotFound was "SecretMissing": NeedsInput, "Create the Secret named in the message";
+    /// The place for backups cannot be reached, refuses the credentials, or is full.
+    BackupTargetUnavailable: NeedsInput, "Correct what the message names; Hearth tries again by itself, and at once with `hearth reconcile KIND/NAME`";
+    /// The place holds backups already, and Hearth does not have their key.
+    BackupKeyRequired: NeedsInput, "Enter the key with `hearth backup key --enter`, or choose an empty place";
+    /// Nobody has proved within half a year that the key of the backups exists outside this machine.
+    BackupKeyUnconfirmed: NeedsInput, "Print the key with `hearth backup key`, then run `hearth backup key --confirm`";
+    /// The last backup or restore test failed, as a whole or for some items.
+    BackupFailed: NeedsInput, "Correct what the message names, then run `hearth backup now`";
+    /// No backup has succeeded for more than a day after it was due.
+    BackupOverdue: NeedsInput, "Run `hearth backup now`, and check that the machine runs at the scheduled time";
+    /// A restore failed, as a whole or for some items.
+    RestoreFailed: NeedsInput, "Correct what the message names and restore again; then remove this attempt with `hearth delete KIND/NAME`";
     /// The spec contains a value that is not allowed.
     InvalidSpec was "Refused": Permanent, "Change the field named in the message";
     /// The image is not on this machine, and its pull policy is Never.

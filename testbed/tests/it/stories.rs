@@ -4,6 +4,7 @@
 //! Those called `long_...` belong to the long run.
 
 mod app;
+mod backups;
 mod manual_changes;
 mod data_directories;
 mod proxy;

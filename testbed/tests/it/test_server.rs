@@ -48,6 +48,7 @@ pub(crate) use device::Device;
 pub(crate) use dockerd::Dockerd;
 pub(crate) use faulty_docker::{DockerFault, FaultyDocker};
 pub(crate) use private_registry::PrivateRegistry;
+pub(crate) use process::Process;
 pub(crate) use random::{SeededRandom, repetitions};
 use registry::Registry;
 pub(crate) use test_machine::{ContainerChange, PageResponse, TestMachine};

@@ -4,6 +4,7 @@
 //! - `settling`, `crash`, `faults`: objects become ready and stay so, whatever crashes and fails.
 //! - `app_changes`, `edits`: every field of an app is changed, also to invalid values, in any order.
 //! - `updates`: updates and rollbacks lose no data, whatever interrupts them.
+//! - `backups`: backups and restores lose no data, whatever interrupts them.
 //! - `readiness`: an app is ready when it works, and what has a deadline.
 //! - `split_mode`: server and agent as two processes, each of which dies alone, with messages that get lost.
 //! - `initial_states`, `restored_store`: the server starts with any combination of store and machine.
@@ -24,6 +25,7 @@
 )]
 
 mod app_changes;
+mod backups;
 mod budgets;
 mod case_file;
 mod case_steps;

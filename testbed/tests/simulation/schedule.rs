@@ -71,12 +71,14 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::ReadUsage, "only users read resource usage"),
     (Op::Subscribe, "instead, streams are disconnected and events are lost or delayed"),
     (Op::RestoreSnapshot, "called only when an update fails or is undone; `updates` tests that"),
+    (Op::PrepareSnapshot, "the update goes on whatever it returns; `updates` tests an outage of the disk"),
     (Op::AdoptDataDir, "called only when a user decides whose data it is"),
     (Op::ListInstances, "called only when the server starts, and for users"),
 ];
 
-/// Backends that the random households do not use. `host_calls` and `people` make their calls fail.
-const UNUSED_BACKENDS: [&str; 5] = ["Accounts", "Folders", "HostConfig", "Perimeter", "Shares"];
+/// Backends that the random households do not use. `host_calls`, `people` and `backups` make their calls fail.
+const UNUSED_BACKENDS: [&str; 7] =
+    ["Accounts", "Folders", "HostConfig", "Perimeter", "Repositories", "Shares", "Transfers"];
 
 /// Calls that only an app with grants or without a health check causes. `host_calls` makes them fail.
 pub(crate) const CALLS_OF_RADIO: [Op; 6] = [

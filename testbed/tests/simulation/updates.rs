@@ -12,7 +12,7 @@ use crate::simulation::Simulation;
 
 mod edge_cases;
 mod interruptions;
-mod ledger;
+pub(crate) mod ledger;
 
 use interruptions::Interruption;
 use ledger::{BROKEN, Ledger, NEW, OLD};

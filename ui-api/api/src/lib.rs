@@ -6,6 +6,7 @@
 
 use serde::{Deserialize, Serialize};
 
+pub mod backups;
 pub mod changes;
 pub mod doctor;
 pub mod install;

@@ -5,7 +5,7 @@ use schemars::generate::SchemaSettings;
 use schemars::{Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value};
 
-use crate::{changes, doctor, install, overview, people, recover, shares, update, usage};
+use crate::{backups, changes, doctor, install, overview, people, recover, shares, update, usage};
 
 /// The schemas of requests and of responses, each by the name of its type. A type that others contain needs no line.
 pub fn schemas() -> Value {
@@ -14,8 +14,17 @@ pub fn schemas() -> Value {
     requests.subschema_for::<update::UpdateOptions>();
     requests.subschema_for::<update::RollbackOptions>();
     requests.subschema_for::<people::AccountChange>();
+    requests.subschema_for::<backups::KeyRequest>();
+    requests.subschema_for::<backups::SetupCode>();
+    requests.subschema_for::<backups::SetupRestore>();
+    requests.subschema_for::<backups::SetupTarget>();
 
     let mut responses = generator(SchemaSettings::for_serialize, "responses");
+    responses.subschema_for::<backups::BackupDisk>();
+    responses.subschema_for::<backups::BackupKey>();
+    responses.subschema_for::<backups::SavedBackup>();
+    responses.subschema_for::<backups::SavedDirectory>();
+    responses.subschema_for::<backups::SetupProgress>();
     responses.subschema_for::<changes::ChangeWithSpec>();
     responses.subschema_for::<changes::HistoryPage>();
     responses.subschema_for::<changes::Preview>();

@@ -48,6 +48,8 @@ pub enum ItemKind {
     /// The data that an app left when it was removed.
     RemovedApp,
     Folder,
+    /// The copy of an app's State that keeps its stop for a backup short.
+    BackupCopy,
 }
 
 /// A running container. Clients calculate the processor's load from two of these.

@@ -332,6 +332,9 @@ impl Client {
         if !response.status().is_success() {
             return Err(self.error_of(response).await);
         }
+        if response.status() == http::StatusCode::NO_CONTENT {
+            return Ok(Value::Null);
+        }
         let bytes = self.read_body(response).await?;
         serde_json::from_slice(&bytes).map_err(|error| {
             let message = format!("the response is not JSON: {error}");

@@ -17,6 +17,13 @@ fn find(data_dir: &Path) -> Option<PathBuf> {
     [data_dir.to_owned(), data_dir.join("server")].into_iter().find(|dir| is_server_dir(dir))
 }
 
+/// The server's directory, if this is root and the directory belongs to the server's account.
+pub(crate) fn find_foreign(data_dir: &Path) -> Option<PathBuf> {
+    let is_foreign =
+        |dir: &PathBuf| dir.symlink_metadata().is_ok_and(|found| found.is_dir() && found.uid() != 0);
+    find(data_dir).filter(|dir| rustix::process::geteuid().is_root() && is_foreign(dir))
+}
+
 /// The directory with the store that `--data-dir` means.
 pub(crate) fn resolve(data_dir: &Path) -> Result<PathBuf, Failure> {
     let Some(dir) = find(data_dir) else { return Ok(data_dir.to_owned()) };

@@ -10,9 +10,9 @@ test('the manual opens from the dashboard, and its links lead on', async ({ page
   await manual.getByRole('link', { name: 'Reasons' }).click();
   await expect(manual.getByRole('cell', { name: 'ImagePullFailed' })).toBeVisible();
   await manual.getByRole('link', { name: 'Manual' }).click();
-  await manual.getByRole('link', { name: 'Back up and recover' }).click();
-  await manual.getByRole('link', { name: 'Restore the store' }).first().click();
-  await expect(manual.getByRole('heading', { name: 'Restore the store' })).toBeInViewport();
+  await manual.getByRole('link', { name: 'Back up', exact: true }).click();
+  await manual.getByRole('link', { name: 'an approval' }).click();
+  await expect(manual.getByRole('heading', { name: 'Approvals' })).toBeInViewport();
   await expectAccessible(manual);
   await manual.emulateMedia({ colorScheme: 'dark' });
   await expectAccessible(manual, 'color-contrast');

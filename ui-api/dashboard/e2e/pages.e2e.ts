@@ -9,6 +9,7 @@ const PAGES = {
   '/updates': /update|check/,
   '/shares': /shared/,
   '/names': /addresses/,
+  '/backups': /backed up/,
   '/people': /account/,
   '/activity': /happened/,
   '/open?route=a&to=b&browser=c': /cannot open/,

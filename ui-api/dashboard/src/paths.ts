@@ -13,6 +13,8 @@ export const paths = {
   store: '/store',
   updates: '/updates',
   shares: '/shares',
+  backups: '/backups',
+  newBackupTarget: '/backups?add=true',
   addresses: '/names',
   people: '/people',
   activity: '/activity',
@@ -22,20 +24,24 @@ export const paths = {
   advanced: '/advanced',
   machine: '/advanced/machine',
   tokens: '/advanced/access',
-  backups: '/advanced/backup',
+  ownBackup: '/advanced/backup',
   support: '/advanced/support',
   /** A page of the manual, such as `updates`. It is no route, so its links open a new tab. */
   manual: (page = 'index') => `/manual/${page}.html`,
   app: ({ namespace = 'household', name }: Name, tab: AppTab = 'overview') =>
     `/apps/${encode(namespace)}/${encode(name)}${tab === 'overview' ? '' : `/${tab}`}`,
   share: ({ namespace = 'household', name }: Name) => `/shares/${encode(namespace)}/${encode(name)}`,
+  backupKey: (target: string) => `/backups/${encode(target)}/key`,
+  /** The backups on a target, or only those of one item, such as `app/immich`. */
+  restore: (target: string, item?: string) =>
+    `/backups/${encode(target)}/restore${item ? `?item=${encode(item)}` : ''}`,
   person: (name: string) => `/people/${encode(name)}`,
   kind: (plural: string) => `/advanced/${plural}`,
   object: (plural: string, { namespace = '-', name }: Name) =>
     `/advanced/${plural}/${encode(namespace)}/${encode(name)}`,
 };
 
-const FOR_ADMINS = [paths.health, paths.advanced, paths.people];
+const FOR_ADMINS = [paths.health, paths.advanced, paths.people, paths.backups];
 
 export function canVisit(path: string): boolean {
   return !isMember() || !FOR_ADMINS.some((place) => path.startsWith(place));

@@ -2,6 +2,7 @@
 
 use hearth_controllers::app::AppSettings;
 use hearth_linux::host::{TIME_ZONES, time_zone};
+use k8s_openapi::jiff::tz::TimeZone;
 
 use crate::config::Config;
 
@@ -17,6 +18,17 @@ pub fn load(config: &Config) -> AppSettings {
         https_port: config.edge_https_port,
         network_pool: config.network_pool,
     }
+}
+
+pub(crate) fn load_time_zone(config: &Config) -> TimeZone {
+    let name = &load(config).time_zone;
+    let rules = std::fs::read(std::path::Path::new(TIME_ZONES).join(name)).unwrap_or_default();
+    TimeZone::tzif(name, &rules).or_else(|_| TimeZone::posix(name)).unwrap_or_else(|_| {
+        if !name.ends_with("UTC") {
+            tracing::warn!(name, "cannot read the time zone, so schedules are in UTC; install tzdata");
+        }
+        TimeZone::UTC
+    })
 }
 
 fn load_zone_file(zone: &str) -> Option<Vec<u8>> {

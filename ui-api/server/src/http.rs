@@ -33,6 +33,7 @@ mod pause_warnings;
 mod former_names;
 mod state;
 mod backup;
+mod backup_targets;
 mod diff;
 mod disk_usage;
 mod doctor;
@@ -182,8 +183,8 @@ impl Server {
             .with_views(kubernetes_views::views());
         let dashboard =
             port.map_or(DashboardAddress::Api(address), |port| DashboardAddress::Proxy(addresses, port));
-        let accounts = machine.as_ref().map(|machine| machine.backends.accounts.clone());
-        let sign_in = SignInState::new(&store, accounts, dashboard.clone(), &data_dir)?;
+        let backends = machine.as_ref().map(|machine| machine.backends.clone());
+        let sign_in = SignInState::new(&store, backends, dashboard.clone(), &data_dir)?;
         let setup = crate::auth::sign_in::setup::ensure_code(&sign_in).map(|code| (dashboard.url(), code));
         let state = ServerState {
             containers,

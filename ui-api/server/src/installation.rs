@@ -2,6 +2,8 @@
 
 use std::path::Path;
 
+pub use hearth_linux::run_step;
+
 /// Every installation of the package has this file, also after a failed upgrade.
 const LAUNCHER: &str = "/usr/lib/hearth/launcher";
 

@@ -9,6 +9,7 @@
 //! - [`diagnose`] finds what needs a person, and why.
 //! - [`apps`] has the catalogue, and plans installations and updates.
 //! - [`recover`] backs up, repairs and replaces a store. [`manifests`] applies the files of a folder.
+//! - `backups` reads what a backup target holds, and its key.
 //! - [`machine`] connects the backends, [`store`] opens the store, and [`system`] declares Hearth's own objects.
 //! - The other modules are small, and each has one subject, such as the settings in [`config`].
 #![forbid(unsafe_code)]
@@ -19,6 +20,7 @@ mod auth;
 pub mod diagnose;
 pub mod apps;
 pub mod recover;
+mod backups;
 pub mod manifests;
 pub mod machine;
 pub mod store;

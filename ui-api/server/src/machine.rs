@@ -63,6 +63,14 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
     }
     let host = Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses });
     let volumes = Arc::new(hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?);
+    let folders = hearth_linux::LinuxFolders::new(config.data_dir.clone(), folder_mounts(config));
+    let state_dir = config.data_dir.join("backups");
+    let backups = Arc::new(hearth_linux::LinuxBackups::new(
+        state_dir,
+        &config.name_prefix,
+        (*volumes).clone(),
+        folders.clone(),
+    ));
     Ok(Backends {
         containers: Arc::new(docker.clone()),
         probes: Arc::new(docker.clone()),
@@ -74,7 +82,9 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         volumes: volumes.clone(),
         instance_files: volumes.clone(),
         snapshots: volumes,
-        folders: Arc::new(hearth_linux::LinuxFolders::new(config.data_dir.clone(), folder_mounts(config))),
+        folders: Arc::new(folders),
+        repositories: backups.clone(),
+        transfers: backups,
         accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir)),
         shares: Arc::new(hearth_linux::Samba),
         host,

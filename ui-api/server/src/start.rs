@@ -24,6 +24,7 @@ use crate::store::{self, create_namespaces};
 use crate::system::{home_network, standard_folders};
 
 mod disk;
+mod home_files;
 pub mod wiring;
 
 /// Runs `hearth serve`.

@@ -126,6 +126,11 @@ impl Simulation {
         Self::with_machine(seed, clock, machine, 0)
     }
 
+    /// Gives its objects other UIDs than those of another simulation, as those of two real machines differ.
+    pub fn use_other_uids(&self) {
+        self.uids.fetch_add(1 << 32, Ordering::SeqCst);
+    }
+
     fn with_machine(
         seed: u64,
         clock: ManualClock,

@@ -42,6 +42,24 @@ struct SavedSettings {
 }
 
 impl AccountTable {
+    /// By name and owner.
+    pub(crate) fn export_passwords(&self) -> Vec<(String, String, String)> {
+        let export = |(name, it): (&String, &Account)| {
+            Some((name.clone(), it.owner.clone(), it.password_hash.clone()?))
+        };
+        self.by_name.iter().filter_map(export).collect()
+    }
+
+    pub(crate) fn import_passwords(&mut self, saved: &[(String, String, String)]) {
+        for (name, owner, hash) in saved {
+            if let Some(account) =
+                self.by_name.get_mut(name).filter(|it| it.owner == *owner && !it.is_missing)
+            {
+                account.password_hash.get_or_insert_with(|| hash.clone());
+            }
+        }
+    }
+
     fn observe(&self, AccountRef { name, owner }: &AccountRef) -> AccountState {
         let found = match self.by_name.get(name) {
             Some(found) if found.owner == *owner => found,

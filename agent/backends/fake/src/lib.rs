@@ -34,6 +34,7 @@ pub mod manual_changes;
 pub mod http;
 mod state;
 mod accounts;
+mod backups;
 mod containers;
 mod networks;
 mod rewrites;

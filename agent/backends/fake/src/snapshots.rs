@@ -11,6 +11,7 @@ use hearth_backends::snapshots::{
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{BackendError, Op, Snapshots};
 use hearth_kinds::snapshot::SnapshotMethod;
+use hearth_meta::Time;
 use serde::{Deserialize, Serialize};
 
 use crate::file_systems::DISK_BYTES;
@@ -19,7 +20,7 @@ use crate::state::State;
 use crate::volumes::{Disk, Node, check_data_dir, check_instance, host_path, parse_host_path};
 
 /// The size that every data directory appears to have.
-const DIRECTORY_BYTES: u64 = 48_000_000;
+pub(crate) const DIRECTORY_BYTES: u64 = 48_000_000;
 
 #[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct StoredSnapshot {
@@ -33,11 +34,11 @@ pub(crate) struct StoredSnapshot {
 }
 
 #[derive(Clone, Serialize, Deserialize)]
-struct SavedDir {
+pub(crate) struct SavedDir {
     marker: Option<String>,
     owner: (u32, u32),
     mode: u32,
-    files: BTreeMap<String, String>,
+    pub(crate) files: BTreeMap<String, String>,
     has_database: bool,
     database_version: Option<u32>,
 }
@@ -58,6 +59,14 @@ impl Snapshots for Machine {
         self.call(Op::MeasureData, instance, |state| {
             state.disk.copy_all(instance, paths)?;
             Ok(state.disk.estimate(instance, paths))
+        })
+        .await
+    }
+
+    /// It only saves time, so it leaves nothing here.
+    async fn prepare(&self, instance: &str, paths: &[String]) -> Result<Creation, BackendError> {
+        self.call(Op::PrepareSnapshot, instance, |state| {
+            state.disk.copy_all(instance, paths).map(|_| Creation::Complete)
         })
         .await
     }
@@ -160,6 +169,32 @@ impl Disk {
         })
     }
 
+    /// Makes one step of putting downloaded directories in place. Returns whether that is complete.
+    pub(crate) fn exchange(
+        &mut self,
+        id: &SnapshotId,
+        download: &mut Option<(String, BTreeMap<String, SavedDir>)>,
+        markers: &BTreeMap<String, String>,
+        taken_at: &Time,
+    ) -> Result<bool, BackendError> {
+        if self.snapshot_state(id).is_some() {
+            self.replace_next(id);
+            return Ok(self.snapshot_state(id) != Some(SnapshotState::Replacing));
+        }
+        let lost = || BackendError::NotFound("the download was removed; restore again".into());
+        let (_, mut directories) = download.clone().filter(|(uid, _)| *uid == id.uid).ok_or_else(lost)?;
+        directories.iter_mut().for_each(|(path, directory)| directory.marker = markers.get(path).cloned());
+        let mut stored = StoredSnapshot { instance: id.instance.clone(), ..StoredSnapshot::default() };
+        let source = StoredSnapshot { directories, ..StoredSnapshot::default() };
+        self.prepare_restore(&mut stored, &source, &Vec::from_iter(markers.keys().cloned()))?;
+        let bytes = DIRECTORY_BYTES * stored.directories.len() as u64;
+        stored.observed =
+            Some(ObservedSnapshot { method: SnapshotMethod::Move, bytes, taken_at: taken_at.clone() });
+        self.snapshots.insert(id.uid.clone(), stored);
+        *download = None;
+        Ok(false)
+    }
+
     fn prepare_restore(
         &self,
         new: &mut StoredSnapshot,
@@ -188,7 +223,11 @@ impl Disk {
         self.databases.extend(directory.map(|id| (id, database_version)));
     }
 
-    fn copy_all(&self, instance: &str, paths: &[String]) -> Result<BTreeMap<String, SavedDir>, BackendError> {
+    pub(crate) fn copy_all(
+        &self,
+        instance: &str,
+        paths: &[String],
+    ) -> Result<BTreeMap<String, SavedDir>, BackendError> {
         let copy = |path: &String| match self.copy(&data_dir(instance, path))? {
             Some(saved) => Ok((path.clone(), saved)),
             None => Err(BackendError::NotFound(format!("data directory {path:?} does not exist"))),
@@ -212,7 +251,7 @@ impl Disk {
         }
     }
 
-    fn estimate(&self, instance: &str, paths: &[String]) -> Estimate {
+    pub(crate) fn estimate(&self, instance: &str, paths: &[String]) -> Estimate {
         let is_full = paths.iter().any(|path| self.full.contains(&host_path(&data_dir(instance, path))));
         let data_bytes = DIRECTORY_BYTES * paths.len() as u64;
         Estimate {

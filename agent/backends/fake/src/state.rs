@@ -9,6 +9,7 @@ use hearth_meta::{Time, Timestamp};
 use serde::{Deserialize, Serialize};
 
 use crate::accounts::AccountTable;
+use crate::backups::BackupState;
 use crate::containers::record::Container;
 use crate::host::HostState;
 use crate::host_config::System;
@@ -36,6 +37,7 @@ pub(crate) struct State {
     pub(crate) samba: Samba,
     pub(crate) disk: Disk,
     pub(crate) accounts: AccountTable,
+    pub(crate) backups: BackupState,
     pub(crate) host: HostState,
     pub(crate) filter_rules: Vec<String>,
     pub(crate) system: System,

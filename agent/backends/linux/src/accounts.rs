@@ -16,6 +16,7 @@ use crate::file_systems::run_blocking;
 use crate::program;
 
 mod files;
+pub(crate) mod hashes;
 mod passwd;
 mod record;
 mod samba;

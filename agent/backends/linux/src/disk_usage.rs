@@ -14,6 +14,7 @@ use hearth_backends::file_systems::{SpaceUse, SpaceUser};
 use rustix::fs::{AtFlags, Dir, FileType, Mode, OFlags};
 
 use crate::file_systems::run_blocking;
+use crate::volumes::snapshots::COPY_DIR;
 
 const TIME_LIMIT: Duration = Duration::from_secs(10);
 /// A result is reused for this many times as long as it took, so measuring takes at most a tenth of the time.
@@ -86,6 +87,7 @@ fn list_trees(data_dir: &Path) -> Vec<(SpaceUser, PathBuf)> {
     }
     for (instance, path) in subdirectories(&data_dir.join("instances")) {
         trees.push((SpaceUser::Data { instance: instance.clone() }, path.join("data")));
+        trees.push((SpaceUser::BackupCopy { instance: instance.clone() }, path.join(COPY_DIR)));
         trees.push((SpaceUser::Snapshots { instance }, path.join("snapshots")));
     }
     trees.retain(|(_, path)| path.is_dir());

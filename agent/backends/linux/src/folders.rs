@@ -21,7 +21,7 @@ use crate::volumes::create_root;
 use crate::volumes::directory::{Directory, Lookup};
 use crate::volumes::error::{ReadResultExt, WriteResultExt};
 
-mod mounts;
+pub(crate) mod mounts;
 mod owner;
 mod system_directories;
 
@@ -86,6 +86,14 @@ impl LinuxFolders {
             ))));
         }
         Ok(opened)
+    }
+
+    /// The directory of a folder, opened so that it can be written to.
+    pub(crate) fn open_for_backup(&self, folder: &FolderRef) -> Result<Directory, BackendError> {
+        check_names(folder)?;
+        let directory = self.open_existing(folder, "")?;
+        // In the agent's own mount namespace, only its data directory is writable.
+        if folder.path.is_none() { Ok(directory) } else { mounts::open_on_host(&directory) }
     }
 
     fn open_existing(&self, folder: &FolderRef, subfolder: &str) -> Result<Directory, BackendError> {

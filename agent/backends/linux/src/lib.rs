@@ -1,6 +1,7 @@
 //! Backends for the Linux machine itself.
 //!
 //! - [`volumes`]: data directories with their markers and snapshots, and the files of each instance.
+//! - [`backups`]: repositories of restic, and the transfers to and from them.
 //! - [`file_systems`]: free space, and what running containers have mounted.
 //! - [`folders`]: directories of people's files, and their mounts for containers.
 //! - [`accounts`]: people's accounts, passwords and SSH keys.
@@ -16,6 +17,7 @@
 //! what it found.
 
 pub mod accounts;
+pub mod backups;
 pub mod data_disk;
 pub mod disk_usage;
 pub mod file_systems;
@@ -33,12 +35,13 @@ mod tree;
 pub mod volumes;
 
 pub use accounts::LinuxAccounts;
+pub use backups::LinuxBackups;
 pub use file_systems::LinuxFileSystems;
 pub use folders::LinuxFolders;
 pub use host::LinuxHost;
 pub use host_config::LinuxHostConfig;
 pub use installed_caddy::InstalledCaddy;
 pub use perimeter::LinuxPerimeter;
-pub use program::check_executes;
+pub use program::{check_executes, run_step};
 pub use shares::Samba;
 pub use volumes::LinuxVolumes;

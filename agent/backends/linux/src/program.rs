@@ -24,6 +24,19 @@ pub fn check_executes(program: &Path) -> Result<(), BackendError> {
     }
 }
 
+/// Runs a program for a person at a terminal, without a time limit, and returns its standard output.
+///
+/// # Errors
+/// What it has said about its failure.
+pub fn run_step(command: &[&str]) -> Result<String, String> {
+    let output = new_command(command[0]).args(&command[1..]).stdin(Stdio::null()).output();
+    let output = output.map_err(|error| format!("cannot run {}: {error}", command[0]))?;
+    match output.status.success() {
+        true => Ok(String::from_utf8_lossy(&output.stdout).into_owned()),
+        false => Err(String::from_utf8_lossy(&output.stderr).trim().trim_start_matches("error: ").to_owned()),
+    }
+}
+
 /// Returns the standard output of a program that must succeed.
 pub(crate) fn run(command: &[&str], input: &str) -> Result<String, BackendError> {
     let output = output(command, input)?;
@@ -55,8 +68,11 @@ pub(crate) fn start_filter(command: &[&str], input: Stdio, output: Stdio) -> std
     new_command(command[0]).args(&command[1..]).stdin(input).stdout(output).spawn()
 }
 
-#[expect(clippy::disallowed_methods, reason = "accounts, Samba and zstd are used through their programs")]
-fn new_command(program: &str) -> Command {
+#[expect(
+    clippy::disallowed_methods,
+    reason = "accounts, Samba, restic and zstd are used through their programs"
+)]
+pub(crate) fn new_command(program: &str) -> Command {
     let mut command = Command::new(program);
     command.env_clear().envs([("PATH", PATH), ("LC_ALL", "C.UTF-8")]).stderr(Stdio::piped());
     command

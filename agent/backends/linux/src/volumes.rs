@@ -5,6 +5,9 @@
 //! instances/<instance>/given/<container>/  files that are mounted into one container (directories 0700)
 //! instances/<instance>/data/<path>         a data directory with its marker
 //! instances/<instance>/snapshots/<uid>/    copies of data directories
+//! instances/<instance>/.hearth-copy/       the copy of its State that backups read
+//! instances/<instance>/.hearth-download/   restored State, until it replaces the data
+//! instances/.hearth-staging/               restored files, until they are moved to their place
 //! instances/.hearth-reserve/               empty files with allocated blocks, for writes on a full disk
 //! ```
 //!
@@ -22,7 +25,7 @@
 
 mod content;
 mod data_dir;
-mod deletion;
+pub(crate) mod deletion;
 pub(crate) mod directory;
 pub(crate) mod error;
 mod exchange;
@@ -31,7 +34,7 @@ mod former_paths;
 mod marker;
 mod mounted_files;
 mod package;
-mod snapshots;
+pub(crate) mod snapshots;
 mod unfinished_deletions;
 
 use std::collections::BTreeMap;
@@ -82,13 +85,13 @@ pub fn read_package_directory(directory: &Path) -> Result<BTreeMap<String, Vec<u
 /// [`Volumes`] and their snapshots on the local disk. Clones share the same directory.
 #[derive(Clone)]
 pub struct LinuxVolumes {
-    disk: Arc<Disk>,
+    pub(crate) disk: Arc<Disk>,
     jobs: Jobs,
 }
 
 /// The root directory of all instances, and the kind of marker its file system supports.
-struct Disk {
-    root: PathBuf,
+pub(crate) struct Disk {
+    pub(crate) root: PathBuf,
     marker: Marker,
     former_paths: Option<PathBuf>,
 }
@@ -252,7 +255,7 @@ impl InstanceFiles for LinuxVolumes {
 }
 
 /// The components of a relative path; an error if one is not allowed.
-fn path_components(path: &str) -> Result<Vec<&str>, BackendError> {
+pub(crate) fn path_components(path: &str) -> Result<Vec<&str>, BackendError> {
     let parts: Vec<&str> = path.split('/').collect();
     for part in &parts {
         check_name(part).map_err(|problem| BackendError::Rejected(format!("path {path:?} {problem}")))?;
@@ -260,7 +263,7 @@ fn path_components(path: &str) -> Result<Vec<&str>, BackendError> {
     Ok(parts)
 }
 
-fn check_instance(instance: &str) -> Result<(), BackendError> {
+pub(crate) fn check_instance(instance: &str) -> Result<(), BackendError> {
     let result = if instance.contains('/') { Err("must not contain /") } else { check_name(instance) };
     result.map_err(|problem| BackendError::Rejected(format!("name {instance:?} {problem}")))
 }

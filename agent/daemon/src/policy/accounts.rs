@@ -77,6 +77,10 @@ impl Accounts for GuardedAccounts {
         let is_correct = self.inner.verify_password(account, password).await?;
         if is_correct {
             attempt.succeed();
+            // A home that was restored has passwords and no approver.
+            if !self.approvals.is_suspended(&account.name) {
+                self.approvals.ensure_first_approver(&account.name, password).await?;
+            }
         }
         Ok(is_correct)
     }

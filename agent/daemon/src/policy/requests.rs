@@ -3,10 +3,10 @@
 use hearth_backends::file_systems::FileSystemsRequest;
 use hearth_backends::host::HostRequest;
 use hearth_backends::instance_files::InstanceFilesRequest;
-use hearth_backends::snapshots::SnapshotsRequest;
+use hearth_backends::snapshots::{NewSnapshot, SnapshotId, SnapshotsRequest};
 use hearth_backends::{BackendError, Request};
 
-use super::paths;
+use super::{backups, paths};
 use crate::Agent;
 use crate::gate::proxy;
 
@@ -19,9 +19,14 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
             checked => checked,
         },
         // The server itself has these directories mounted.
-        Request::Snapshots(SnapshotsRequest::CreateSnapshot(new)) if new.id.instance == proxy::INSTANCE => {
+        Request::Snapshots(
+            SnapshotsRequest::CreateSnapshot(NewSnapshot { id: SnapshotId { instance, .. }, .. })
+            | SnapshotsRequest::PrepareSnapshot { instance, .. },
+        ) if instance == proxy::INSTANCE => {
             Err(BackendError::Rejected("the proxy's directories have no snapshots".into()))
         }
+        Request::Repositories(request) => backups::check_repositories(agent, request).await,
+        Request::Transfers(request) => backups::check_transfers(agent, request).await,
         _ => Ok(()),
     }
 }

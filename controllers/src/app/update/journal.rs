@@ -6,7 +6,7 @@
 use std::collections::BTreeMap;
 
 use hearth_kinds::App;
-use hearth_kinds::app::{ImageUpdate, UpdateHazard, UpdateStatus, UpdateTrigger};
+use hearth_kinds::app::{HookEvent, HookResult, ImageUpdate, UpdateHazard, UpdateStatus, UpdateTrigger};
 use hearth_meta::Time;
 use hearth_meta::labels::{MIGRATION_REQUESTED_AT, PULL_REQUESTED_AT, RETRY_REQUESTED_AT, ROLLBACK};
 use serde::{Deserialize, Serialize};
@@ -32,15 +32,20 @@ pub struct Journal {
     /// The version that the data belongs to; `None` until the app has containers.
     pub(in crate::app) current: Option<Version>,
     /// The version of each kept Revision, by its name.
-    pub(super) revisions: BTreeMap<String, Version>,
+    pub(in crate::app) revisions: BTreeMap<String, Version>,
     pub(in crate::app) transaction: Option<Transaction>,
     /// How many transactions have begun.
-    pub(super) transactions: u64,
-    pub(super) hold: Option<Hold>,
-    pub(super) last: Option<UpdateStatus>,
-    pub(super) image_update: Option<ImageUpdate>,
+    pub(in crate::app) transactions: u64,
+    pub(in crate::app) hold: Option<Hold>,
+    pub(in crate::app) last: Option<UpdateStatus>,
+    pub(in crate::app) image_update: Option<ImageUpdate>,
     /// The values that were carried out, by annotation, newest first.
-    pub(super) closed_requests: BTreeMap<String, Vec<String>>,
+    pub(in crate::app) closed_requests: BTreeMap<String, Vec<String>>,
+    /// The hook that has to run once the app does, with its occasion.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::app) due_hook: Option<(HookEvent, String)>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(in crate::app) last_hook: Option<HookResult>,
 }
 
 /// An update or a rollback that is in progress.
@@ -74,7 +79,7 @@ pub(in crate::app) struct Transaction {
 /// A version that failed or was undone, and is not installed again until it changes or a retry is requested.
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
-pub(super) struct Hold {
+pub(in crate::app) struct Hold {
     pub(super) version: Version,
     /// The source in the spec; `None` if that runs and only newer digests of its tags are held.
     pub(super) source: Option<String>,

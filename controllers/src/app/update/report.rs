@@ -29,6 +29,8 @@ pub(in crate::app) fn add_to_status(status: &mut AppStatus, observed: &AppObserv
     let closed = journal.closed_requests.iter().filter_map(|(name, values)| Some((name, values.first()?)));
     let accepted = closed.chain(journal.transaction.iter().flat_map(|transaction| &transaction.requests));
     status.observed_requests = accepted.map(|(name, value)| (name.clone(), value.clone())).collect();
+    status.last_hook.clone_from(&journal.last_hook);
+    status.warnings.extend(journal.last_hook.as_ref().and_then(crate::app::hooks::describe_failure));
     add_data(status, observed);
 }
 

@@ -51,6 +51,10 @@ impl Sources {
         Self(saved.iter().filter_map(kept).collect())
     }
 
+    pub(super) fn extend(&mut self, other: Self) {
+        self.0.extend(other.0);
+    }
+
     /// Copies sources with their files into the files of an instance.
     pub(super) fn copy(&self, ids: BTreeSet<&String>, files: &mut Files) {
         for id in ids {

@@ -59,7 +59,7 @@ impl UpdateWindow {
     }
 }
 
-fn parse_time_of_day(text: &str) -> Option<u32> {
+pub(crate) fn parse_time_of_day(text: &str) -> Option<u32> {
     let (hours, minutes) = text.split_once(':').filter(|(_, minutes)| minutes.len() == 2)?;
     let (hours, minutes) = (hours.parse::<u32>().ok()?, minutes.parse::<u32>().ok()?);
     (hours < 24 && minutes < 60).then(|| hours * 60 + minutes)

@@ -73,6 +73,12 @@ why_tests! {
     why_reports_folder_missing: FolderMissing by folder_is_on_missing_disk;
     why_reports_port_unavailable: PortUnavailable by firewall_denies_port;
     why_reports_secret_not_found: SecretNotFound by secret_does_not_exist;
+    why_reports_backup_target_unavailable: BackupTargetUnavailable by target_is_unreachable;
+    why_reports_backup_key_required: BackupKeyRequired by target_has_backups;
+    why_reports_backup_key_unconfirmed: BackupKeyUnconfirmed by target_is_added;
+    why_reports_backup_failed: BackupFailed by backup_lacks_data;
+    why_reports_backup_overdue: BackupOverdue by backup_hangs_for_days;
+    why_reports_restore_failed: RestoreFailed by restore_finds_no_backup;
     why_reports_invalid_spec: InvalidSpec by package_is_invalid;
     why_reports_image_not_present: ImageNotPresent by image_is_never_pulled;
 }
@@ -95,7 +101,11 @@ async fn assert_why_finds_root_cause(server: &TestServer, (object, root): RootCa
     let (kind, name) = root.split_once('/').unwrap();
     let kind = server.store().kinds().find(|known| known.singular == kind).unwrap().kind;
     // These have no namespace.
-    let name = if matches!(kind, "Image" | "HostPackage") { format!("/{name}") } else { name.to_owned() };
+    let name = if matches!(kind, "Image" | "HostPackage" | "BackupTarget" | "Restore") {
+        format!("/{name}")
+    } else {
+        name.to_owned()
+    };
     let name = name.as_str();
     server
         .wait_for(&format!("{root} has the reason {reason}"), async || {
@@ -499,4 +509,51 @@ async fn dpkg_is_interrupted(server: &TestServer) -> RootCause {
     });
     server.apply(&package).await;
     ("hostpackage/samba", "hostpackage/samba")
+}
+
+async fn add_target(server: &TestServer, name: &str, folder: &str) {
+    let target = json!({
+        "apiVersion": "hearth.dev/v1", "kind": "BackupTarget", "metadata": { "name": name }, "spec": { "folder": folder },
+    });
+    server.apply(&target).await;
+}
+
+async fn target_is_unreachable(server: &TestServer) -> RootCause {
+    add_target(server, "nas", "/mnt/unreachable").await;
+    ("backuptarget/nas", "backuptarget/nas")
+}
+
+async fn target_is_added(server: &TestServer) -> RootCause {
+    add_target(server, "nas", "/mnt/nas").await;
+    server.wait_for_summary("BackupTarget", "/nas", "NeedsYou").await;
+    ("backuptarget/nas", "backuptarget/nas")
+}
+
+async fn target_has_backups(server: &TestServer) -> RootCause {
+    target_is_added(server).await;
+    add_target(server, "again", "/mnt/nas").await;
+    ("backuptarget/again", "backuptarget/again")
+}
+
+async fn backup_lacks_data(server: &TestServer) -> RootCause {
+    data_is_deleted(server).await;
+    target_is_added(server).await
+}
+
+async fn backup_hangs_for_days(server: &TestServer) -> RootCause {
+    machine(server).hang(Op::RunTransfer);
+    let target = target_is_added(server).await;
+    server.advance_clock(Duration::from_secs(49 * 3600));
+    server.cli(&["reconcile", "backuptarget/nas"]).await;
+    target
+}
+
+async fn restore_finds_no_backup(server: &TestServer) -> RootCause {
+    target_is_added(server).await;
+    let restore = json!({
+        "apiVersion": "hearth.dev/v1", "kind": "Restore", "metadata": { "name": "lost" },
+        "spec": { "target": "nas", "item": "app/lost" },
+    });
+    server.apply(&restore).await;
+    ("restore/lost", "restore/lost")
 }

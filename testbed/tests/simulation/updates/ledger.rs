@@ -18,22 +18,22 @@ use serde_json::{Value, json};
 use super::PAUSE;
 use crate::manifests::{app, with};
 
-pub(super) const OLD: char = '1';
-pub(super) const NEW: char = '2';
+pub(crate) const OLD: char = '1';
+pub(crate) const NEW: char = '2';
 /// Changes the data and never becomes healthy.
-pub(super) const BROKEN: char = '3';
-pub(super) const FIXED: char = '4';
+pub(crate) const BROKEN: char = '3';
+pub(crate) const FIXED: char = '4';
 
-pub(super) const SERVICES: [&str; 3] = ["web", "db", "migrate"];
-const STATE: [&str; 3] = ["config", "rows", "migrations"];
-const PHOTOS: &str = "photos";
+pub(crate) const SERVICES: [&str; 3] = ["web", "db", "migrate"];
+pub(crate) const STATE: [&str; 3] = ["config", "rows", "migrations"];
+pub(crate) const PHOTOS: &str = "photos";
 const STARTS: &str = "starts";
 
-pub(super) fn image(service: &str, version: char) -> String {
+pub(crate) fn image(service: &str, version: char) -> String {
     format!("registry.home/{service}:{version}")
 }
 
-pub(super) fn services(version: char) -> Value {
+pub(crate) fn services(version: char) -> Value {
     let check = json!({ "test": ["CMD", "check"], "interval": "2s", "timeout": "5s", "retries": 3 });
     json!({
         "web": {
@@ -49,7 +49,7 @@ pub(super) fn services(version: char) -> Value {
     })
 }
 
-pub(super) fn manifest_of(services: &Value) -> Value {
+pub(crate) fn manifest_of(services: &Value) -> Value {
     let data = json!([{ "path": "./photos", "class": "Files" }]);
     let permissions = json!({ "ports": [{ "name": "ssh", "hostPort": 2222, "containerPort": 22 }] });
     with(
@@ -58,20 +58,20 @@ pub(super) fn manifest_of(services: &Value) -> Value {
     )
 }
 
-pub(super) fn manifest(version: char) -> Value {
+pub(crate) fn manifest(version: char) -> Value {
     manifest_of(&services(version))
 }
 
-pub(super) fn stored(simulation: &Simulation) -> Value {
+pub(crate) fn stored(simulation: &Simulation) -> Value {
     simulation.store().get(&key("App", "ledger")).unwrap().to_value()
 }
 
-pub(super) fn last_update(simulation: &Simulation) -> Value {
+pub(crate) fn last_update(simulation: &Simulation) -> Value {
     stored(simulation)["status"]["update"].take()
 }
 
 /// The stored app with one more request.
-pub(super) fn request(simulation: &Simulation, annotation: &str, value: &str) -> Value {
+pub(crate) fn request(simulation: &Simulation, annotation: &str, value: &str) -> Value {
     let (stored, mut app) = (stored(simulation), manifest(OLD));
     app["spec"] = stored["spec"].clone();
     app["metadata"]["annotations"] = stored["metadata"]["annotations"].clone();
@@ -80,19 +80,19 @@ pub(super) fn request(simulation: &Simulation, annotation: &str, value: &str) ->
 }
 
 /// A request to undo the last update or rollback.
-pub(super) fn undo(simulation: &Simulation) -> Value {
+pub(crate) fn undo(simulation: &Simulation) -> Value {
     request(simulation, labels::ROLLBACK, last_update(simulation)["fromRevision"].as_str().unwrap())
 }
 
 /// The data of the installed app.
 #[derive(Clone)]
-pub(super) struct Ledger {
+pub(crate) struct Ledger {
     instance: String,
-    pub(super) first_revision: String,
+    pub(crate) first_revision: String,
 }
 
 impl Ledger {
-    pub(super) fn install(simulation: &mut Simulation) -> Self {
+    pub(crate) fn install(simulation: &mut Simulation) -> Self {
         for version in [OLD, NEW, BROKEN, FIXED] {
             for service in SERVICES {
                 simulation.machine.write_on_start(&image(service, version), STARTS, &version.to_string());
@@ -110,7 +110,7 @@ impl Ledger {
     }
 
     /// Visits the app and checks its data after every change of the machine.
-    pub(super) fn watch(&self, simulation: &mut Simulation) {
+    pub(crate) fn watch(&self, simulation: &mut Simulation) {
         let ledger = self.clone();
         simulation.checker = Some(Box::new(move |observation| {
             let (Operation::Call(op, _) | Operation::Reply(op, _)) = observation.operation else {
@@ -127,20 +127,20 @@ impl Ledger {
         }));
     }
 
-    pub(super) fn directory(&self, path: &str) -> DataDir {
+    pub(crate) fn directory(&self, path: &str) -> DataDir {
         DataDir { instance: self.instance.clone(), path: path.to_owned() }
     }
 
-    pub(super) fn read(&self, machine: &Machine, path: &str) -> BTreeMap<String, String> {
+    pub(crate) fn read(&self, machine: &Machine, path: &str) -> BTreeMap<String, String> {
         machine.read_data(&self.directory(path))
     }
 
-    fn starts(&self, machine: &Machine, path: &str) -> String {
+    pub(crate) fn starts(&self, machine: &Machine, path: &str) -> String {
         self.read(machine, path).remove(STARTS).unwrap_or_default()
     }
 
     /// Writes an entry if the page is open, and returns the version that took it.
-    pub(super) fn visit(&self, machine: &Machine) -> Result<Option<char>, String> {
+    pub(crate) fn visit(&self, machine: &Machine) -> Result<Option<char>, String> {
         if let Some(path) = STATE.iter().find(|path| !self.starts(machine, path).chars().is_sorted()) {
             return Err(format!("old code ran on newer data: {path} saw {}", self.starts(machine, path)));
         }
@@ -158,7 +158,7 @@ impl Ledger {
     }
 
     /// All State belongs to this version, and has every entry that it acknowledged.
-    pub(super) fn check_data(&self, machine: &Machine, version: char) -> Result<(), String> {
+    pub(crate) fn check_data(&self, machine: &Machine, version: char) -> Result<(), String> {
         let mut acknowledged = self.read(machine, PHOTOS);
         // A version that opens for the first time must have the entries of the old one.
         let file = if acknowledged.contains_key(&version.to_string()) { version } else { OLD }.to_string();
@@ -179,7 +179,7 @@ impl Ledger {
 }
 
 /// Whether a running container of such health publishes the granted port.
-pub(super) fn is_port_open(machine: &Machine, has_health: impl Fn(Option<Health>) -> bool) -> bool {
+pub(crate) fn is_port_open(machine: &Machine, has_health: impl Fn(Option<Health>) -> bool) -> bool {
     let mut running = all_containers(machine).into_iter().filter(|container| container.state.running);
     running.any(|it| it.name.contains("ledger") && !it.ports.is_empty() && has_health(it.state.health))
 }

@@ -64,6 +64,7 @@ fn words(item: &Item) -> (&'static str, &'static str) {
         ItemKind::RemovedApp => {
             ("removed app", "`hearth recover adopt app/NAMESPACE/NAME`, then `hearth uninstall NAME --data`")
         }
+        ItemKind::BackupCopy => ("backup copy", "the next backup removes it if the disk is short of space"),
         ItemKind::Folder => ("folder", "delete files in its share, also those in its recycle bin"),
     }
 }

@@ -10,6 +10,8 @@ use hearth_engine::{Clock, SystemClock};
 use hearth_meta::Timestamp;
 use hearth_server::recover::backup::unpack;
 
+mod installed;
+
 use super::backup::{file_error, store_error};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
@@ -19,11 +21,12 @@ const SQLITE_HEADER: &[u8] = b"SQLite format 3\0";
 
 /// Restore a backup or an automatic copy of the store.
 ///
-/// The server must be stopped. Existing files are moved to another folder, never deleted. The data of apps is not
-/// changed. After the restore, the server makes no changes until you approve the store with `hearth recover accept`.
+/// It restores only the store; `hearth backup restore` restores apps, files and people. Existing files are moved to another
+/// folder, never deleted. With the package, run it as root: it stops the server, starts it again and accepts the store.
+/// Otherwise the server must be stopped, and then makes no changes until you run `hearth recover accept`.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  sudo runuser -u hearth -- hearth restore /tmp/home.tar    (with the package)\n  hearth restore /mnt/usb/home.tar\n  hearth restore home.tar --data-dir /srv/hearth --yes\n  hearth restore /var/lib/hearth/copies/2026-11-29T12-00-00Z-daily-at-1234.db"
+    after_help = "Examples:\n  sudo hearth restore /mnt/usb/home.tar\n  hearth restore home.tar --data-dir /srv/hearth --yes\n  hearth restore /var/lib/hearth/copies/2026-11-29T12-00-00Z-daily-at-1234.db"
 )]
 pub(super) struct Restore {
     /// Backup file, or an automatic copy from `hearth backup list`.
@@ -44,6 +47,9 @@ pub(super) struct Restore {
 }
 
 pub(super) async fn run(args: &Restore, out: &Output) -> Outcome {
+    if let Some(server_dir) = crate::server_dir::find_foreign(&args.data_dir) {
+        return installed::run(args, &server_dir, out).await;
+    }
     let data_dir = crate::server_dir::resolve(&args.data_dir)?;
     let is_copy = is_sqlite_file(&args.file)?;
     let store_error = |error| store_error(error, &data_dir);

@@ -70,6 +70,7 @@ pub(super) async fn run(_: Status, client: &Client, out: &Output) -> Outcome {
         out.line("");
         doctor::lines(&shown, out).iter().for_each(|line| out.line(line));
     }
+    super::backup::status_line(client).await.iter().for_each(|line| out.line(&format!("\n{line}")));
     let totals: Vec<String> = counts.iter().map(|(summary, count)| format!("{count} {summary}")).collect();
     out.line(&format!("\nObjects: {}", if totals.is_empty() { "none".into() } else { totals.join(", ") }));
     if let Some(first) = unhealthy.first() {

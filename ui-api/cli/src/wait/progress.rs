@@ -166,7 +166,7 @@ pub(crate) fn state_of(out: &Output, object: &Value) -> String {
     let (progress, message) =
         (progress_text(&status["progress"]), status["message"].as_str().unwrap_or_default());
     match (progress, message) {
-        (Some(progress), "") => format!("{summary}  {progress}"),
+        (Some(progress), message) if progress.contains(message) => format!("{summary}  {progress}"),
         (Some(progress), message) => format!("{summary}  {progress}: {message}"),
         (None, "") => summary,
         (None, message) => format!("{summary}  {message}"),

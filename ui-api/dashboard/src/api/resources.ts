@@ -27,10 +27,13 @@ export interface Resource<S = unknown, T = CommonStatus> {
 }
 
 export type App = Resource<Spec<'App'>, Status<'App'>>;
+export type Backup = Resource<Spec<'Backup'>, Status<'Backup'>>;
+export type BackupTarget = Resource<Spec<'Backuptarget'>, Status<'Backuptarget'>>;
 export type Container = Resource<Spec<'Container'>, Status<'Container'>>;
 export type HomeNetwork = Resource<Spec<'Homenetwork'>, Status<'Homenetwork'>>;
 export type Image = Resource<Spec<'Image'>, Status<'Image'>>;
 export type MdnsName = Resource<Spec<'Mdnsname'>, Status<'Mdnsname'>>;
+export type Restore = Resource<Spec<'Restore'>, Status<'Restore'>>;
 export type Revision = Resource<Spec<'Revision'>, Status<'Revision'>>;
 export type Snapshot = Resource<Spec<'Snapshot'>, Status<'Snapshot'>>;
 export type Route = Resource<Spec<'Route'>, Status<'Route'>>;
@@ -87,6 +90,11 @@ export function objectPath(plural: string, { namespace, name }: Pick<Metadata, '
 /** Identifies an object within the page. */
 export function refKey({ kind, namespace, name }: ObjectRef): string {
   return `${kind}/${namespace ?? ''}/${name}`;
+}
+
+/** Whether it is Hearth's own temporary copy of an app, which people do not see. */
+export function isRestoreTest({ metadata }: Pick<Resource, 'metadata'>): boolean {
+  return metadata.labels?.['hearth.dev/restore-test'] !== undefined;
 }
 
 export function refOf(object: Resource): ObjectRef {

@@ -31,6 +31,12 @@ export async function saveSecret(secret: Secret): Promise<void> {
   }
 }
 
+export async function removeSecret(secret: Secret['metadata']): Promise<void> {
+  await request(secretPath(secret), { method: 'DELETE' }).catch((error) => {
+    if (!isStatus(error, 404)) throw error;
+  });
+}
+
 export function secretOf(name: string, namespace: string, stringData?: Record<string, string>): Secret {
   return { apiVersion: 'v1', kind: 'Secret', metadata: { name, namespace }, stringData };
 }

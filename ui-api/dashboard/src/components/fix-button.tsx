@@ -1,5 +1,6 @@
 /** The button that carries out a fix, or leads to its page. If it needs a password, it asks for it first. */
 import { useId, useState } from 'react';
+import { isBackupKind } from '../api/backup-targets';
 import { applyFix, type Fix, type FixRequest } from '../api/overview';
 import { randomPassword } from '../lib/random-password';
 import { paths } from '../paths';
@@ -27,11 +28,9 @@ export function FixButton(props: FixButtonProps) {
   if (request) return <RequestButton key={key} {...props} request={request} />;
   if (!open) return null;
   const { object, view, plural } = open;
+  const page = isBackupKind(object) ? paths.backups : paths.object(plural, object);
   return (
-    <a
-      className={`btn ${props.look ?? ''}`}
-      href={object.kind === 'App' ? paths.app(object, view) : paths.object(plural, object)}
-    >
+    <a className={`btn ${props.look ?? ''}`} href={object.kind === 'App' ? paths.app(object, view) : page}>
       {fixWords(props.fix).title}
     </a>
   );

@@ -1,5 +1,6 @@
 import { ChevronRight } from 'lucide-react';
 import { lazy, Suspense, useState } from 'react';
+import { isBackupKind } from '../api/backup-targets';
 import type { Issue } from '../api/overview';
 import { paths } from '../paths';
 import { t } from '../texts/texts';
@@ -25,11 +26,14 @@ export function IssueList({ issues, showsTime = false }: { issues: Issue[]; show
   );
 }
 
-/** The issue of an app leads to its Status tab. All others open a sheet. */
+/** The issue of an app leads to its Status tab, and one of backups to their page. All others open a sheet. */
 function IssueRow({ issue, showsTime }: { issue: Issue; showsTime: boolean }) {
   const [isOpen, setOpen] = useState(false);
   const subject = issue.affected[0]?.object;
-  const page = !issue.isMachineWide && subject?.kind === 'App' && paths.app(subject, 'status');
+  const isOfBackups = !issue.isMachineWide && isBackupKind(subject);
+  const page = isOfBackups
+    ? paths.backups
+    : !issue.isMachineWide && subject?.kind === 'App' && paths.app(subject, 'status');
   const [title, mark] = [issueTitle(issue), SEVERITY_MARKS[issue.severity]];
   const [fix] = issue.fixes;
   // Some causes, such as a failed download, have no time of their own.
@@ -37,7 +41,7 @@ function IssueRow({ issue, showsTime }: { issue: Issue; showsTime: boolean }) {
   const open = () => setOpen(true);
   const seeWhy = page ? (
     <a className="btn" href={page}>
-      {t.home.seeWhy}
+      {isOfBackups ? t.backups.open : t.home.seeWhy}
     </a>
   ) : (
     <Button onClick={open}>{t.home.seeWhy}</Button>

@@ -1,4 +1,5 @@
 /** The server's overview in the language of this person. A code without words keeps the server's English. Pure. */
+import { isBackupKind } from '../api/backup-targets';
 import type { Fix, Issue, Overview, Subject } from '../api/overview';
 import { refKey } from '../api/resources';
 import { exact, memory } from '../lib/format';
@@ -9,27 +10,35 @@ export const SEVERITY_MARKS = { Failed: 'fault', NeedsYou: 'need', Degraded: 'fl
 const MAX_NAMED = 3;
 
 export function subjectName({ object, chain }: Subject): string {
-  return chain[0]?.label ?? displayName(object.name);
+  return t.backups.subjects[object.kind] ?? chain[0]?.label ?? displayName(object.name);
 }
 
 /** In parts that may break apart. */
 export function sentenceOf({ sentence, work }: Overview): string[] {
   const [only] = work;
   if (sentence.code === 'Working' && sentence.count === 1 && only) {
+    const ofBackups = t.backups.work[only.object.kind];
+    if (ofBackups && !isRemoval(only)) return [ofBackups.sentence];
     return [(isRemoval(only) ? t.home.isRemoved : t.home.isOnItsWay)(subjectName(only))];
   }
   return t.home.sentences[sentence.code]?.(sentence.count) ?? [sentence.text];
 }
 
-export function issueTitle({ reason, affected, params, message }: Issue): string {
+/** The general words for an approval are about the access of an app. */
+const isBackupApproval = ({ reason, cause }: Issue) => reason === 'ApprovalRequired' && isBackupKind(cause?.object);
+
+export function issueTitle(issue: Issue): string {
+  const { reason, affected, params, message, cause } = issue;
+  if (isBackupApproval(issue)) return t.backups.approval[cause?.object.kind === 'Restore' ? 'Restore' : 'BackupTarget'];
   const name = affected[0] ? subjectName(affected[0]) : displayName(params.namespace ?? '');
   const words = t.reasons[reason];
   if (!words) return [name, message || reason].filter(Boolean).join(': ');
   return words.title?.(name) ?? t.issues.titled(name, words.state);
 }
 
-export function issueAdvice({ reason, advice }: Issue): string {
-  return t.reasons[reason]?.advice ?? advice;
+export function issueAdvice(issue: Issue): string {
+  if (isBackupApproval(issue)) return t.backups.approval.advice;
+  return t.reasons[issue.reason]?.advice ?? issue.advice;
 }
 
 /** The one fact that explains it best, if there is one. */
@@ -57,7 +66,8 @@ export function fixWords({ id, params, title }: Fix): { title: string; effect?: 
 }
 
 export function workTitle(work: Subject): string {
-  return (isRemoval(work) ? t.app.removingApp : t.app.settingUp)(subjectName(work));
+  if (isRemoval(work)) return t.app.removingApp(subjectName(work));
+  return t.backups.work[work.object.kind]?.title ?? t.app.settingUp(subjectName(work));
 }
 
 /** What a screen reader says about the time between two overviews. */

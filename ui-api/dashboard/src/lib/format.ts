@@ -42,6 +42,33 @@ export function dayAndTime(date: Date): string {
   }).format(date);
 }
 
+/** `Sunday, 3 March 2026 at 09:14`. */
+export function fullDate(date: Date, withWeekday = true): string {
+  return new Intl.DateTimeFormat(language, { dateStyle: withWeekday ? 'full' : 'long', timeStyle: 'short' }).format(
+    date,
+  );
+}
+
+/** `3 hours ago`: for an age that matters more than its time of day. */
+export function ago(date: Date, now: Date): string {
+  const age = now.getTime() - date.getTime();
+  if (age < MINUTE) return t.shell.justNow;
+  const [size, unit] =
+    age < HOUR ? ([MINUTE, 'minute'] as const) : age < 2 * DAY ? ([HOUR, 'hour'] as const) : ([DAY, 'day'] as const);
+  return relative(-Math.floor(age / size), unit);
+}
+
+/** `today`, `yesterday`, or what `named` makes of `Sunday` or `3 March`. */
+export function day(date: Date, now: Date, named: (day: string) => string): string {
+  const days = Math.max(calendarDays(date, now), 0);
+  if (days < 2) return relative(-days, 'day');
+  return named(
+    days < 7
+      ? new Intl.DateTimeFormat(language, { weekday: 'long' }).format(date)
+      : new Intl.DateTimeFormat(language, { dateStyle: 'long' }).format(date),
+  );
+}
+
 /** Relative in the last hour, then the time of day, then the weekday, then the date. */
 export function moment(date: Date, now: Date): string {
   // A support bundle may be read days later, when "2 minutes ago" is no longer true.

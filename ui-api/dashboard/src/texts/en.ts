@@ -2,6 +2,7 @@ import { access } from './en/access';
 import { add } from './en/add';
 import { advanced } from './en/advanced';
 import { app } from './en/app';
+import { backups } from './en/backups';
 import { configuration } from './en/configuration';
 import { details } from './en/details';
 import { disk } from './en/disk';
@@ -18,7 +19,7 @@ import { shares } from './en/shares';
 import { shell } from './en/shell';
 import { account, signIn } from './en/sign-in';
 import { update } from './en/update';
-import { backups, support, tokens } from './en/upkeep';
+import { ownBackup, support, tokens } from './en/upkeep';
 
 /** Every text of the dashboard. Another language is a second object of this type, so the compiler finds gaps. */
 export const en = {
@@ -35,6 +36,7 @@ export const en = {
   home,
   issues,
   machine,
+  ownBackup,
   pages,
   people,
   purposes,

@@ -9,7 +9,6 @@
 //! in the store.
 
 use std::collections::BTreeMap;
-use std::path::Path;
 use std::time::Duration;
 
 use futures::StreamExt;
@@ -18,7 +17,6 @@ use hearth_controllers::app::Findings;
 use hearth_engine::store::Watch;
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions, pause};
 use hearth_kinds::App;
-use hearth_linux::host::TIME_ZONES;
 use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, PULL_REQUESTED_AT, RETRY_REQUESTED_AT};
 use k8s_openapi::jiff::tz::TimeZone;
 use kube::ResourceExt;
@@ -50,7 +48,7 @@ pub(crate) struct Updater {
 
 impl Updater {
     pub(crate) fn new(store: Store, backends: Backends, findings: Findings, config: &Config) -> Self {
-        let time_zone = load_time_zone(&app_settings::load(config).time_zone);
+        let time_zone = app_settings::load_time_zone(config);
         Self { store, backends, catalog: Catalog::new(&config.data_dir), findings, time_zone }
     }
 
@@ -176,14 +174,4 @@ fn is_relevant(old: &Object, new: &Object) -> bool {
         || ["/observedGeneration", "/revision", "/update/phase"]
             .iter()
             .any(|field| old.status().pointer(field) != new.status().pointer(field))
-}
-
-fn load_time_zone(name: &str) -> TimeZone {
-    let rules = std::fs::read(Path::new(TIME_ZONES).join(name)).unwrap_or_default();
-    TimeZone::tzif(name, &rules).or_else(|_| TimeZone::posix(name)).unwrap_or_else(|_| {
-        if !name.ends_with("UTC") {
-            tracing::warn!(name, "cannot read the time zone, so update windows are in UTC; install tzdata");
-        }
-        TimeZone::UTC
-    })
 }

@@ -1,7 +1,7 @@
 //! How people prove who they are, and what they change about their own account.
 //!
 //! - `passwords`: checks and sets passwords, which only the machine's accounts have; `throttle` slows guessing.
-//! - `setup`: the first admin; `invites`, `recovery`: choosing a password without knowing the old one.
+//! - `setup`: the first admin, or with `setup_restore` a home from a backup; `invites`, `recovery`: choosing a password without knowing the old one.
 //! - `passkeys`, `webauthn`: signing in without a password.
 //! - `account`: the caller and their account.
 //! - `records`: the hashes of codes and the public keys; `codes`: codes that people type.
@@ -19,7 +19,7 @@ use axum::http::header::CACHE_CONTROL;
 use axum::http::request::Parts;
 use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
-use hearth_backends::Accounts;
+use hearth_backends::{Accounts, Backends, Repositories};
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Store, WriteError};
 use hearth_wire::ApiError;
@@ -42,6 +42,7 @@ pub(crate) mod passwords;
 mod records;
 pub(crate) mod recovery;
 pub(crate) mod setup;
+pub(crate) mod setup_restore;
 mod throttle;
 mod webauthn;
 
@@ -55,6 +56,7 @@ pub(crate) struct SignInState {
     pub(crate) store: Store,
     /// `None` if no controllers run.
     accounts: Option<Arc<dyn Accounts>>,
+    repositories: Option<Arc<dyn Repositories>>,
     address: DashboardAddress,
     links: SignInLinks,
     records: records::RecordFile,
@@ -69,13 +71,14 @@ pub(crate) struct SignInState {
 impl SignInState {
     pub(crate) fn new(
         store: &Store,
-        accounts: Option<Arc<dyn Accounts>>,
+        backends: Option<Backends>,
         address: DashboardAddress,
         data_dir: &Path,
     ) -> anyhow::Result<Self> {
         Ok(Self {
             store: store.clone(),
-            accounts,
+            accounts: backends.as_ref().map(|backends| backends.accounts.clone()),
+            repositories: backends.map(|backends| backends.repositories),
             address,
             links: SignInLinks::new(store.clock().clone()),
             records: records::RecordFile::new(data_dir),

@@ -26,19 +26,22 @@ pub(crate) async fn describe(
                 (ItemKind::Folder, (Some(namespace.clone()), name.clone()))
             }
             SpaceUser::Data { instance } if instance == bundle::INSTANCE => continue,
-            SpaceUser::Data { instance } | SpaceUser::Snapshots { instance } => {
-                match store.by_uid(instance) {
-                    Some(app) if matches!(user, SpaceUser::Data { .. }) => (ItemKind::AppData, name_of(&app)),
-                    Some(app) => (ItemKind::Snapshots, name_of(&app)),
-                    None => {
-                        let files = instance_files.load_files(instance).await?.unwrap_or_default();
-                        match files.get(RECORD).and_then(|bytes| Record::parse(bytes).ok()) {
-                            Some(record) => (ItemKind::RemovedApp, name_of(&record.app)),
-                            None => (ItemKind::AppData, (None, instance.clone())),
-                        }
+            SpaceUser::Data { instance }
+            | SpaceUser::Snapshots { instance }
+            | SpaceUser::BackupCopy { instance } => match store.by_uid(instance) {
+                Some(app) if matches!(user, SpaceUser::Data { .. }) => (ItemKind::AppData, name_of(&app)),
+                Some(app) if matches!(user, SpaceUser::BackupCopy { .. }) => {
+                    (ItemKind::BackupCopy, name_of(&app))
+                }
+                Some(app) => (ItemKind::Snapshots, name_of(&app)),
+                None => {
+                    let files = instance_files.load_files(instance).await?.unwrap_or_default();
+                    match files.get(RECORD).and_then(|bytes| Record::parse(bytes).ok()) {
+                        Some(record) => (ItemKind::RemovedApp, name_of(&record.app)),
+                        None => (ItemKind::AppData, (None, instance.clone())),
                     }
                 }
-            }
+            },
         };
         items.push(Item { kind, namespace, name, bytes, files, is_partial });
     }

@@ -10,7 +10,8 @@ use std::collections::BTreeSet;
 use hearth_api::overview::{Diagnosis, Issue, Link, Overview, Params, Sentence, Severity, Subject};
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
-use hearth_kinds::{App, HomeNetwork, Image, SYSTEM};
+use hearth_kinds::{App, Backup, HomeNetwork, Image, Restore, SYSTEM};
+use hearth_meta::labels::{OWNER_UID, RESTORE_TEST};
 use hearth_meta::{ObjectRef, Reason, Summary};
 use hearth_wire::Caller;
 use serde_json::Value;
@@ -45,7 +46,8 @@ pub struct ServerConditions {
 pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) -> Overview {
     let (mut issues, mut work) = (server_issues(server, caller), Vec::new());
     let mut explained = BTreeSet::new();
-    let mut unready: Vec<&Object> = objects.iter().filter(|object| is_unready(object)).collect();
+    let mut unready: Vec<&Object> =
+        objects.iter().filter(|object| is_unready(object) && !is_routine(object, objects)).collect();
     // Apps and other owners explain their dependents. The proxy explains Routes better than they do.
     unready.sort_by_key(|object| (!is_system(object), !object.is::<App>(), object.owners().count()));
     for object in unready {
@@ -85,6 +87,15 @@ fn is_unready(object: &Object) -> bool {
             Target::from_reference(&object.key().reference()).is_some_and(|target| target.is_reconciled())
         }
     }
+}
+
+/// Their BackupTarget reports how backups and restore tests have ended.
+fn is_routine(object: &Object, objects: &Objects) -> bool {
+    let labels = object.metadata.labels.as_ref();
+    let app = labels.and_then(|labels| objects.by_uid(labels.get(OWNER_UID)?)).unwrap_or(object);
+    object.is::<Backup>()
+        || object.is::<Restore>() && object.spec()["test"] == true
+        || app.metadata.labels.as_ref().is_some_and(|labels| labels.contains_key(RESTORE_TEST))
 }
 
 fn is_system(object: &Object) -> bool {

@@ -16,14 +16,16 @@ use super::outsiders::{self, Outsiders};
 use super::refusals::{self, Refusals};
 use super::state::{ProbeState, ServerAuthorizer};
 use super::{
-    app_updates, approvals, backup, connection_close, dashboard, diff, doctor, drift, former_names, history,
-    install, logs, manifests, monitoring, new_token, orphans, overview, packages, pause_warnings, recover,
-    resync, shares, support, usage,
+    app_updates, approvals, backup, backup_targets, connection_close, dashboard, diff, doctor, drift,
+    former_names, history, install, logs, manifests, monitoring, new_token, orphans, overview, packages,
+    pause_warnings, recover, resync, shares, support, usage,
 };
 use crate::auth::app_sessions::{check, codes};
 use crate::auth::authentication::{self, Authenticator};
 use crate::auth::sessions;
-use crate::auth::sign_in::{SignInState, account, invites, links, passkeys, passwords, recovery, setup};
+use crate::auth::sign_in::{
+    SignInState, account, invites, links, passkeys, passwords, recovery, setup, setup_restore,
+};
 use crate::certificates::web_authority::{self, WebAuthority};
 use crate::paths;
 
@@ -147,6 +149,13 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         // A backup of the whole server as one file, which contains every secret; and the copies of its store.
         .route("/hearth/v1/backup", get(backup::download))
         .route("/hearth/v1/copies", get(backup::list_copies))
+        // Disks and backups are read from the machine and the target on request, and a key is in no object.
+        .route("/hearth/v1/disks", get(backup_targets::list_disks))
+        .route("/hearth/v1/backup-targets/{name}/backups", get(backup_targets::list_backups))
+        .route("/hearth/v1/backup-targets/{name}/files", get(backup_targets::list_files))
+        .route("/hearth/v1/backup-targets/{name}/key", post(backup_targets::enter_key))
+        .route("/hearth/v1/backup-targets/{name}/key/show", post(backup_targets::show_key))
+        .route("/hearth/v1/backup-targets/{name}/key/confirm", post(backup_targets::confirm_key))
         // Creates a Token and returns its secret, which the object never contains.
         .route("/hearth/v1/tokens", post(new_token::create))
 }
@@ -156,6 +165,10 @@ fn sign_in_endpoints() -> Router<SignInState> {
     Router::new()
         .route("/hearth/v1/sign-in", get(setup::status))
         .route("/hearth/v1/setup", post(setup::create_first_admin))
+        .route("/hearth/v1/setup/disks", post(setup_restore::list_disks))
+        .route("/hearth/v1/setup/backups", post(setup_restore::list_backups))
+        .route("/hearth/v1/setup/restore", post(setup_restore::start))
+        .route("/hearth/v1/setup/restore/progress", post(setup_restore::show_progress))
         .route("/hearth/v1/session", post(passwords::sign_in))
         .route("/hearth/v1/login", post(passwords::log_in))
         .route("/hearth/v1/invite", post(invites::show))

@@ -15,6 +15,7 @@ use hearth_engine::{Engine, Store};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
+use super::home_files::ServerFiles;
 use crate::addresses::Addresses;
 use crate::app_settings;
 use crate::apps::updates::Updater;
@@ -150,6 +151,14 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
     let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
     engine.add_with_slots(apps, INSTALL_SLOTS);
     engine.add(UserController::new(store.clone(), backends.accounts.clone()));
+    let files = Arc::new(ServerFiles(config.data_dir.clone()));
+    hearth_controllers::backups::add_controllers(
+        &mut engine,
+        store,
+        backends,
+        files,
+        app_settings::load_time_zone(config),
+    );
     if config.agent.is_none() {
         hearth_controllers::machine::add_controllers(&mut engine, store, backends, Vec::new());
     }

@@ -111,6 +111,10 @@ impl State {
 
     fn record_write(&mut self, store: &Store, op: Op, target: &str) {
         let Some(name) = recorded_write(op) else { return };
+        // It only saves time, and leaves nothing on the fake machine.
+        if op == Op::PrepareSnapshot {
+            return;
+        }
         let write = format!("{name} {}", readable_target(target, &self.names)).trim_end().to_owned();
         let writes = &mut self.entries.entry(written_object(store, op, target)).or_default().writes;
         // How often such writes are repeated depends on the order of operations.

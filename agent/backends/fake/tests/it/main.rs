@@ -12,3 +12,5 @@ mod host_config;
 mod names;
 #[cfg(test)]
 mod shares;
+#[cfg(test)]
+mod backups;

@@ -71,7 +71,7 @@ impl Entry {
 }
 
 /// A field of the line with this name; empty if there is none.
-fn field<'a>(table: &'a str, name: &str, index: usize) -> &'a str {
+pub(super) fn field<'a>(table: &'a str, name: &str, index: usize) -> &'a str {
     let line = table.lines().find(|line| line.split(':').next() == Some(name));
     line.and_then(|line| line.split(':').nth(index)).unwrap_or_default()
 }

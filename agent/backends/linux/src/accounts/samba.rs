@@ -19,13 +19,23 @@ pub(super) fn find(name: &str) -> Result<SambaAccount, BackendError> {
     if !is_installed("pdbedit") || !is_installed("smbd") {
         return Ok(SambaAccount::NotInstalled);
     }
-    // NAME:UID:HASH:HASH:[FLAGS]:TIME
-    let list = run(&["pdbedit", "--list", "--smbpasswd-style"], "")?;
-    Ok(match list.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(':')?.split(':').nth(3)) {
+    Ok(match find_field(name, 3)? {
         None => SambaAccount::Absent,
         Some(flags) if flags.contains('D') => SambaAccount::Disabled,
         Some(_) => SambaAccount::Enabled,
     })
+}
+
+pub(super) fn find_hash(name: &str) -> Result<Option<String>, BackendError> {
+    Ok(find_field(name, 2)?.filter(|hash| hash.chars().all(|digit| digit.is_ascii_hexdigit())))
+}
+
+/// A field after the name in `NAME:UID:HASH:HASH:[FLAGS]:TIME`.
+fn find_field(name: &str, index: usize) -> Result<Option<String>, BackendError> {
+    let list = run(&["pdbedit", "--list", "--smbpasswd-style"], "")?;
+    let field =
+        list.lines().find_map(|line| line.strip_prefix(name)?.strip_prefix(':')?.split(':').nth(index));
+    Ok(field.map(str::to_owned))
 }
 
 pub(super) fn add_if_absent(name: &str, password: &str, is_enabled: bool) -> Result<(), BackendError> {

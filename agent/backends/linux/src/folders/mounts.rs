@@ -27,23 +27,23 @@ const WITHOUT_LINKS: &str = "remount,bind,nosuid,nodev,nosymfollow";
 /// `ST_NOSYMFOLLOW`, which rustix has no name for.
 const NO_SYMLINK_FOLLOW: StatVfsMountFlags = StatVfsMountFlags::from_bits_retain(0x2000);
 
-pub(super) struct Mounts {
+pub(crate) struct Mounts {
     root: PathBuf,
     /// Held while the tmpfs is mounted, so that this happens once.
     preparing: Mutex<()>,
 }
 
 impl Mounts {
-    pub(super) fn new(root: PathBuf) -> Self {
+    pub(crate) fn new(root: PathBuf) -> Self {
         Self { root, preparing: Mutex::default() }
     }
 
-    pub(super) fn path(&self, name: &str) -> PathBuf {
+    pub(crate) fn path(&self, name: &str) -> PathBuf {
         self.root.join(name)
     }
 
     /// The rest of each name that starts with this prefix.
-    pub(super) fn list(&self, prefix: &str) -> Result<Vec<String>, BackendError> {
+    pub(crate) fn list(&self, prefix: &str) -> Result<Vec<String>, BackendError> {
         let paths =
             crate::host::list(&host_path(&self.root)).map_err(|error| unreadable(&self.root, &error))?;
         let names = paths.iter().filter_map(|path| path.file_name()?.to_str()?.strip_prefix(prefix));
@@ -78,7 +78,7 @@ impl Mounts {
         Ok(())
     }
 
-    fn bind(&self, name: &str, source: &Directory, options: &str) -> Result<(), BackendError> {
+    pub(crate) fn bind(&self, name: &str, source: &Directory, options: &str) -> Result<(), BackendError> {
         self.ensure_root()?;
         self.unbind(name)?;
         let path = self.path(name);
@@ -91,12 +91,20 @@ impl Mounts {
         run("mount", &["-o", options], &path)
     }
 
+    /// `arguments` are those of mount(8) without the mount point.
+    pub(crate) fn mount(&self, name: &str, arguments: &[&str]) -> Result<(), BackendError> {
+        self.ensure_root()?;
+        self.unbind(name)?;
+        create_root(&host_path(&self.path(name)))?;
+        run("mount", arguments, &self.path(name))
+    }
+
     pub(super) fn remove(&self, name: &str) -> Result<(), BackendError> {
         self.unbind(&share_name(name))?;
         self.unbind(name)
     }
 
-    fn unbind(&self, name: &str) -> Result<(), BackendError> {
+    pub(crate) fn unbind(&self, name: &str) -> Result<(), BackendError> {
         let path = self.path(name);
         if mount_points()?.contains(&path) {
             run("umount", &["--no-canonicalize", "--lazy"], &path)?;
@@ -132,6 +140,13 @@ fn reopen_on_host(directory: &Directory) -> Result<OwnedFd, BackendError> {
     Ok(opened)
 }
 
+/// The same directory, with the mount options that the host has.
+pub(super) fn open_on_host(directory: &Directory) -> Result<Directory, BackendError> {
+    let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::CLOEXEC;
+    let opened = rustix::fs::openat(reopen_on_host(directory)?, ".", flags, Mode::empty());
+    Ok(Directory::from_open(opened.map_write_error("open", directory.path())?, directory.path().to_owned()))
+}
+
 fn descriptor_path(opened: &OwnedFd) -> String {
     format!("/proc/{}/fd/{}", std::process::id(), opened.as_raw_fd())
 }
@@ -154,12 +169,12 @@ pub(super) fn protect(directory: &Directory) -> Result<(), BackendError> {
 }
 
 /// A line of `mountinfo`.
-pub(super) struct Mount {
+pub(crate) struct Mount {
     /// The same for all subvolumes of a file system, unlike the device of a file.
-    pub(super) device: String,
+    pub(crate) device: String,
     /// The mounted directory, from the top of its file system.
-    pub(super) source: PathBuf,
-    pub(super) point: PathBuf,
+    pub(crate) source: PathBuf,
+    pub(crate) point: PathBuf,
 }
 
 impl Mount {
@@ -170,13 +185,13 @@ impl Mount {
     }
 }
 
-pub(super) fn list_mounts() -> Result<Vec<Mount>, BackendError> {
+pub(crate) fn list_mounts() -> Result<Vec<Mount>, BackendError> {
     let file = host_mount_table();
     let table = std::fs::read(file).map_err(|error| unreadable(file, &error))?;
     Ok(String::from_utf8_lossy(&table).lines().filter_map(Mount::parse).collect())
 }
 
-pub(super) fn mount_points() -> Result<Vec<PathBuf>, BackendError> {
+pub(crate) fn mount_points() -> Result<Vec<PathBuf>, BackendError> {
     Ok(list_mounts()?.into_iter().map(|mount| mount.point).collect())
 }
 

@@ -78,7 +78,7 @@ pub fn remove_tree(path: &Path) -> Result<(), BackendError> {
 }
 
 /// Deletes a file or a directory with its contents. Two processes may do so at once.
-pub(super) fn delete(parent: &Directory, name: &CStr) -> Result<(), BackendError> {
+pub(crate) fn delete(parent: &Directory, name: &CStr) -> Result<(), BackendError> {
     if unlink_file(parent.fd(), name, parent)? {
         return Ok(());
     }

@@ -25,6 +25,12 @@ pub(crate) enum Lookup {
     Other(&'static str),
 }
 
+impl Lookup {
+    pub(crate) fn into_directory(self) -> Option<Directory> {
+        if let Self::Directory(directory) = self { Some(directory) } else { None }
+    }
+}
+
 /// A directory entry. Apps choose their own file names, which need not be UTF-8.
 pub(crate) struct Entry {
     pub(crate) name: CString,
@@ -37,6 +43,11 @@ impl Directory {
         let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::CLOEXEC;
         let fd = rustix::fs::open(path, flags, Mode::empty())?;
         Ok(Self { fd, path: path.to_path_buf() })
+    }
+
+    /// The path is only for messages.
+    pub(crate) fn from_open(fd: OwnedFd, path: PathBuf) -> Self {
+        Self { fd, path }
     }
 
     pub(crate) fn fd(&self) -> BorrowedFd<'_> {
@@ -92,6 +103,22 @@ impl Directory {
             Err(errno) => return Err(errno).map_write_error("create directory", &self.path_of(name)),
         }
         self.find(name)
+    }
+
+    /// Like [`Directory::find_or_create`], for a name that only Hearth uses.
+    pub(crate) fn ensure_own(&self, name: &str) -> Result<Self, BackendError> {
+        match self.find_or_create(name)? {
+            Lookup::Directory(directory) => Ok(directory),
+            Lookup::Absent | Lookup::Other(_) => {
+                Err(BackendError::Failed(format!("{} is no directory", self.path_of(name).display())))
+            }
+        }
+    }
+
+    /// Deletes an entry with all that is in it, if it exists.
+    pub(crate) fn delete(&self, name: &str) -> Result<(), BackendError> {
+        let name = CString::new(name).map_err(|error| BackendError::Rejected(error.to_string()))?;
+        super::deletion::delete(self, &name)
     }
 
     /// Reads a regular file; `None` if it is absent. Returns at most `max_bytes` + 1 bytes.

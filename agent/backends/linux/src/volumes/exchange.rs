@@ -11,7 +11,7 @@ use super::error::WriteResultExt;
 
 impl Disk {
     /// Opens a data directory and returns its marker. Anything else at its path is a conflict.
-    pub(super) fn find_marked(
+    pub(crate) fn find_marked(
         &self,
         data_dir: &DataDir,
     ) -> Result<Option<(Directory, String)>, BackendError> {
@@ -28,6 +28,13 @@ impl Disk {
             },
         };
         Err(BackendError::Conflict(format!("cannot use {}: {problem}", describe(data_dir))))
+    }
+
+    /// Like [`Disk::find_marked`], for one that must exist.
+    pub(crate) fn open_marked(&self, instance: &str, path: &str) -> Result<Directory, BackendError> {
+        let found = self.find_marked(&DataDir { instance: instance.into(), path: path.into() })?;
+        let absent = || BackendError::NotFound(format!("data directory {path:?} does not exist"));
+        found.map(|(directory, _)| directory).ok_or_else(absent)
     }
 
     /// Exchanges a data directory with `new`, which takes over its marker. If it is absent, `new` is only moved.

@@ -7,16 +7,21 @@
 //! ```
 //!
 //! [`walk`] reads a tree and [`tree`] writes one, with or without an [`archive`] between them. [`take`] and [`restore`]
-//! do that for all directories of a snapshot, in a background [`job`].
+//! do that for all directories of a snapshot, in a background [`job`]. Backups add a [`copy`] that follows the live data,
+//! and a [`download`] that replaces it.
 
 mod archive;
-mod job;
+mod copy;
+mod download;
+pub(crate) mod entry;
+pub(crate) mod job;
 mod manifest;
 mod pax;
+mod prepared;
 mod restore;
 mod take;
-mod tree;
-mod walk;
+pub(crate) mod tree;
+pub(crate) mod walk;
 
 use std::ffi::CString;
 use std::io;
@@ -30,6 +35,8 @@ use super::data_dir::subdirectories;
 use super::directory::Directory;
 use super::files::optional_directory;
 use super::{Disk, LinuxVolumes, check_instance, deletion};
+pub(crate) use copy::COPY_DIR;
+pub(crate) use copy::CopyResult;
 use job::Job;
 pub(super) use job::Jobs;
 
@@ -42,7 +49,17 @@ impl Snapshots for LinuxVolumes {
         self.run_blocking(move |disk| Ok(disk.plan_copy(&instance, &paths)?.estimate)).await
     }
 
+    async fn prepare(&self, instance: &str, paths: &[String]) -> Result<Creation, BackendError> {
+        let id = SnapshotId { instance: instance.into(), uid: prepared::PREPARED.into() };
+        let (disk, instance, paths) = (Arc::clone(&self.disk), instance.to_owned(), paths.to_vec());
+        self.jobs.poll(&id, move |job| disk.prepare_snapshot(&instance, &paths, job)).await
+    }
+
     async fn create(&self, new: &NewSnapshot) -> Result<Creation, BackendError> {
+        // The copy of an update that was cancelled may still be running.
+        self.jobs
+            .cancel(&SnapshotId { instance: new.id.instance.clone(), uid: prepared::PREPARED.into() })
+            .await;
         let (disk, request) = (Arc::clone(&self.disk), new.clone());
         self.jobs.poll(&new.id, move |job| disk.create_snapshot(&request, job)).await
     }
@@ -57,7 +74,9 @@ impl Snapshots for LinuxVolumes {
     }
 
     async fn list(&self) -> Result<Vec<(SnapshotId, SnapshotState)>, BackendError> {
-        self.run_blocking(Disk::list_snapshots).await
+        let mut listed = self.run_blocking(Disk::list_snapshots).await?;
+        listed.retain(|(id, _)| id.uid != prepared::PREPARED || !self.jobs.is_running(id));
+        Ok(listed)
     }
 
     async fn cancel(&self, id: &SnapshotId) -> Result<(), BackendError> {
@@ -86,7 +105,10 @@ impl Disk {
                 Some(RestoreSource::Deleted) => {
                     Ok(Creation::SourceUnusable("the snapshot no longer exists".into()))
                 }
-                None => self.take(new, &directory, job),
+                None => self.take_prepared(new, &directory, job).and_then(|is_taken| match is_taken {
+                    true => Ok(Creation::Complete),
+                    false => self.take(new, &directory, job),
+                }),
             };
             // A partial copy would keep a full disk full.
             if !self.discard_incomplete(&new.id)? {
@@ -134,7 +156,13 @@ impl Disk {
         let mut listed = Vec::new();
         for instance in self.list_instances()? {
             let Some(snapshots) = self.find_dir(&[&instance, SNAPSHOTS_DIR])? else { continue };
-            for uid in subdirectories(&snapshots)? {
+            let is_in_use = snapshots
+                .find(prepared::PREPARED)?
+                .into_directory()
+                .is_some_and(|it| prepared::is_recent(&it));
+            for uid in
+                subdirectories(&snapshots)?.into_iter().filter(|uid| !is_in_use || uid != prepared::PREPARED)
+            {
                 let id = SnapshotId { instance: instance.clone(), uid };
                 // One that cannot be read must not hide the others. Inspecting it returns the error.
                 listed.extend(self.snapshot_state(&id).ok().flatten().map(|state| (id, state)));

@@ -16,3 +16,5 @@ mod real_samba;
 mod real_grants;
 #[cfg(test)]
 mod real_host_config;
+#[cfg(test)]
+mod real_backups;

@@ -59,6 +59,20 @@ export interface components {
                  * @default 120
                  */
                 healthDeadlineSeconds?: number;
+                /** @description Commands that run around backups, restores and updates. */
+                hooks?: {
+                    /** @description The program and its arguments. The entrypoint of the image is not used. */
+                    command: string[];
+                    /**
+                     * @description When it runs. Each occasion may have one hook.
+                     * @enum {string}
+                     */
+                    on: "beforeBackup" | "afterRestore" | "beforeUpdate" | "afterRollback";
+                    /** @description Name of the service. */
+                    service: string;
+                    /** @description The user that it runs as; by default that of the service. */
+                    user?: string | null;
+                }[];
                 /** @description Further host names at which the app answers over HTTP. Your router or DNS server must lead them to this machine. */
                 hostNames?: string[];
                 /** @description Credentials for the registries of the images. */
@@ -85,6 +99,11 @@ export interface components {
                  *     has `healthDeadlineSeconds`, and a job has six hours.
                  */
                 migrationDeadlineSeconds?: number | null;
+                /**
+                 * @description Files and directories of the class Files without which the app does not start, such as `./photos/.marker`. A restore
+                 *     test and a copy beside the original get only these.
+                 */
+                neededFiles?: string[];
                 /** @description Package directory on the server's disk. Its files are copied into the app's own directory. */
                 package?: {
                     /** @description Absolute path of the directory that contains `compose.yml` or `compose.yaml`. */
@@ -356,6 +375,18 @@ export interface components {
                     /** @description Services whose image has changed. Without any and without an error, all images were up to date. */
                     services?: string[];
                 } | null;
+                /** @description The hook that ran last. */
+                lastHook?: {
+                    /** @description Why it failed. */
+                    failure?: string | null;
+                    /** @description The backup, restore, update or rollback that it ran for. */
+                    occasion: string;
+                    /**
+                     * @description When it ran.
+                     * @enum {string}
+                     */
+                    on: "beforeBackup" | "afterRestore" | "beforeUpdate" | "afterRollback";
+                } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
                 /** @description Whether the name in the URL does not lead to this machine, so that only the port works. */
@@ -423,7 +454,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /** @description Name of the Revision that was applied last. */
                 revision?: string | null;
                 /** @description State of each service. */
@@ -448,6 +479,8 @@ export interface components {
                      */
                     type: "Service" | "Job";
                 }[];
+                /** @description The Backup or Restore for which the app is stopped, such as `backup/usb-20261226-0330`. */
+                stoppedFor?: string | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -541,6 +574,552 @@ export interface components {
                 url?: string | null;
                 /** @description Changes made to the compose file on import, and options that were ignored. */
                 warnings?: string[];
+            } | null;
+        };
+        Backup: {
+            /** @description One backup to a BackupTarget. Deleting the object ends a running backup, and removes nothing from the target. */
+            spec: {
+                /** @description Only these items, such as `app/immich`. By default everything that the target does not exclude. */
+                items?: string[];
+                /** @description Name of the BackupTarget. */
+                target: string;
+            };
+            /** @description Observed state of a Backup. */
+            status?: {
+                /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
+                blockedBy?: {
+                    /** @description Kind of the object, such as `Container`. */
+                    kind: string;
+                    /** @description Name of the object. */
+                    name: string;
+                    /** @description Namespace of the object; absent for cluster-scoped kinds. */
+                    namespace?: string | null;
+                }[];
+                /** @description Conditions of the object, by type. */
+                conditions?: {
+                    /**
+                     * Format: date-time
+                     * @description Time of the last change of `status`.
+                     */
+                    lastTransitionTime: string;
+                    /** @description Explanation for people; may be empty. */
+                    message: string;
+                    /**
+                     * Format: int64
+                     * @description Generation of the object that the condition describes.
+                     */
+                    observedGeneration?: number | null;
+                    /** @description Short name of the cause, in CamelCase. */
+                    reason: string;
+                    /** @description `True`, `False` or `Unknown`. */
+                    status: string;
+                    /** @description Type of the condition, such as `Ready`. */
+                    type: string;
+                }[];
+                /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
+                differences?: {
+                    /** @description Desired value; absent if the field should not be set. */
+                    desired?: string | null;
+                    /** @description Path of the field in the spec, such as `spec.env[TZ]`. */
+                    field: string;
+                    /** @description Observed value; absent if the field is not set. */
+                    observed?: string | null;
+                    /** @description Who set the desired value, if known. */
+                    setBy?: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When the difference was first observed.
+                     */
+                    since?: string | null;
+                    /**
+                     * @description What happens to the difference.
+                     * @enum {string}
+                     */
+                    state: "Pending" | "Applying" | "Drifted" | "Blocked";
+                    /**
+                     * Format: date-time
+                     * @description Time of the next attempt.
+                     */
+                    willRetryAt?: string | null;
+                }[];
+                /** @description Details of a change made outside Hearth; `differences` lists the changed fields. */
+                drift?: {
+                    /**
+                     * Format: int64
+                     * @description Number of changes so far: different changes if they are only reported, or those reverted within the last hour.
+                     */
+                    count: number;
+                    /**
+                     * @description ID of exactly this change. A request to revert or accept it must name it, so that it cannot apply to a later
+                     *     change.
+                     */
+                    id: string;
+                    /**
+                     * Format: date-time
+                     * @description Time at which exactly this change was detected, in microseconds.
+                     */
+                    since: string;
+                } | null;
+                /** @description What went wrong with the run as a whole, such as a target that cannot be reached. */
+                failure?: string | null;
+                /**
+                 * Format: date-time
+                 * @description Time at which it ended.
+                 */
+                finishedAt?: string | null;
+                /** @description The items, in the order in which they are worked on. One that fails does not stop the others. */
+                items?: {
+                    /**
+                     * Format: int64
+                     * @description How much the repository grew by it, in bytes.
+                     */
+                    addedBytes?: number | null;
+                    /**
+                     * Format: int64
+                     * @description Size of its data, in bytes.
+                     */
+                    bytes?: number | null;
+                    /** @description UID of the App that is backed up or restored. */
+                    instance?: string | null;
+                    /** @description `home`, or such as `app/immich`, `folder/photos` or `folder/anna/files`. */
+                    item: string;
+                    /** @description Directories and files that were left out, with the reason; at most 20. */
+                    leftOut?: string[];
+                    /** @description Why it failed, or what else a person should know. */
+                    message?: string | null;
+                    /**
+                     * @description How far it is.
+                     * @enum {string}
+                     */
+                    phase: "Pending" | "Preparing" | "Copying" | "Stopping" | "Uploading" | "UploadingStopped" | "RestoringFiles" | "Replacing" | "Starting" | "Succeeded" | "NotStarted" | "Failed";
+                    /**
+                     * Format: date-time
+                     * @description Time at which this phase began.
+                     */
+                    since?: string | null;
+                    /** @description ID of the snapshot in the repository, for use with restic. */
+                    snapshot?: string | null;
+                    /**
+                     * Format: int64
+                     * @description How long the app was stopped, in milliseconds.
+                     */
+                    stoppedMilliseconds?: number | null;
+                }[];
+                /** @description What is not part of it, with the reason. */
+                leftOut?: string[];
+                /** @description Explanation of the summary for people. */
+                message?: string | null;
+                /**
+                 * Format: date-time
+                 * @description Time of the next attempt after a failure.
+                 */
+                nextTryAt?: string | null;
+                /**
+                 * Format: int64
+                 * @description Generation of the spec that this status refers to.
+                 */
+                observedGeneration?: number | null;
+                /**
+                 * @description How far it is.
+                 * @default Pending
+                 * @enum {string}
+                 */
+                phase?: "Pending" | "Running" | "CleaningUp" | "Succeeded" | "Failed";
+                /** @description Progress of the running operation. */
+                progress?: {
+                    /**
+                     * Format: int64
+                     * @description Completed amount of the current step.
+                     */
+                    done?: number | null;
+                    /**
+                     * Format: int32
+                     * @description Number of the current step, starting at 1.
+                     */
+                    index: number;
+                    /**
+                     * Format: date-time
+                     * @description Time of the last progress.
+                     */
+                    lastAdvanceAt?: string | null;
+                    /**
+                     * Format: int64
+                     * @description Total amount of the current step, if known.
+                     */
+                    of?: number | null;
+                    /**
+                     * Format: date-time
+                     * @description Time at which the operation started.
+                     */
+                    startedAt?: string | null;
+                    /** @description Current step, such as `Pulling`. */
+                    step: string;
+                    /**
+                     * Format: int32
+                     * @description Total number of steps.
+                     */
+                    total: number;
+                    /**
+                     * @description Unit of `done` and `of`.
+                     * @enum {string|null}
+                     */
+                    unit?: "Bytes" | "Items" | null;
+                } | null;
+                /**
+                 * @description A stable code for the state of an object.
+                 * @enum {string|null}
+                 */
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                /**
+                 * Format: date-time
+                 * @description Time at which it started.
+                 */
+                startedAt?: string | null;
+                /**
+                 * @description State of an object in one word.
+                 * @enum {string|null}
+                 */
+                summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+                /** @description Whether the target itself has failed, so that no further item was tried. */
+                targetFailed?: boolean;
+                /** @description What went wrong without harm to its result, such as the removal of old backups. */
+                warning?: string | null;
+            } | null;
+        };
+        Backuptarget: {
+            /** @description A place for encrypted backups of the whole home, with their schedule. */
+            spec: {
+                /** @description Whether the target refuses deletions. Hearth then removes no old backups. */
+                appendOnly?: boolean;
+                /**
+                 * @description Name of a Secret in the namespace `system` with the keys `username` and `password`. For S3 they hold the ID and the
+                 *     secret of the access key. For SFTP only `password` is read; without it, `status.sshPublicKey` signs in.
+                 */
+                credentials?: string | null;
+                /** @description A disk with a file system, which Hearth mounts only while it uses it. */
+                disk?: {
+                    /**
+                     * @description Path of the repository on that file system.
+                     * @default hearth
+                     */
+                    path?: string;
+                    /** @description UUID of the file system, as `hearth backup disks` lists it. */
+                    uuid: string;
+                } | null;
+                /**
+                 * @description Items that are left out, such as `app/frigate` or `folder/media`. Everything else is included, also what is added
+                 *     later.
+                 */
+                exclude?: string[];
+                /** @description Whether the location must hold backups already. Otherwise a repository is created if there is none. */
+                existing?: boolean;
+                /** @description Absolute path of a directory of this machine, such as `/mnt/nas/hearth`. The directory above it must exist. */
+                folder?: string | null;
+                /**
+                 * @description Which backups are kept, besides all of the last two days.
+                 * @default {
+                 *       "daily": 7,
+                 *       "monthly": 12,
+                 *       "weekly": 4
+                 *     }
+                 */
+                keep?: {
+                    /**
+                     * Format: int32
+                     * @description Days, of which the last backup is kept.
+                     * @default 7
+                     */
+                    daily?: number;
+                    /**
+                     * Format: int32
+                     * @description Months, of which the last backup is kept.
+                     * @default 12
+                     */
+                    monthly?: number;
+                    /**
+                     * Format: int32
+                     * @description Weeks, of which the last backup is kept.
+                     * @default 4
+                     */
+                    weekly?: number;
+                };
+                /** @description A server for restic's REST protocol. */
+                rest?: {
+                    /** @description Its URL, such as `https://backup.example.org:8000/family`. */
+                    url: string;
+                } | null;
+                /**
+                 * @description How Hearth proves that the backups can be restored.
+                 * @default {
+                 *       "everyDays": 7,
+                 *       "readPercent": 2
+                 *     }
+                 */
+                restoreTest?: {
+                    /**
+                     * Format: int32
+                     * @description Days between two tests; 0 turns them off.
+                     * @default 7
+                     */
+                    everyDays?: number;
+                    /**
+                     * Format: int32
+                     * @description The share of the repository that a test reads back, in percent.
+                     * @default 2
+                     */
+                    readPercent?: number;
+                };
+                /** @description A bucket of an S3 service. */
+                s3?: {
+                    /** @description Region of the bucket, if the service needs one. */
+                    region?: string | null;
+                    /** @description URL of the service with the bucket and an optional path, such as `https://s3.example.org/family/hearth`. */
+                    url: string;
+                } | null;
+                /**
+                 * @description When backups are made. By default that is every night at 03:30.
+                 * @default {}
+                 */
+                schedule?: {
+                    /** @description Time of day in the machine's time zone, such as `03:30`. A backup that was missed is made as soon as possible. */
+                    at?: string | null;
+                    /**
+                     * Format: int32
+                     * @description Hours between two backups.
+                     */
+                    everyHours?: number | null;
+                };
+                /** @description A directory of an SFTP server. */
+                sftp?: {
+                    /** @description Name or address of the server. */
+                    host: string;
+                    /**
+                     * @description Path of the repository: absolute, or relative to the account's home.
+                     * @default hearth
+                     */
+                    path?: string;
+                    /**
+                     * Format: int32
+                     * @description Port of the server; 22 by default.
+                     */
+                    port?: number | null;
+                    /** @description Name of the account. */
+                    user: string;
+                } | null;
+                /** @description Whether no backups and restore tests are scheduled. Restoring still works. */
+                suspend?: boolean;
+            };
+            /** @description Observed state of a BackupTarget. */
+            status?: {
+                /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
+                blockedBy?: {
+                    /** @description Kind of the object, such as `Container`. */
+                    kind: string;
+                    /** @description Name of the object. */
+                    name: string;
+                    /** @description Namespace of the object; absent for cluster-scoped kinds. */
+                    namespace?: string | null;
+                }[];
+                /**
+                 * Format: int64
+                 * @description Size of the data in the last successful backup, in bytes, before compression.
+                 */
+                bytes?: number | null;
+                /** @description Conditions of the object, by type. */
+                conditions?: {
+                    /**
+                     * Format: date-time
+                     * @description Time of the last change of `status`.
+                     */
+                    lastTransitionTime: string;
+                    /** @description Explanation for people; may be empty. */
+                    message: string;
+                    /**
+                     * Format: int64
+                     * @description Generation of the object that the condition describes.
+                     */
+                    observedGeneration?: number | null;
+                    /** @description Short name of the cause, in CamelCase. */
+                    reason: string;
+                    /** @description `True`, `False` or `Unknown`. */
+                    status: string;
+                    /** @description Type of the condition, such as `Ready`. */
+                    type: string;
+                }[];
+                /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
+                differences?: {
+                    /** @description Desired value; absent if the field should not be set. */
+                    desired?: string | null;
+                    /** @description Path of the field in the spec, such as `spec.env[TZ]`. */
+                    field: string;
+                    /** @description Observed value; absent if the field is not set. */
+                    observed?: string | null;
+                    /** @description Who set the desired value, if known. */
+                    setBy?: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When the difference was first observed.
+                     */
+                    since?: string | null;
+                    /**
+                     * @description What happens to the difference.
+                     * @enum {string}
+                     */
+                    state: "Pending" | "Applying" | "Drifted" | "Blocked";
+                    /**
+                     * Format: date-time
+                     * @description Time of the next attempt.
+                     */
+                    willRetryAt?: string | null;
+                }[];
+                /** @description Details of a change made outside Hearth; `differences` lists the changed fields. */
+                drift?: {
+                    /**
+                     * Format: int64
+                     * @description Number of changes so far: different changes if they are only reported, or those reverted within the last hour.
+                     */
+                    count: number;
+                    /**
+                     * @description ID of exactly this change. A request to revert or accept it must name it, so that it cannot apply to a later
+                     *     change.
+                     */
+                    id: string;
+                    /**
+                     * Format: date-time
+                     * @description Time at which exactly this change was detected, in microseconds.
+                     */
+                    since: string;
+                } | null;
+                /**
+                 * Format: date-time
+                 * @description Time at which a person last proved that they have the key elsewhere.
+                 */
+                keyConfirmedAt?: string | null;
+                /** @description The last backup of everything that has ended, whatever its result. */
+                lastAttempt?: {
+                    /** @description Name of the Backup. */
+                    backup: string;
+                    /** @description What went wrong. */
+                    failure?: string | null;
+                    /** @description Whether the target itself failed, so that another attempt follows after an hour. */
+                    targetFailed?: boolean;
+                    /**
+                     * Format: date-time
+                     * @description Time at which it started.
+                     */
+                    time: string;
+                } | null;
+                /**
+                 * Format: date-time
+                 * @description Time at which the last backup of everything was requested, even one that was cancelled.
+                 */
+                lastRequestedAt?: string | null;
+                /** @description The last restore test that has ended. */
+                lastRestoreTest?: {
+                    /** @description The app that was restored; absent if the backups hold none. */
+                    item?: string | null;
+                    /** @description Why it failed, or why the app did not start. */
+                    message?: string | null;
+                    /** @description Name of the Restore. */
+                    restore: string;
+                    /**
+                     * @description How far the test got.
+                     * @enum {string}
+                     */
+                    result: "Started" | "NotStarted" | "Read" | "Failed";
+                    /**
+                     * Format: date-time
+                     * @description Time at which it started.
+                     */
+                    time: string;
+                } | null;
+                /** @description The last backup of everything in which no item failed. */
+                lastSuccess?: {
+                    /** @description Name of the Backup. */
+                    backup: string;
+                    /** @description What went wrong. */
+                    failure?: string | null;
+                    /** @description Whether the target itself failed, so that another attempt follows after an hour. */
+                    targetFailed?: boolean;
+                    /**
+                     * Format: date-time
+                     * @description Time at which it started.
+                     */
+                    time: string;
+                } | null;
+                /** @description Explanation of the summary for people. */
+                message?: string | null;
+                /**
+                 * Format: date-time
+                 * @description Time of the next scheduled backup.
+                 */
+                nextBackupAt?: string | null;
+                /**
+                 * Format: date-time
+                 * @description Time of the next attempt after a failure.
+                 */
+                nextTryAt?: string | null;
+                /**
+                 * Format: int64
+                 * @description Generation of the spec that this status refers to.
+                 */
+                observedGeneration?: number | null;
+                /** @description Whether the repository is on the same file system as the data, so that both are lost together. */
+                onDataDisk?: boolean;
+                /** @description Progress of the running operation. */
+                progress?: {
+                    /**
+                     * Format: int64
+                     * @description Completed amount of the current step.
+                     */
+                    done?: number | null;
+                    /**
+                     * Format: int32
+                     * @description Number of the current step, starting at 1.
+                     */
+                    index: number;
+                    /**
+                     * Format: date-time
+                     * @description Time of the last progress.
+                     */
+                    lastAdvanceAt?: string | null;
+                    /**
+                     * Format: int64
+                     * @description Total amount of the current step, if known.
+                     */
+                    of?: number | null;
+                    /**
+                     * Format: date-time
+                     * @description Time at which the operation started.
+                     */
+                    startedAt?: string | null;
+                    /** @description Current step, such as `Pulling`. */
+                    step: string;
+                    /**
+                     * Format: int32
+                     * @description Total number of steps.
+                     */
+                    total: number;
+                    /**
+                     * @description Unit of `done` and `of`.
+                     * @enum {string|null}
+                     */
+                    unit?: "Bytes" | "Items" | null;
+                } | null;
+                /**
+                 * @description A stable code for the state of an object.
+                 * @enum {string|null}
+                 */
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                /** @description ID of the repository, once it was opened. Hearth uses no other one for this target. */
+                repositoryId?: string | null;
+                /** @description For SFTP: the line to add to `~/.ssh/authorized_keys` on the server. */
+                sshPublicKey?: string | null;
+                /**
+                 * @description State of an object in one word.
+                 * @enum {string|null}
+                 */
+                summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
             } | null;
         };
         Catalogsource: {
@@ -697,7 +1276,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /** @description The first 50 entries that could not be used. If one was valid before, that version stays in the catalogue. */
                 rejected?: {
                     /** @description Name of the entry. */
@@ -1340,7 +1919,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /** @description Times at which the container exited within the last minute, oldest first; at most six. */
                 recentDeaths?: string[];
                 /**
@@ -1516,7 +2095,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -1688,7 +2267,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /** @description Ports of apps and shares at which a visitor was refused since the rules last changed, such as `445/tcp`. */
                 refusedAt?: string[];
                 /**
@@ -1861,7 +2440,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -2019,7 +2598,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -2179,7 +2758,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -2378,7 +2957,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * Format: int64
                  * @description Size on disk, in bytes.
@@ -2542,7 +3121,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * Format: date-time
                  * @description Time since which the name leads to this machine.
@@ -2739,12 +3318,242 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
                  */
                 summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+            } | null;
+        };
+        Restore: {
+            /** @description A restore from a BackupTarget. It is carried out once. */
+            spec: {
+                /** @description Name of a new App beside the original. It gets the State, but no internet, no grants and no Files. */
+                as?: string | null;
+                /** @description Name of the backup, as `hearth backup show` lists it. By default the newest one that has the item. */
+                backup?: string | null;
+                /**
+                 * @description What happens to a file that was changed after the backup. Files that were added since always stay.
+                 * @default Keep
+                 * @enum {string}
+                 */
+                changedFiles?: "Keep" | "Replace";
+                /**
+                 * @description What to restore, such as `app/immich` or `folder/photos`. `home` restores all of a backup that this machine does
+                 *     not have, with people and their passwords.
+                 */
+                item: string;
+                /** @description Only these files and directories, relative to the folder or to the app's data. The app keeps running. */
+                paths?: string[];
+                /** @description Name of the BackupTarget. */
+                target: string;
+                /**
+                 * @description Whether this is a restore test. It reads back a share of the repository, starts a copy of the app in a closed
+                 *     network and removes it again. With the item `home` it only reads.
+                 */
+                test?: boolean;
+            };
+            /** @description Observed state of a Restore. */
+            status?: {
+                /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
+                blockedBy?: {
+                    /** @description Kind of the object, such as `Container`. */
+                    kind: string;
+                    /** @description Name of the object. */
+                    name: string;
+                    /** @description Namespace of the object; absent for cluster-scoped kinds. */
+                    namespace?: string | null;
+                }[];
+                /** @description Conditions of the object, by type. */
+                conditions?: {
+                    /**
+                     * Format: date-time
+                     * @description Time of the last change of `status`.
+                     */
+                    lastTransitionTime: string;
+                    /** @description Explanation for people; may be empty. */
+                    message: string;
+                    /**
+                     * Format: int64
+                     * @description Generation of the object that the condition describes.
+                     */
+                    observedGeneration?: number | null;
+                    /** @description Short name of the cause, in CamelCase. */
+                    reason: string;
+                    /** @description `True`, `False` or `Unknown`. */
+                    status: string;
+                    /** @description Type of the condition, such as `Ready`. */
+                    type: string;
+                }[];
+                /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
+                differences?: {
+                    /** @description Desired value; absent if the field should not be set. */
+                    desired?: string | null;
+                    /** @description Path of the field in the spec, such as `spec.env[TZ]`. */
+                    field: string;
+                    /** @description Observed value; absent if the field is not set. */
+                    observed?: string | null;
+                    /** @description Who set the desired value, if known. */
+                    setBy?: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When the difference was first observed.
+                     */
+                    since?: string | null;
+                    /**
+                     * @description What happens to the difference.
+                     * @enum {string}
+                     */
+                    state: "Pending" | "Applying" | "Drifted" | "Blocked";
+                    /**
+                     * Format: date-time
+                     * @description Time of the next attempt.
+                     */
+                    willRetryAt?: string | null;
+                }[];
+                /** @description Details of a change made outside Hearth; `differences` lists the changed fields. */
+                drift?: {
+                    /**
+                     * Format: int64
+                     * @description Number of changes so far: different changes if they are only reported, or those reverted within the last hour.
+                     */
+                    count: number;
+                    /**
+                     * @description ID of exactly this change. A request to revert or accept it must name it, so that it cannot apply to a later
+                     *     change.
+                     */
+                    id: string;
+                    /**
+                     * Format: date-time
+                     * @description Time at which exactly this change was detected, in microseconds.
+                     */
+                    since: string;
+                } | null;
+                /** @description What went wrong with the run as a whole, such as a target that cannot be reached. */
+                failure?: string | null;
+                /**
+                 * Format: date-time
+                 * @description Time at which it ended.
+                 */
+                finishedAt?: string | null;
+                /** @description The items, in the order in which they are worked on. One that fails does not stop the others. */
+                items?: {
+                    /**
+                     * Format: int64
+                     * @description How much the repository grew by it, in bytes.
+                     */
+                    addedBytes?: number | null;
+                    /**
+                     * Format: int64
+                     * @description Size of its data, in bytes.
+                     */
+                    bytes?: number | null;
+                    /** @description UID of the App that is backed up or restored. */
+                    instance?: string | null;
+                    /** @description `home`, or such as `app/immich`, `folder/photos` or `folder/anna/files`. */
+                    item: string;
+                    /** @description Directories and files that were left out, with the reason; at most 20. */
+                    leftOut?: string[];
+                    /** @description Why it failed, or what else a person should know. */
+                    message?: string | null;
+                    /**
+                     * @description How far it is.
+                     * @enum {string}
+                     */
+                    phase: "Pending" | "Preparing" | "Copying" | "Stopping" | "Uploading" | "UploadingStopped" | "RestoringFiles" | "Replacing" | "Starting" | "Succeeded" | "NotStarted" | "Failed";
+                    /**
+                     * Format: date-time
+                     * @description Time at which this phase began.
+                     */
+                    since?: string | null;
+                    /** @description ID of the snapshot in the repository, for use with restic. */
+                    snapshot?: string | null;
+                    /**
+                     * Format: int64
+                     * @description How long the app was stopped, in milliseconds.
+                     */
+                    stoppedMilliseconds?: number | null;
+                }[];
+                /** @description What is not part of it, with the reason. */
+                leftOut?: string[];
+                /** @description Explanation of the summary for people. */
+                message?: string | null;
+                /**
+                 * Format: date-time
+                 * @description Time of the next attempt after a failure.
+                 */
+                nextTryAt?: string | null;
+                /**
+                 * Format: int64
+                 * @description Generation of the spec that this status refers to.
+                 */
+                observedGeneration?: number | null;
+                /**
+                 * @description How far it is.
+                 * @default Pending
+                 * @enum {string}
+                 */
+                phase?: "Pending" | "Running" | "CleaningUp" | "Succeeded" | "Failed";
+                /** @description Progress of the running operation. */
+                progress?: {
+                    /**
+                     * Format: int64
+                     * @description Completed amount of the current step.
+                     */
+                    done?: number | null;
+                    /**
+                     * Format: int32
+                     * @description Number of the current step, starting at 1.
+                     */
+                    index: number;
+                    /**
+                     * Format: date-time
+                     * @description Time of the last progress.
+                     */
+                    lastAdvanceAt?: string | null;
+                    /**
+                     * Format: int64
+                     * @description Total amount of the current step, if known.
+                     */
+                    of?: number | null;
+                    /**
+                     * Format: date-time
+                     * @description Time at which the operation started.
+                     */
+                    startedAt?: string | null;
+                    /** @description Current step, such as `Pulling`. */
+                    step: string;
+                    /**
+                     * Format: int32
+                     * @description Total number of steps.
+                     */
+                    total: number;
+                    /**
+                     * @description Unit of `done` and `of`.
+                     * @enum {string|null}
+                     */
+                    unit?: "Bytes" | "Items" | null;
+                } | null;
+                /**
+                 * @description A stable code for the state of an object.
+                 * @enum {string|null}
+                 */
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                /**
+                 * Format: date-time
+                 * @description Time at which it started.
+                 */
+                startedAt?: string | null;
+                /**
+                 * @description State of an object in one word.
+                 * @enum {string|null}
+                 */
+                summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+                /** @description Whether the target itself has failed, so that no further item was tried. */
+                targetFailed?: boolean;
+                /** @description What went wrong without harm to its result, such as the removal of old backups. */
+                warning?: string | null;
             } | null;
         };
         Revision: {
@@ -2910,7 +3719,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -3124,7 +3933,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * Format: date-time
                  * @description Time since which the proxy serves the route.
@@ -3297,7 +4106,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -3421,7 +4230,7 @@ export interface components {
                  * @description How a Snapshot is stored.
                  * @enum {string|null}
                  */
-                method?: "Reflink" | "Archive" | "Move" | null;
+                method?: "Reflink" | "Archive" | "Copy" | "Move" | null;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.
@@ -3476,7 +4285,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -3651,7 +4460,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -3842,7 +4651,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -4062,7 +4871,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}

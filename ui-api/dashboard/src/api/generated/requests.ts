@@ -24,6 +24,34 @@ export interface components {
         };
         /** @description Whether visitors must sign in, and as whom. */
         Audience: "Everyone" | "Household" | "People";
+        /** @description A directory on a disk. */
+        DiskLocation: {
+            /**
+             * @description Path of the repository on that file system.
+             * @default hearth
+             */
+            path?: string;
+            /** @description UUID of the file system, as `hearth backup disks` lists it. */
+            uuid: string;
+        };
+        /** @description The body of `POST /hearth/v1/backup-targets/NAME/key/show`. */
+        KeyRequest: {
+            /** @description An approver's password. The agent asks for it once the key was confirmed. */
+            password?: string | null;
+        };
+        /** @description Where a repository is. Exactly one field must be set. */
+        Location: {
+            /** @description A disk with a file system, which Hearth mounts only while it uses it. */
+            disk?: components["schemas"]["DiskLocation"] | null;
+            /** @description Absolute path of a directory of this machine, such as `/mnt/nas/hearth`. The directory above it must exist. */
+            folder?: string | null;
+            /** @description A server for restic's REST protocol. */
+            rest?: components["schemas"]["UrlLocation"] | null;
+            /** @description A bucket of an S3 service. */
+            s3?: components["schemas"]["S3Location"] | null;
+            /** @description A directory of an SFTP server. */
+            sftp?: components["schemas"]["SftpLocation"] | null;
+        };
         /** @description What to install, and a person's decisions. Exactly one of `package`, `compose` and `url` is set. */
         PlanRequest: {
             /**
@@ -114,6 +142,13 @@ export interface components {
              */
             to?: string | null;
         };
+        /** @description A bucket of an S3 service. */
+        S3Location: {
+            /** @description Region of the bucket, if the service needs one. */
+            region?: string | null;
+            /** @description URL of the service with the bucket and an optional path, such as `https://s3.example.org/family/hearth`. */
+            url: string;
+        };
         /** @description The first visit to an app, in which its administrator's account is created. */
         Setup: {
             /** @description Name of the only User who may open the app meanwhile. Without one, its owner and admins may. */
@@ -123,6 +158,41 @@ export interface components {
              * @default false
              */
             done?: boolean;
+        };
+        /** @description The body of `POST /hearth/v1/setup/disks` and `POST /hearth/v1/setup/restore/progress`. */
+        SetupCode: {
+            code: string;
+        };
+        /** @description The body of `POST /hearth/v1/setup/restore`. */
+        SetupRestore: {
+            /** @description The name of a backup. */
+            backup: string;
+            code: string;
+        };
+        /** @description The body of `POST /hearth/v1/setup/backups`, which answers with the backups there. */
+        SetupTarget: {
+            code: string;
+            key: string;
+            location: components["schemas"]["Location"];
+            password?: string | null;
+            username?: string | null;
+        };
+        /** @description A directory of an SFTP server. */
+        SftpLocation: {
+            /** @description Name or address of the server. */
+            host: string;
+            /**
+             * @description Path of the repository: absolute, or relative to the account's home.
+             * @default hearth
+             */
+            path?: string;
+            /**
+             * Format: int32
+             * @description Port of the server; 22 by default.
+             */
+            port?: number | null;
+            /** @description Name of the account. */
+            user: string;
         };
         /** @description By default an update takes what is new in the catalogue and behind the tags, or else the version that is held back. */
         UpdateOptions: {
@@ -162,6 +232,11 @@ export interface components {
              * @default null
              */
             spec?: unknown;
+        };
+        /** @description A repository on a web server. */
+        UrlLocation: {
+            /** @description Its URL, such as `https://backup.example.org:8000/family`. */
+            url: string;
         };
     };
     responses: never;

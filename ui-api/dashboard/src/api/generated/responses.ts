@@ -23,6 +23,26 @@ export interface components {
             /** @description The directory as the compose file mounts it, such as `./config`. */
             path: string;
         };
+        /** @description An item of `GET /hearth/v1/disks`: a file system that can hold backups. */
+        BackupDisk: {
+            /** Format: uint64 */
+            bytes: number;
+            /** @description Such as `ext4`. */
+            fileSystem: string;
+            isRemovable: boolean;
+            label: string | null;
+            model: string | null;
+            /** @description Where the machine has mounted it. */
+            mountPoint: string | null;
+            uuid: string;
+        };
+        /**
+         * @description The answer of `POST /hearth/v1/backup-targets/NAME/key/show`, and the body of `…/key` and `…/key/confirm`. To confirm,
+         *     the last two groups of a key that Hearth made are enough.
+         */
+        BackupKey: {
+            key: string;
+        };
         /** @description A Linux capability of a service. */
         CapabilityGrant: {
             /** @description `NET_ADMIN`, `NET_RAW`, `SYS_CHROOT` or `SYS_NICE`. */
@@ -347,7 +367,7 @@ export interface components {
             /** @description That of the app or the Folder. Absent for data of no known app, whose name is that of its directory. */
             namespace: string | null;
         };
-        ItemKind: ("AppData" | "Snapshots" | "Folder") | "RemovedApp";
+        ItemKind: ("AppData" | "Snapshots" | "Folder") | "RemovedApp" | "BackupCopy";
         /** @description A resource that is kept for its object until that is created again. */
         KeptResource: {
             kind: string;
@@ -559,7 +579,7 @@ export interface components {
         /** @description The kind of answer to a question. */
         QuestionType: "Text" | "Password" | "Number" | "Boolean" | "Choice";
         /** @description A stable code for the state of an object. */
-        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "InvalidSpec" | "ImageNotPresent";
+        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent";
         RecoveryStatus: {
             /**
              * @default {
@@ -661,6 +681,40 @@ export interface components {
             snapshot?: string;
             toVersion?: string;
         };
+        /** @description How far a Backup or a Restore is. */
+        RunPhase: "Pending" | "Running" | "CleaningUp" | "Succeeded" | "Failed";
+        /** @description An item of `GET /hearth/v1/backup-targets/NAME/backups`, newest first. */
+        SavedBackup: {
+            /** @description Whether this installation made it, and not an earlier or another one. */
+            isOwn: boolean;
+            items: components["schemas"]["SavedBackupItem"][];
+            /** @description For `spec.backup` of a Restore. */
+            name: string;
+            time: string;
+        };
+        SavedBackupItem: {
+            /** Format: uint64 */
+            bytes: number;
+            /** Format: uint64 */
+            files: number;
+            /** @description Such as `app/immich`. */
+            item: string;
+            /** @description The ID for restic. */
+            snapshot: string;
+        };
+        /** @description `GET /hearth/v1/backup-targets/NAME/files?snapshot=ID&path=DIRECTORY` */
+        SavedDirectory: {
+            entries: components["schemas"]["SavedEntry"][];
+            /** @description Whether the directory has more entries than are listed. */
+            isTruncated: boolean;
+        };
+        SavedEntry: {
+            /** Format: uint64 */
+            bytes: number;
+            isDirectory: boolean;
+            modifiedAt: string;
+            name: string;
+        };
         /** @description The state of the whole home. */
         Sentence: {
             code: string;
@@ -682,6 +736,11 @@ export interface components {
             /** @description The browser and the device. */
             name: string;
             user: string;
+        };
+        /** @description The answer of `POST /hearth/v1/setup/restore` and `POST /hearth/v1/setup/restore/progress`. */
+        SetupProgress: {
+            message: string | null;
+            phase: components["schemas"]["RunPhase"];
         };
         /**
          * @description The worst first.

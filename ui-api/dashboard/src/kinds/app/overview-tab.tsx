@@ -9,7 +9,7 @@ import { useConnectionReason } from '../../components/use-action';
 import { useNow } from '../../lib/clock';
 import { memory, parseBytes } from '../../lib/format';
 import { imagesOf, parseImage } from '../../lib/images';
-import { paths } from '../../paths';
+import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { CopyButton } from '../../ui/copy-button';
@@ -20,6 +20,7 @@ import { Time } from '../../ui/time';
 import { AccessFact } from './access';
 import { openUrl } from './address';
 import { isAtHomeOnly } from './at-home';
+import { BackupFact } from './backup-fact';
 import { describeChange } from './changes';
 import { SignInFact } from './passwords';
 import { PutBackDialog } from './put-back-dialog';
@@ -114,6 +115,7 @@ function AppFacts({ app }: { app: App }) {
       <Fact label={facts.data} note={volumes.map((volume) => volume.spec.path).join(', ')}>
         {volumes.length > 0 ? facts.folders(volumes.length) : facts.noData}
       </Fact>
+      {canVisit(paths.backups) && <BackupFact app={app} />}
       <VersionFact app={app} />
       {status?.warnings?.map((warning) => (
         <Fact key={warning} label={facts.warning}>

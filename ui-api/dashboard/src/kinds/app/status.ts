@@ -44,7 +44,7 @@ export function canOpen({ spec, status, metadata }: App): boolean {
     services.find(({ name }) => name === spec.mainService) ?? services.find(({ type }) => type === 'Service');
   // A new version runs for a while before people are let in.
   const isOnTrial = status?.update?.phase === 'Starting';
-  const answers = !isOnTrial && (main?.summary === 'Ready' || main?.summary === 'Paused');
+  const answers = !isOnTrial && !status?.stoppedFor && (main?.summary === 'Ready' || main?.summary === 'Paused');
   return Boolean(status?.url) && answers && spec.state !== 'Stopped' && !metadata.deletionTimestamp;
 }
 
@@ -67,6 +67,8 @@ export function appState(app: App, now: Date): AppState {
 
   if (metadata.deletionTimestamp) return state('removing', states.removing);
   if (pause) return state('paused', t.app.pausedUntil(clock(pause)));
+  if (status?.stoppedFor)
+    return state('busy', status.stoppedFor.startsWith('restore/') ? states.restoring : states.backingUp);
   const update = updateProgress(app);
   if (update && (status?.summary === 'Ready' || status?.summary === 'Progressing')) return state('busy', update);
   switch (status?.summary) {

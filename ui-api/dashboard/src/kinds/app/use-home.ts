@@ -1,7 +1,7 @@
 /** The apps of the home and what is wrong with them, live. */
 import { type Objects, useObjects } from '../../api/live';
 import { type Issue, type Link, type Subject, useOverview } from '../../api/overview';
-import { type App, refKey, refOf } from '../../api/resources';
+import { type App, isRestoreTest, refKey, refOf } from '../../api/resources';
 import { memoizeLast } from '../../lib/memoize-last';
 
 export interface Home {
@@ -15,7 +15,12 @@ const byAge = (a: App, b: App) =>
   (a.metadata.creationTimestamp ?? '').localeCompare(b.metadata.creationTimestamp ?? '') ||
   a.metadata.name.localeCompare(b.metadata.name);
 
-const buildHome = memoizeLast(({ items, ...state }: Objects<App>): Home => ({ apps: items.toSorted(byAge), ...state }));
+const buildHome = memoizeLast(
+  ({ items, ...state }: Objects<App>): Home => ({
+    apps: items.filter((app) => !isRestoreTest(app)).sort(byAge),
+    ...state,
+  }),
+);
 
 export function useHome(): Home {
   return buildHome(useObjects<App>('apps'));

@@ -7,7 +7,7 @@ import './upkeep.css';
 
 const texts = t.advanced;
 
-const UPKEEP = ['machine', 'support', 'backups', 'tokens'] as const;
+const UPKEEP = ['machine', 'support', 'ownBackup', 'tokens'] as const;
 
 export default function AdvancedPage() {
   const kinds = useKinds();

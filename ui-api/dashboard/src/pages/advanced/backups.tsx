@@ -8,11 +8,14 @@ import { Time } from '../../ui/time';
 import { DownloadButton } from './download-button';
 import { UpkeepPage } from './upkeep-page';
 
-const texts = t.backups;
+const texts = t.ownBackup;
 
-export default function BackupsPage() {
+export default function OwnBackupPage() {
   return (
     <UpkeepPage texts={texts}>
+      <p className="lead">
+        <a href={paths.backups}>{t.backups.open}</a>
+      </p>
       <DownloadButton label={texts.download} download={downloadBackup} />
       <section>
         <h2>{texts.restore}</h2>

@@ -76,6 +76,7 @@ function Row({ item: { kind, namespace, name, isPartial, ...item } }: { item: Di
     AppData: paths.app({ namespace, name }),
     Snapshots: paths.kind('snapshots'),
     RemovedApp: paths.store,
+    BackupCopy: paths.backups,
     Folder: paths.share({ namespace, name }),
   };
   return (

@@ -8,10 +8,12 @@ import { canOpen } from '../../kinds/app/status';
 import { updateProgress } from '../../kinds/app/updates/status';
 import { useHome } from '../../kinds/app/use-home';
 import { useNow } from '../../lib/clock';
+import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Forbidden, Loading } from '../../ui/states';
 import { AccountOffer } from '../account/account-offer';
 import { DiskSpace } from '../health/disk-space';
+import { BackupLine } from './backup-line';
 import { SetupReminders } from './setup-reminders';
 import { AddTile, AppTile, SharedTile } from './tile';
 import { UpdateNews } from './update-news';
@@ -45,6 +47,7 @@ export default function HomePage() {
       {issues.length > 0 && <h2 className="sr">{t.home.issues}</h2>}
       {issues.length > 0 && <IssueList issues={issues} />}
       {issues.some(({ reason }) => reason === 'DiskFull') && <DiskSpace rows={5} />}
+      {canVisit(paths.backups) && <BackupLine now={now} />}
       <SetupReminders apps={home.apps} />
       <UpdateNews apps={home.apps} now={now} />
       <h2 className="sr">{t.home.apps}</h2>

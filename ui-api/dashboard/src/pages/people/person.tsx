@@ -1,14 +1,14 @@
 import { useParams } from '@tanstack/react-router';
 import { useState } from 'react';
-import { useObjects } from '../../api/live';
 import { useOverview } from '../../api/overview';
-import { type App, HOUSEHOLD, type User } from '../../api/resources';
+import { HOUSEHOLD, type User } from '../../api/resources';
 import { usePerson } from '../../api/session';
 import { rightOf, setRight } from '../../api/shares';
 import { changeUser } from '../../api/users';
 import { IssueList } from '../../components/issue-list';
 import { useAction } from '../../components/use-action';
 import { useTitle } from '../../components/use-title';
+import { useHome } from '../../kinds/app/use-home';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -73,7 +73,7 @@ function Person({ name }: { name: string }) {
 
 function Settings({ user, users }: { user: User; users: User[] }) {
   const { name } = user.metadata;
-  const apps = useObjects<App>('apps').items.filter(({ metadata }) => metadata.namespace === name);
+  const apps = useHome().apps.filter(({ metadata }) => metadata.namespace === name);
   const isSelf = usePerson().name === name;
   const protection = isSelf ? texts.yourself : isLastAdmin(user, users) && texts.lastAdmin;
   const [isRemoving, setRemoving] = useState(false);

@@ -3,7 +3,7 @@ import { Menu } from '@mantine/core';
 import { BookOpen, CircleUser, Ellipsis } from 'lucide-react';
 import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
-import { ACTIVITY, ADDRESSES, ADVANCED, HEALTH, HOME, PEOPLE, SHARES, STORE, UPDATES } from './places';
+import { ACTIVITY, ADDRESSES, ADVANCED, BACKUPS, HEALTH, HOME, PEOPLE, SHARES, STORE, UPDATES } from './places';
 import { PlaceLink } from './rail';
 
 export function PhoneBar({ needed, person }: { needed: number; person: string }) {
@@ -21,7 +21,7 @@ export function PhoneBar({ needed, person }: { needed: number; person: string })
           </button>
         </Menu.Target>
         <Menu.Dropdown>
-          {[UPDATES, SHARES, PEOPLE, ADDRESSES, ACTIVITY, ADVANCED]
+          {[UPDATES, SHARES, PEOPLE, ADDRESSES, BACKUPS, ACTIVITY, ADVANCED]
             .filter((place) => place !== third && canVisit(place.path))
             .map(({ path, title, Icon }) => (
               <Menu.Item key={path} component="a" href={path} leftSection={<Icon className="i" />}>

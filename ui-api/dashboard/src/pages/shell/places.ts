@@ -1,5 +1,6 @@
 /** The places of the dashboard, for the rail, the bar of phones and the search. */
 import {
+  ArchiveRestore,
   CircleArrowUp,
   Folder,
   Globe,
@@ -24,10 +25,11 @@ export const HOME: Place = { path: paths.home, title: t.shell.home, Icon: House 
 export const STORE: Place = { path: paths.store, title: t.shell.store, Icon: Store };
 export const UPDATES: Place = { path: paths.updates, title: t.update.page.title, Icon: CircleArrowUp };
 export const SHARES: Place = { path: paths.shares, title: t.shares.title, Icon: Folder };
+export const BACKUPS: Place = { path: paths.backups, title: t.backups.title, Icon: ArchiveRestore };
 export const HEALTH: Place = { path: paths.health, title: t.shell.health, Icon: HeartPulse };
 export const PEOPLE: Place = { path: paths.people, title: t.people.title, Icon: Users };
 export const ADDRESSES: Place = { path: paths.addresses, title: t.shell.addresses, Icon: Globe };
 export const ACTIVITY: Place = { path: paths.activity, title: t.shell.activity, Icon: ScrollText };
 export const ADVANCED: Place = { path: paths.advanced, title: t.shell.advanced, Icon: Wrench };
 
-export const PLACES = [HOME, STORE, UPDATES, SHARES, PEOPLE, ADDRESSES, ACTIVITY, HEALTH];
+export const PLACES = [HOME, STORE, UPDATES, SHARES, PEOPLE, ADDRESSES, BACKUPS, ACTIVITY, HEALTH];

@@ -1,3 +1,4 @@
+import { isBackupKind } from '../../api/backup-targets';
 import type { Subject } from '../../api/overview';
 import { refKey, refOf } from '../../api/resources';
 import { subjectName, workTitle } from '../../components/issue-words';
@@ -39,11 +40,15 @@ function WorkRow({ work }: { work: Subject }) {
   const update = app && updateProgress(app);
   const title = update?.title(subjectName(work)) ?? workTitle(work);
   const { done = 0, detail, short } = update ?? progressState(own?.progress);
+  const isBackup = isBackupKind(object);
+  const page = object.kind === 'App' ? paths.app(object, update ? 'updates' : 'status') : isBackup && paths.backups;
+  // The steps of a backup are its items, not those of an installation.
+  const step = isBackup ? own?.progress && t.app.amount(`${own.progress.index}`, `${own.progress.total}`) : short;
   return (
     <li>
       <Dial done={done} />
-      {object.kind === 'App' ? <a href={paths.app(object, update ? 'updates' : 'status')}>{title}</a> : <b>{title}</b>}
-      <span>{detail ?? short ?? (own?.summary === 'Waiting' && t.app.marks.wait)}</span>
+      {page ? <a href={page}>{title}</a> : <b>{title}</b>}
+      <span>{detail ?? step ?? (own?.summary === 'Waiting' && t.app.marks.wait)}</span>
     </li>
   );
 }

@@ -26,20 +26,7 @@ export function AdminForm({ needsCode }: { needsCode: boolean }) {
     >
       {(problem) => (
         <>
-          {needsCode && (
-            <Field
-              {...VERBATIM}
-              name="code"
-              label={texts.code}
-              autoComplete="off"
-              problem={problem('code')}
-              hint={
-                <>
-                  {texts.codeHint} <code>hearth dashboard</code>
-                </>
-              }
-            />
-          )}
+          {needsCode && <SetupCodeField problem={problem('code')} />}
           <Field
             required
             label={texts.displayName}
@@ -61,5 +48,22 @@ export function AdminForm({ needsCode }: { needsCode: boolean }) {
         </>
       )}
     </CredentialForm>
+  );
+}
+
+export function SetupCodeField({ problem }: { problem?: string }) {
+  return (
+    <Field
+      {...VERBATIM}
+      name="code"
+      label={texts.code}
+      autoComplete="off"
+      problem={problem}
+      hint={
+        <>
+          {texts.codeHint} <code>hearth dashboard</code>
+        </>
+      }
+    />
   );
 }

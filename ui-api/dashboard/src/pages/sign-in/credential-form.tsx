@@ -17,13 +17,15 @@ export interface CredentialFormProps {
   /** `value` reads a field by its name. */
   send: (value: (name: string) => string) => Promise<unknown>;
   button: string;
+  /** Shown while a slow request is under way. */
+  busy?: string;
   /** What it means if the server does not accept the credentials. */
   wrong?: string;
   /** `problem` is what the server says about a field. */
   children: (problem: (field: string) => string | undefined) => ReactNode;
 }
 
-export function CredentialForm({ send, button, wrong, children }: CredentialFormProps) {
+export function CredentialForm({ send, button, busy, wrong, children }: CredentialFormProps) {
   const { mutate, error, isPending, isSuccess } = useMutation({
     mutationFn: (data: FormData) => send((name) => String(data.get(name) ?? '')),
     gcTime: 0,
@@ -34,7 +36,7 @@ export function CredentialForm({ send, button, wrong, children }: CredentialForm
     const message = causes.find(({ field }) => field.startsWith(name))?.message;
     if (!message) return undefined;
     shown.push(message);
-    return `${message.charAt(0).toUpperCase()}${message.slice(1).replaceAll('`', '"')}.`;
+    return `${message.charAt(0).toUpperCase()}${message.slice(1).replaceAll('`', '"').replace(/\.$/, '')}.`;
   });
   const isBusy = isPending || isSuccess;
   return (
@@ -56,6 +58,11 @@ export function CredentialForm({ send, button, wrong, children }: CredentialForm
       <Button type="submit" look="main" unavailable={isBusy && texts.working}>
         {button}
       </Button>
+      {busy && (
+        <p className="small soft" role="status">
+          {isBusy && busy}
+        </p>
+      )}
     </form>
   );
 }

@@ -1,5 +1,5 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
-import { useState } from 'react';
+import { lazy, Suspense, useCallback, useState } from 'react';
 import { canUsePasskeys, signInWithPasskey } from '../../api/passkeys';
 import { lastPerson, needsSetup, rememberPerson, signInWithPassword } from '../../api/sign-in';
 import { accountName } from '../../lib/account-name';
@@ -13,21 +13,40 @@ import { CredentialForm, Refusal, VERBATIM } from './credential-form';
 import { SignInFrame } from './frame';
 import { Recovery } from './recovery';
 
+const RestoreHome = lazy(() => import('./restore-home'));
 const texts = t.signIn;
 
 /** `isExpired`: the link that led here was no longer valid. */
 export default function SignIn({ isExpired }: { isExpired: boolean }) {
   const setup = useQuery({ queryKey: ['needs-setup'], queryFn: needsSetup });
   const [isRecovering, setRecovering] = useState(false);
+  const [restore, setRestore] = useState<'asked' | 'done'>();
+  const onRestored = useCallback(() => void setup.refetch().then(() => setRestore('done')), [setup.refetch]);
+  if (restore === 'asked') {
+    return (
+      <Suspense>
+        <RestoreHome onBack={() => setRestore(undefined)} onRestored={onRestored} />
+      </Suspense>
+    );
+  }
   if (isRecovering) return <Recovery onBack={() => setRecovering(false)} />;
   return (
     <SignInFrame title={texts.title}>
       {isExpired && <Failure title={texts.expiredLink} />}
+      {restore === 'done' && <p role="status">{setup.data ? t.backups.firstRun.noAdmin : t.backups.firstRun.done}</p>}
       {setup.isPending && <Loading />}
       {setup.data && (
         <>
           <p className="soft">{texts.setup.text}</p>
           <AdminForm needsCode />
+          {!restore && (
+            <p className="small soft">
+              {t.backups.firstRun.offer}{' '}
+              <Button look="link" onClick={() => setRestore('asked')}>
+                {t.backups.firstRun.title}
+              </Button>
+            </p>
+          )}
         </>
       )}
       {!setup.isPending && !setup.data && (

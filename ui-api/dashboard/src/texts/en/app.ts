@@ -8,6 +8,8 @@ export const app = {
     starting: { sentence: 'is starting', short: 'Starting' },
     connecting: { sentence: 'gets its address', short: 'Getting its address' },
     changing: { sentence: 'is being set up', short: 'Setting up' },
+    backingUp: { sentence: 'is stopped for its backup', short: 'Being backed up' },
+    restoring: { sentence: 'is being restored', short: 'Being restored' },
     unknown: { sentence: 'was just added', short: 'Just added' },
   },
   marks: {

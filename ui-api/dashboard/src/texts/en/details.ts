@@ -80,6 +80,9 @@ export const details = {
       Route: 'Address',
       MdnsName: 'Name',
       Secret: 'Password',
+      BackupTarget: 'Place for backups',
+      Backup: 'Backup',
+      Restore: 'Restore',
     } as Record<string, string>,
   },
   /** By the reason of an event of a part. */

@@ -15,6 +15,10 @@ export const disk = {
       title: (name: string) => `Data of the removed app ${name}`,
       remedy: 'Bring it back, then remove it with its data',
     },
+    BackupCopy: {
+      title: (name: string) => `Copy of ${name} for backups`,
+      remedy: 'The next backup removes it if space is short',
+    },
     Folder: {
       title: (name: string) => `Folder ${name}`,
       remedy: 'Connect to it, delete files and empty its recycle bin',

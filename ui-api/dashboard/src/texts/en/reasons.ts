@@ -153,6 +153,36 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `Set a password for ${name}`,
     advice: 'It cannot start until its password is set.',
   },
+  BackupTargetUnavailable: {
+    state: 'cannot be used for backups',
+    title: (name) => `Hearth cannot back up to ${name}`,
+    advice: 'Plug in the disk, or check the server, its password and its free space. Hearth tries again by itself.',
+  },
+  BackupKeyRequired: {
+    state: 'needs the key of its backups',
+    title: (name) => `Enter the key of the backups on ${name}`,
+    advice: 'This place holds backups already. Enter their key, or choose an empty place.',
+  },
+  BackupKeyUnconfirmed: {
+    state: 'has a key that you need to save',
+    title: (name) => `Save the key of the backups on ${name}`,
+    advice: 'If this server is lost, nobody can open the backups without it. Print it, or show that you still have it.',
+  },
+  BackupFailed: {
+    state: 'has a failed backup',
+    title: () => 'A backup or its test failed',
+    advice: 'Backups names the cause and the last complete backup. Correct the cause, then back up again.',
+  },
+  BackupOverdue: {
+    state: 'has no recent backup',
+    title: (name) => `The backup to ${name} is overdue`,
+    advice: 'Make a backup now, and check that the server is switched on at the planned time.',
+  },
+  RestoreFailed: {
+    state: 'could not be restored',
+    title: () => 'A restore did not work',
+    advice: 'Backups names the cause. Correct it and restore again, then dismiss this attempt.',
+  },
   InvalidSpec: {
     state: 'has a mistake in its configuration',
     title: (name) => `Correct the configuration of ${name}`,

@@ -11,7 +11,7 @@ export const shell = {
     store: { label: 'Install an app', keywords: 'add new upload compose file link' },
     shares: { label: 'Share a folder', keywords: 'folders network drive smb samba time machine connect' },
     people: { label: 'Invite a person', keywords: 'add user family member forgot password disable remove' },
-    backups: { label: 'Make a backup', keywords: 'back up backups restore safety copy' },
+    backups: { label: 'Make a backup', keywords: 'back up backups restore safety copy usb disk key' },
     activity: { label: 'See who changed what', keywords: 'history changes' },
     account: {
       label: 'Sign out a browser',
@@ -36,6 +36,7 @@ export const shell = {
   connecting: 'Connecting to your home server.',
   reload: 'Reload now',
   offline: 'Hearth cannot be reached right now',
+  justNow: 'just now',
   tryAgain: 'Try again',
   copy: 'Copy',
   copied: 'Copied',

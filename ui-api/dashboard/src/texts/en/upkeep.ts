@@ -45,11 +45,11 @@ export const support = {
   },
 };
 
-export const backups = {
+export const ownBackup = {
   title: 'Backup of Hearth itself',
-  summary: 'Keep all settings and the passwords of apps in a safe place.',
-  sentence: 'Keep a backup of Hearth somewhere else.',
-  lead: 'With it, a new disk or a new server gets the same apps and settings.',
+  summary: 'One file with all settings, but without the data of apps.',
+  sentence: 'This backup holds only Hearth’s settings.',
+  lead: 'To protect photos, files and everything else, use Backups. Those hold the settings too.',
   facts: [
     {
       label: 'In it',
@@ -57,7 +57,7 @@ export const backups = {
     },
     {
       label: 'Left out',
-      text: 'People’s own passwords, and photos, documents and all other data of apps. Copy the folder “instances” of the data directory (usually /var/lib/hearth/instances) and your shared folders as well.',
+      text: 'People’s own passwords, and photos, documents and all other data of apps.',
     },
   ],
   download: 'Download a backup',

@@ -6,7 +6,7 @@ use hearth_api::install::{Conflict, ConflictKind, InstallPlan, PlanRequest};
 use hearth_charts::package::{self, FirstSignIn};
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::access::{Access, Audience};
-use hearth_kinds::app::{AppData, DataClass, default_health_deadline};
+use hearth_kinds::app::{AppData, DataClass, Hook, HookEvent, default_health_deadline};
 use hearth_kinds::core::Secret;
 use hearth_kinds::{App, AppSpec, HOUSEHOLD};
 use hearth_meta::{ObjectMeta, Problem, labels};
@@ -33,6 +33,8 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
             .map_or_else(default_health_deadline, i64::from),
         migration_deadline_seconds: package.migration_deadline_seconds.map(i64::from),
         data: package.data.iter().map(app_data).collect(),
+        needed_files: package.needed_files.clone(),
+        hooks: package.hooks.iter().map(app_hook).collect(),
         ..AppSpec::default()
     };
     let origin = origin::annotations(source, &spec, &grants.list);
@@ -76,6 +78,16 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         first_sign_in,
         problems: [values.problems, grants.problems, kept_data].concat(),
     }
+}
+
+fn app_hook(hook: &package::PackageHook) -> Hook {
+    let on = match hook.on {
+        package::PackageHookEvent::BeforeBackup => HookEvent::BeforeBackup,
+        package::PackageHookEvent::AfterRestore => HookEvent::AfterRestore,
+        package::PackageHookEvent::BeforeUpdate => HookEvent::BeforeUpdate,
+        package::PackageHookEvent::AfterRollback => HookEvent::AfterRollback,
+    };
+    Hook { on, service: hook.service.clone(), command: hook.command.clone(), user: hook.user.clone() }
 }
 
 fn app_data(data: &package::DataPath) -> AppData {

@@ -145,6 +145,11 @@ fn merge(spec: &mut AppSpec, new: AppSpec, origin: Option<&Origin>, request: &Pl
             None => spec.values.push(value),
         }
     }
+    // What only a person has added stays.
+    spec.hooks.retain(|old| new.hooks.iter().all(|hook| hook.on != old.on));
+    spec.hooks.extend(new.hooks);
+    spec.needed_files.retain(|old| !new.needed_files.contains(old));
+    spec.needed_files.extend(new.needed_files);
     for data in new.data {
         match spec.data.iter_mut().find(|old| old.path == data.path) {
             Some(old) if origin.is_some_and(|origin| origin.data.contains(old)) => *old = data,

@@ -51,6 +51,21 @@ pub(super) fn remove_code(state: &SignInState) {
     let _ = std::fs::remove_file(&state.setup_code_file);
 }
 
+/// Fails after the first run.
+pub(super) fn check_code(state: &SignInState, entered: &str) -> Result<(), ApiError> {
+    if !is_needed(state)? {
+        let message = "this server is set up already; sign in, or run `hearth dashboard` on it";
+        return Err(ApiError::new(StatusCode::CONFLICT, "Conflict", message));
+    }
+    match ensure_code(state).is_some_and(|code| codes::is_same(entered, &code)) {
+        true => Ok(()),
+        false => Err(invalid(
+            "code",
+            "this is not the code that the server shows; `hearth dashboard` prints it again",
+        )),
+    }
+}
+
 /// `GET /hearth/v1/sign-in`
 pub(crate) async fn status(State(state): State<SignInState>) -> Result<Response, ApiError> {
     Ok(uncached(json!({ "needsSetup": is_needed(&state)? })))
@@ -74,19 +89,7 @@ pub(crate) async fn create_first_admin(
     visitor.check_origin()?;
     run_to_end(async move {
         let _lock = state.credential_lock.lock().await;
-        if !is_needed(&state)? {
-            return Err(ApiError::new(
-                StatusCode::CONFLICT,
-                "Conflict",
-                "this server is set up already; sign in, or run `hearth dashboard` on it",
-            ));
-        }
-        if !ensure_code(&state).is_some_and(|code| codes::is_same(&admin.code, &code)) {
-            return Err(invalid(
-                "code",
-                "this is not the code that the server shows; `hearth dashboard` prints it again",
-            ));
-        }
+        check_code(&state, &admin.code)?;
         create_admin(&state, &visitor, &admin, admin.name.clone()).await
     })
     .await

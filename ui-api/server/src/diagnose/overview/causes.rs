@@ -58,6 +58,10 @@ impl Objects {
         self.by_reference.get(reference).map(Arc::as_ref)
     }
 
+    pub(super) fn by_uid(&self, uid: &str) -> Option<&Object> {
+        self.by_uid.get(uid).map(Arc::as_ref)
+    }
+
     pub(super) fn iter(&self) -> impl Iterator<Item = &Object> {
         self.by_reference.values().map(Arc::as_ref)
     }

@@ -60,7 +60,7 @@ impl Situation<'_> {
             R::ApprovalRequired => vec![self.approve(), self.configure()],
             R::Paused => vec![self.end_pause()],
             R::StepFailed | R::StepHadNoEffect | R::Stalled | R::BackendUnavailable | R::Interrupted => vec![self.retry()],
-            R::SandboxWeakened => vec![self.retry()],
+            R::SandboxWeakened | R::BackupTargetUnavailable => vec![self.retry()],
             R::ImagePullFailed => vec![self.retry(), self.configure()],
             R::JobFailed => vec![self.logs(), self.retry(), self.configure()],
             R::HealthCheckFailing | R::HealthDeadlineExceeded | R::Restarting | R::CrashLoopBackOff => vec![self.logs(), self.configure()],
@@ -68,6 +68,7 @@ impl Situation<'_> {
             // A person has to act on the machine, or to review more than a button can show.
             R::ConflictingWriters | R::ObserveOnly | R::NotManaged | R::DataMissing | R::DiskFull | R::UnsafePath
             | R::AgentUnavailable | R::AgentRefused
+            | R::BackupKeyRequired | R::BackupKeyUnconfirmed | R::BackupFailed | R::BackupOverdue | R::RestoreFailed
             // Nothing is wrong, or it only takes time.
             | R::InSync | R::AllServicesHealthy | R::Stopped | R::Completed | R::Applying | R::Pulling | R::Starting
             | R::DependencyNotReady | R::WaitingForInstallSlot | R::Removing => Vec::new(),

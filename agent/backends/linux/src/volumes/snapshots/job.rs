@@ -13,7 +13,7 @@ use hearth_backends::BackendError;
 use hearth_backends::snapshots::{CopyProgress, Creation, SnapshotId};
 
 /// How long a call waits for the result before it reports progress.
-const POLL_TIME: Duration = Duration::from_secs(1);
+pub(crate) const POLL_TIME: Duration = Duration::from_secs(1);
 
 type JobResult = Result<Creation, BackendError>;
 type Handle = (Arc<Job>, Shared<oneshot::Receiver<JobResult>>);
@@ -24,7 +24,7 @@ pub(in crate::volumes) struct Jobs(Arc<Mutex<BTreeMap<SnapshotId, Handle>>>);
 
 impl Jobs {
     /// Starts `work` unless the snapshot has a job, and returns the job's result or progress.
-    pub(super) async fn poll(
+    pub(crate) async fn poll(
         &self,
         id: &SnapshotId,
         work: impl FnOnce(&Job) -> JobResult + Send + 'static,
@@ -40,14 +40,14 @@ impl Jobs {
         result.unwrap_or_else(|_| Err(BackendError::Failed("the copy panicked".into())))
     }
 
-    pub(super) fn is_running(&self, id: &SnapshotId) -> bool {
+    pub(crate) fn is_running(&self, id: &SnapshotId) -> bool {
         self.lock().get(id).is_some_and(|(_, result)| result.clone().now_or_never().is_none())
     }
 
     /// Returns when the job has ended.
-    pub(super) async fn cancel(&self, id: &SnapshotId) {
+    pub(crate) async fn cancel(&self, id: &SnapshotId) {
         let Some((job, result)) = self.lock().get(id).cloned() else { return };
-        job.is_cancelled.store(true, Relaxed);
+        job.cancel();
         drop(result.await);
         self.forget(&job);
     }
@@ -72,7 +72,7 @@ fn start(work: impl FnOnce(&Job) -> JobResult + Send + 'static) -> Result<Handle
 
 /// Progress and cancellation of one copy.
 #[derive(Default)]
-pub(super) struct Job {
+pub(crate) struct Job {
     total_bytes: AtomicU64,
     passes: AtomicU64,
     /// The sum of all passes.
@@ -82,30 +82,40 @@ pub(super) struct Job {
 
 impl Job {
     /// Sets how much data there is, and how often it will be read.
-    pub(super) fn set_total(&self, bytes: u64, passes: u64) {
+    pub(crate) fn set_total(&self, bytes: u64, passes: u64) {
         self.total_bytes.store(bytes, Relaxed);
         self.passes.store(passes, Relaxed);
     }
 
     /// Counts progress, and fails if the job was cancelled.
-    pub(super) fn advance(&self, bytes: u64) -> io::Result<()> {
+    pub(crate) fn advance(&self, bytes: u64) -> io::Result<()> {
         self.read_bytes.fetch_add(bytes, Relaxed);
         if self.is_cancelled.load(Relaxed) { Err(io::Error::other("cancelled")) } else { Ok(()) }
     }
 
     /// Counts what is read as progress.
-    pub(super) fn track<R: io::Read>(&self, reader: R) -> Tracked<'_, R> {
+    pub(crate) fn track<R: io::Read>(&self, reader: R) -> Tracked<'_, R> {
         Tracked { reader, job: self }
     }
 
-    fn progress(&self) -> CopyProgress {
+    pub(crate) fn cancel(&self) {
+        self.is_cancelled.store(true, Relaxed);
+    }
+
+    /// For a program that counts by itself.
+    pub(crate) fn set_progress(&self, progress: CopyProgress) {
+        self.set_total(progress.total_bytes, 1);
+        self.read_bytes.store(progress.done_bytes, Relaxed);
+    }
+
+    pub(crate) fn progress(&self) -> CopyProgress {
         let total_bytes = self.total_bytes.load(Relaxed);
         let done_bytes = self.read_bytes.load(Relaxed) / self.passes.load(Relaxed).max(1);
         CopyProgress { done_bytes: done_bytes.min(total_bytes), total_bytes }
     }
 }
 
-pub(super) struct Tracked<'a, R> {
+pub(crate) struct Tracked<'a, R> {
     reader: R,
     job: &'a Job,
 }

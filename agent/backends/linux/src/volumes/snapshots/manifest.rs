@@ -16,7 +16,7 @@ use crate::volumes::error::WriteResultExt;
 
 pub(super) const COMPLETE: &str = "snapshot.json";
 pub(super) const REPLACING: &str = "replacing.json";
-const UNFINISHED: &str = "unfinished.json";
+pub(super) const UNFINISHED: &str = "unfinished.json";
 
 /// Enough for thousands of data directories.
 const MAX_BYTES: u64 = 16 << 20;

@@ -108,7 +108,7 @@ impl Disk {
     }
 
     /// Marks a restored directory, and returns its inode.
-    fn mark(&self, parent: &Directory, name: &str, marker: &str) -> Result<u64, BackendError> {
+    pub(super) fn mark(&self, parent: &Directory, name: &str, marker: &str) -> Result<u64, BackendError> {
         let Lookup::Directory(directory) = parent.find(name)? else {
             return Err(BackendError::Failed(format!("{} disappeared", parent.path_of(name).display())));
         };
@@ -151,7 +151,12 @@ impl Source {
     }
 }
 
-fn create_empty_copy(original: &Directory, into: &Directory, name: &str, job: &Job) -> io::Result<()> {
+pub(super) fn create_empty_copy(
+    original: &Directory,
+    into: &Directory,
+    name: &str,
+    job: &Job,
+) -> io::Result<()> {
     let mut tree = TreeWriter::create(into, name, job)?;
     tree.add(&walk::read_top(original.fd())?, None, &mut io::empty())?;
     tree.finish(None)

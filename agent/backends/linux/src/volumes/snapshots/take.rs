@@ -1,6 +1,6 @@
 //! Measures data directories and copies them into a snapshot.
 //!
-//! It uses reflinks if a trial clone succeeds, and otherwise one archive for each directory, which `tar --xattrs -xf`
+//! It uses reflinks if a trial clone succeeds. Otherwise, unless a copy was [prepared](super::prepared), it writes one archive for each directory, which `tar --xattrs -xf`
 //! can open. Owners, modes, modification times, attributes, links and holes are kept, but `chattr` flags are not. A
 //! copy fails if the tree changes meanwhile.
 

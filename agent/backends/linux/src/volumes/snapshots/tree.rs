@@ -67,21 +67,12 @@ impl<'a> TreeWriter<'a> {
                 }
                 set_metadata(&file, node)?;
             }
-            Kind::Symlink(target) => {
-                rustix::fs::symlinkat(target.as_slice(), parent, name)?;
-                let (uid, gid) = (Uid::from_raw(node.owner.0), Gid::from_raw(node.owner.1));
-                rustix::fs::chownat(parent, name, Some(uid), Some(gid), AtFlags::SYMLINK_NOFOLLOW)?;
-                rustix::fs::utimensat(parent, name, &times(node), AtFlags::SYMLINK_NOFOLLOW)?;
-            }
+            Kind::Symlink(target) => create_symlink(parent.as_fd(), name, target, node)?,
             Kind::HardLink(first) => {
-                let (directory, first) = split(first)?;
-                let directory = directory.split(is_separator).try_fold(self.top.try_clone()?, open_dir)?;
+                let (directory, first) = open_parent(&self.top, first)?;
                 rustix::fs::linkat(directory, first, parent, name, AtFlags::empty())?;
             }
-            Kind::Pipe => {
-                rustix::fs::mknodat(parent, name, FileType::Fifo, private_mode(), 0)?;
-                set_metadata(&walk::open(parent, name, OFlags::empty())?, node)?;
-            }
+            Kind::Pipe => create_pipe(parent.as_fd(), name, node)?,
         }
         Ok(())
     }
@@ -132,21 +123,44 @@ fn split(path: &[u8]) -> io::Result<(&[u8], &[u8])> {
     at.map(|at| (&path[..at], &path[at + 1..])).ok_or_else(|| damaged("a path leaves the directory"))
 }
 
+/// The directory and the name of an entry that the writer has created.
+pub(super) fn open_parent<'a>(top: &File, path: &'a [u8]) -> io::Result<(File, &'a [u8])> {
+    let (directory, name) = split(path)?;
+    Ok((directory.split(is_separator).try_fold(top.try_clone()?, open_dir)?, name))
+}
+
+pub(super) fn create_symlink(
+    parent: BorrowedFd<'_>,
+    name: &[u8],
+    target: &[u8],
+    node: &Node,
+) -> io::Result<()> {
+    rustix::fs::symlinkat(target, parent, name)?;
+    let (uid, gid) = (Uid::from_raw(node.owner.0), Gid::from_raw(node.owner.1));
+    rustix::fs::chownat(parent, name, Some(uid), Some(gid), AtFlags::SYMLINK_NOFOLLOW)?;
+    Ok(rustix::fs::utimensat(parent, name, &times(node), AtFlags::SYMLINK_NOFOLLOW)?)
+}
+
+pub(super) fn create_pipe(parent: BorrowedFd<'_>, name: &[u8], node: &Node) -> io::Result<()> {
+    rustix::fs::mknodat(parent, name, FileType::Fifo, private_mode(), 0)?;
+    set_metadata(&walk::open(parent, name, OFlags::empty())?, node)
+}
+
 fn is_separator(byte: &u8) -> bool {
     *byte == b'/'
 }
 
-fn create_dir(parent: BorrowedFd<'_>, name: &[u8]) -> io::Result<File> {
+pub(crate) fn create_dir(parent: BorrowedFd<'_>, name: &[u8]) -> io::Result<File> {
     rustix::fs::mkdirat(parent, name, private_mode())?;
     open_dir(parent, name)
 }
 
-pub(super) fn create_file(parent: BorrowedFd<'_>, name: &[u8]) -> io::Result<File> {
+pub(crate) fn create_file(parent: BorrowedFd<'_>, name: &[u8]) -> io::Result<File> {
     let flags = OFlags::WRONLY | OFlags::CREATE | OFlags::EXCL | OFlags::CLOEXEC;
     Ok(rustix::fs::openat(parent, name, flags, Mode::RUSR | Mode::WUSR)?.into())
 }
 
-fn set_metadata(file: &File, node: &Node) -> io::Result<()> {
+pub(super) fn set_metadata(file: &File, node: &Node) -> io::Result<()> {
     // First, since it clears capabilities and the setuid bit.
     std::os::unix::fs::fchown(file, Some(node.owner.0), Some(node.owner.1))?;
     for (name, value) in &node.attributes {
@@ -156,6 +170,6 @@ fn set_metadata(file: &File, node: &Node) -> io::Result<()> {
     Ok(rustix::fs::futimens(file, &times(node))?)
 }
 
-fn times(node: &Node) -> Timestamps {
+pub(super) fn times(node: &Node) -> Timestamps {
     Timestamps { last_access: node.modified, last_modification: node.modified }
 }

@@ -3,7 +3,7 @@
 //! Sockets and devices hold no data and are left out.
 
 use std::collections::hash_map::{Entry, HashMap};
-use std::ffi::CStr;
+use std::ffi::{CStr, CString};
 use std::fs::File;
 use std::hash::{DefaultHasher, Hash as _, Hasher as _};
 use std::io::{self, Read};
@@ -26,19 +26,19 @@ const BLOCK_BYTES: u64 = 512;
 
 /// An entry of a tree. A directory comes directly before its contents.
 #[derive(Clone)]
-pub(super) struct Node {
+pub(crate) struct Node {
     /// `.` for the top, else such as `./a/b`. Names need not be UTF-8.
-    pub(super) path: Vec<u8>,
-    pub(super) kind: Kind,
-    pub(super) owner: (u32, u32),
-    pub(super) mode: u32,
-    pub(super) modified: Timespec,
+    pub(crate) path: Vec<u8>,
+    pub(crate) kind: Kind,
+    pub(crate) owner: (u32, u32),
+    pub(crate) mode: u32,
+    pub(crate) modified: Timespec,
     /// Extended attributes, which include access control lists and capabilities.
-    pub(super) attributes: Vec<(Vec<u8>, Vec<u8>)>,
+    pub(crate) attributes: Vec<(Vec<u8>, Vec<u8>)>,
 }
 
 #[derive(Clone)]
-pub(super) enum Kind {
+pub(crate) enum Kind {
     Directory,
     /// Everything outside the extents is a hole.
     File {
@@ -52,27 +52,27 @@ pub(super) enum Kind {
 }
 
 impl Node {
-    pub(super) fn extents(&self) -> &[Range<u64>] {
+    pub(crate) fn extents(&self) -> &[Range<u64>] {
         if let Kind::File { extents, .. } = &self.kind { extents } else { &[] }
     }
 
-    pub(super) fn content_bytes(&self) -> u64 {
+    pub(crate) fn content_bytes(&self) -> u64 {
         self.extents().iter().map(|extent| extent.end - extent.start).sum()
     }
 }
 
 #[derive(Clone, Copy, Default, Serialize, Deserialize)]
-pub(super) struct Size {
-    pub(super) entries: u64,
+pub(crate) struct Size {
+    pub(crate) entries: u64,
     /// The sum of the lengths of all files.
-    pub(super) length: u64,
+    pub(crate) length: u64,
     /// The same without holes and repeated hard links.
-    pub(super) content_bytes: u64,
-    pub(super) disk_bytes: u64,
+    pub(crate) content_bytes: u64,
+    pub(crate) disk_bytes: u64,
 }
 
 /// The size of a tree, and a hash that changes whenever the tree does.
-pub(super) fn survey(top: BorrowedFd<'_>) -> io::Result<(Size, u64)> {
+pub(crate) fn survey(top: BorrowedFd<'_>) -> io::Result<(Size, u64)> {
     let (mut size, mut hasher) = (Size::default(), DefaultHasher::new());
     walk(top, &mut |_, _, path, stat| {
         (path, stat.stx_ino, stat.stx_size, stat.stx_ctime.tv_sec, stat.stx_ctime.tv_nsec).hash(&mut hasher);
@@ -88,7 +88,7 @@ pub(super) fn survey(top: BorrowedFd<'_>) -> io::Result<(Size, u64)> {
 }
 
 /// Visits every entry. Files and directories come opened.
-pub(super) fn read(
+pub(crate) fn read(
     top: BorrowedFd<'_>,
     mut visit: impl FnMut(&Node, Option<&File>) -> io::Result<()>,
 ) -> io::Result<()> {
@@ -114,11 +114,11 @@ pub(super) fn read(
 }
 
 /// The top of a tree without its contents.
-pub(super) fn read_top(top: BorrowedFd<'_>) -> io::Result<Node> {
+pub(crate) fn read_top(top: BorrowedFd<'_>) -> io::Result<Node> {
     describe(b".", Kind::Directory, &stat(top, c"")?, Some(&open_dir(top, b".")?))
 }
 
-fn describe(path: &[u8], kind: Kind, stat: &Statx, file: Option<&File>) -> io::Result<Node> {
+pub(crate) fn describe(path: &[u8], kind: Kind, stat: &Statx, file: Option<&File>) -> io::Result<Node> {
     Ok(Node {
         path: path.to_vec(),
         kind,
@@ -138,25 +138,15 @@ fn walk(top: BorrowedFd<'_>, visit: &mut Visitor<'_>) -> io::Result<()> {
 }
 
 fn walk_below(parent: BorrowedFd<'_>, path: &[u8], depth: usize, visit: &mut Visitor<'_>) -> io::Result<()> {
-    if depth > MAX_DEPTH {
-        return Err(io::Error::other(format!("it has more than {MAX_DEPTH} levels of directories")));
-    }
-    let mut entries = Dir::read_from(parent)?.collect::<Result<Vec<_>, _>>()?;
-    // Close to the order on the disk, which saves seeks.
-    entries.sort_by(|a, b| (a.ino(), a.file_name()).cmp(&(b.ino(), b.file_name())));
-    for name in entries.iter().map(|entry| entry.file_name()).filter(|name| ![c".", c".."].contains(name)) {
+    check_depth(depth)?;
+    for name in &names(parent)? {
         let path = [path, name.to_bytes()].join(&b'/');
         let Some(stat) = unless_deleted(stat(parent, name))? else { continue };
         match file_type(&stat) {
             FileType::RegularFile | FileType::Symlink | FileType::Fifo => visit(parent, name, &path, &stat)?,
             FileType::Directory => {
                 let Some(child) = unless_deleted(open_dir(parent, name.to_bytes()))? else { continue };
-                if !is_same_mount(parent, child.as_fd())? {
-                    let path = path.escape_ascii();
-                    return Err(io::Error::other(format!(
-                        "another file system is mounted at {path}; unmount it"
-                    )));
-                }
+                check_same_mount(parent, child.as_fd(), &path)?;
                 visit(parent, name, &path, &stat)?;
                 walk_below(child.as_fd(), &path, depth + 1, visit)?;
             }
@@ -166,8 +156,31 @@ fn walk_below(parent: BorrowedFd<'_>, path: &[u8], depth: usize, visit: &mut Vis
     Ok(())
 }
 
+/// The names in a directory, close to the order on the disk, which saves seeks.
+pub(crate) fn names(directory: BorrowedFd<'_>) -> io::Result<Vec<CString>> {
+    let mut entries = Dir::read_from(directory)?.collect::<Result<Vec<_>, _>>()?;
+    entries.sort_by(|a, b| (a.ino(), a.file_name()).cmp(&(b.ino(), b.file_name())));
+    let names = entries.iter().map(|entry| entry.file_name()).filter(|name| ![c".", c".."].contains(name));
+    Ok(names.map(CStr::to_owned).collect())
+}
+
+pub(crate) fn check_depth(depth: usize) -> io::Result<()> {
+    match depth > MAX_DEPTH {
+        true => Err(io::Error::other(format!("it has more than {MAX_DEPTH} levels of directories"))),
+        false => Ok(()),
+    }
+}
+
+pub(crate) fn check_same_mount(parent: BorrowedFd<'_>, child: BorrowedFd<'_>, path: &[u8]) -> io::Result<()> {
+    let path = path.escape_ascii();
+    match is_same_mount(parent, child)? {
+        true => Ok(()),
+        false => Err(io::Error::other(format!("another file system is mounted at {path}; unmount it"))),
+    }
+}
+
 /// An app that is running while it is measured may delete files.
-fn unless_deleted<T>(result: io::Result<T>) -> io::Result<Option<T>> {
+pub(crate) fn unless_deleted<T>(result: io::Result<T>) -> io::Result<Option<T>> {
     match result {
         Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
         other => other.map(Some),
@@ -175,48 +188,48 @@ fn unless_deleted<T>(result: io::Result<T>) -> io::Result<Option<T>> {
 }
 
 /// Whether an entry can be moved from one directory to the other.
-pub(super) fn is_same_mount(one: BorrowedFd<'_>, other: BorrowedFd<'_>) -> io::Result<bool> {
+pub(crate) fn is_same_mount(one: BorrowedFd<'_>, other: BorrowedFd<'_>) -> io::Result<bool> {
     let mount = |fd| stat(fd, c"").map(|stat| (stat.stx_mnt_id, stat.stx_dev_major, stat.stx_dev_minor));
     Ok(mount(one)? == mount(other)?)
 }
 
-fn stat(parent: BorrowedFd<'_>, name: &CStr) -> io::Result<Statx> {
+pub(crate) fn stat(parent: BorrowedFd<'_>, name: &CStr) -> io::Result<Statx> {
     let flags = AtFlags::SYMLINK_NOFOLLOW | AtFlags::EMPTY_PATH;
     Ok(rustix::fs::statx(parent, name, flags, StatxFlags::BASIC_STATS | StatxFlags::MNT_ID)?)
 }
 
-fn file_type(stat: &Statx) -> FileType {
+pub(crate) fn file_type(stat: &Statx) -> FileType {
     FileType::from_raw_mode(stat.stx_mode.into())
 }
 
-pub(super) fn open_dir(parent: impl AsFd, name: &[u8]) -> io::Result<File> {
+pub(crate) fn open_dir(parent: impl AsFd, name: &[u8]) -> io::Result<File> {
     open(parent, name, OFlags::DIRECTORY)
 }
 
-pub(super) fn open_file(parent: impl AsFd, name: &[u8]) -> io::Result<File> {
+pub(crate) fn open_file(parent: impl AsFd, name: &[u8]) -> io::Result<File> {
     let file = open(parent, name, OFlags::NOATIME)?;
     if file.metadata()?.is_file() { Ok(file) } else { Err(changed()) }
 }
 
 /// Does not wait if the entry is a named pipe.
-pub(super) fn open(parent: impl AsFd, name: &[u8], flags: OFlags) -> io::Result<File> {
+pub(crate) fn open(parent: impl AsFd, name: &[u8], flags: OFlags) -> io::Result<File> {
     let flags =
         flags | OFlags::RDONLY | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::NOCTTY | OFlags::CLOEXEC;
     Ok(rustix::fs::openat(parent, name, flags, Mode::empty())?.into())
 }
 
-pub(super) fn changed() -> io::Error {
+pub(crate) fn changed() -> io::Error {
     io::Error::other("it changed during the copy; stop the program that writes to it")
 }
 
-fn attributes(file: &File) -> io::Result<Vec<(Vec<u8>, Vec<u8>)>> {
+pub(crate) fn attributes(file: &File) -> io::Result<Vec<(Vec<u8>, Vec<u8>)>> {
     let mut buffer = Box::<[u8]>::new_uninit_slice(MAX_ATTRIBUTE_BYTES);
     let names = rustix::fs::flistxattr(file, &mut *buffer)?.0.to_vec();
     let read = |name: &[u8]| Ok((name.to_vec(), rustix::fs::fgetxattr(file, name, &mut *buffer)?.0.to_vec()));
     names.split(|byte| *byte == 0).filter(|name| !name.is_empty()).map(read).collect()
 }
 
-fn extents(file: &File, stat: &Statx) -> io::Result<Vec<Range<u64>>> {
+pub(crate) fn extents(file: &File, stat: &Statx) -> io::Result<Vec<Range<u64>>> {
     if stat.stx_blocks * BLOCK_BYTES >= stat.stx_size {
         return Ok(without_holes(stat.stx_size));
     }
@@ -231,19 +244,19 @@ fn extents(file: &File, stat: &Statx) -> io::Result<Vec<Range<u64>>> {
     }
 }
 
-pub(super) fn without_holes(length: u64) -> Vec<Range<u64>> {
+pub(crate) fn without_holes(length: u64) -> Vec<Range<u64>> {
     Vec::from_iter((length > 0).then_some(0..length))
 }
 
 /// The extents of a file, one after the other. It has exactly [`Node::content_bytes`] bytes, or fails.
-pub(super) struct Content<'a> {
+pub(crate) struct Content<'a> {
     file: Option<&'a File>,
     current: Range<u64>,
     rest: std::slice::Iter<'a, Range<u64>>,
 }
 
 impl<'a> Content<'a> {
-    pub(super) fn new(node: &'a Node, file: Option<&'a File>) -> Self {
+    pub(crate) fn new(node: &'a Node, file: Option<&'a File>) -> Self {
         Self { file, current: 0..0, rest: node.extents().iter() }
     }
 }

@@ -1,0 +1,227 @@
+//! [`Repositories`] of the fake machine. Every location works, except one that contains `unreachable`.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use async_trait::async_trait;
+use hearth_backends::repositories::{
+    Connection, Disk, RepositoryState, SavedFile, SavedItem, Target, format_key, proves_key, tidy_key,
+};
+use hearth_backends::{BackendError, Op, Repositories};
+use hearth_kinds::backup_target::Place;
+use hearth_meta::Time;
+use serde::{Deserialize, Serialize};
+
+use crate::machine::Machine;
+use crate::snapshots::SavedDir;
+use crate::state::{State, fingerprint};
+
+mod transfers;
+
+const DISK_UUID: &str = "3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13";
+
+type Directories = BTreeMap<String, SavedDir>;
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(default)]
+pub(crate) struct BackupState {
+    /// By location. They are outside the machine.
+    repositories: BTreeMap<String, Repository>,
+    are_targets_away: bool,
+    /// What the machine remembers and the key, by the UID of the target.
+    targets: BTreeMap<String, (RepositoryState, String)>,
+    /// The sealed copies by instance: the backup, the description and the data.
+    copies: BTreeMap<String, (String, String, Directories)>,
+    /// With the UID of the snapshot that it becomes.
+    download: Option<(String, Directories)>,
+    /// With its snapshot.
+    description: Option<(String, String)>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+struct Repository {
+    id: String,
+    key: String,
+    items: Vec<StoredItem>,
+    is_damaged: bool,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+struct StoredItem {
+    saved: SavedItem,
+    description: String,
+    directories: Directories,
+    passwords: Vec<(String, String, String)>,
+}
+
+impl BackupState {
+    fn reach(&self, target: &Target) -> Result<String, BackendError> {
+        let place = target.location.place().map_err(|problem| BackendError::Rejected(problem.to_string()))?;
+        match place {
+            Place::Disk(disk) if disk.uuid != DISK_UUID || self.are_targets_away => {
+                Err(BackendError::Failed(format!("The disk {} is not attached; plug it in", disk.uuid)))
+            }
+            _ if place.to_string().contains("unreachable") || self.are_targets_away => {
+                Err(BackendError::Failed(
+                    "The target cannot be reached; check that it runs, its address and the network".into(),
+                ))
+            }
+            _ => Ok(place.to_string()),
+        }
+    }
+
+    fn open(&mut self, target: &Target) -> Result<&mut Repository, BackendError> {
+        let (location, (_, key)) = (self.reach(target)?, self.find_target(&target.uid)?.clone());
+        let repository = self.repositories.get_mut(&location).filter(|repository| repository.key == key);
+        repository.ok_or_else(no_repository)
+    }
+
+    fn find_target(&mut self, uid: &str) -> Result<&mut (RepositoryState, String), BackendError> {
+        self.targets
+            .get_mut(uid)
+            .ok_or_else(|| BackendError::NotFound("the target has no key yet; see its status".into()))
+    }
+}
+
+impl Repository {
+    fn find(&self, snapshot: &str) -> Result<&StoredItem, BackendError> {
+        let item = self.items.iter().find(|item| item.saved.snapshot == snapshot);
+        item.ok_or_else(|| BackendError::Failed(format!("there is no snapshot {snapshot}")))
+    }
+}
+
+fn no_repository() -> BackendError {
+    BackendError::Failed(
+        "The backups are not at their place; mount their disk, or correct the location".into(),
+    )
+}
+
+fn connect(state: &mut State, target: &Target, entered: Option<&str>) -> Result<Connection, BackendError> {
+    let location = state.backups.reach(target)?;
+    let key = match state.backups.repositories.get(&location) {
+        _ if state.backups.targets.contains_key(&target.uid) => state.backups.open(target)?.key.clone(),
+        Some(Repository { key, .. }) => match entered {
+            Some(entered) if entered == key || tidy_key(entered).as_ref() == Some(key) => key.clone(),
+            Some(_) => return Ok(Connection::WrongKey),
+            None => return Ok(Connection::KeyRequired),
+        },
+        None if target.may_create && entered.is_none() => {
+            let id = fingerprint(&format!("{location} {}", target.uid));
+            let key = format_key(std::array::from_fn(|index| {
+                u8::from_str_radix(&id[2 * index..][..2], 16).unwrap_or(0)
+            }));
+            let repository = Repository { id, key: key.clone(), items: Vec::new(), is_damaged: false };
+            state.backups.repositories.insert(location.clone(), repository);
+            key
+        }
+        None => return Err(no_repository()),
+    };
+    let id = state.backups.repositories.get(&location).map(|repository| repository.id.clone());
+    let (known, _) =
+        state.backups.targets.entry(target.uid.clone()).or_insert((RepositoryState::default(), key));
+    (known.id, known.location) = (id, Some(location));
+    Ok(Connection::Open)
+}
+
+fn browse(item: &StoredItem, path: &str) -> Vec<SavedFile> {
+    let files = item.directories.iter().flat_map(|(directory, saved)| {
+        let files =
+            saved.files.iter().map(move |(name, text)| (format!("{directory}/{name}"), text.len() as u64));
+        files.chain([(format!("{directory}/"), 0)])
+    });
+    let prefix = if path.is_empty() { String::new() } else { format!("{path}/") };
+    let entries = BTreeSet::from_iter(files.filter_map(|(file, bytes)| {
+        Some(match file.strip_prefix(&prefix).filter(|rest| !rest.is_empty())?.split_once('/') {
+            Some((directory, _)) => (directory.to_owned(), true, 0),
+            None => (file[prefix.len()..].to_owned(), false, bytes),
+        })
+    }));
+    let file = |(name, is_directory, bytes)| SavedFile {
+        name,
+        is_directory,
+        bytes,
+        modified_at: item.saved.time.clone(),
+    };
+    entries.into_iter().map(file).collect()
+}
+
+#[async_trait]
+impl Repositories for Machine {
+    async fn list_disks(&self) -> Result<Vec<Disk>, BackendError> {
+        let disk = Disk {
+            uuid: DISK_UUID.into(),
+            label: Some("Backup".into()),
+            model: Some("Portable USB disk".into()),
+            file_system: "ext4".into(),
+            bytes: 2_000_000_000_000,
+            is_removable: true,
+            mount_point: None,
+        };
+        self.call(Op::ListDisks, "", |state| {
+            Ok(Vec::from_iter((!state.backups.are_targets_away).then_some(disk)))
+        })
+        .await
+    }
+
+    async fn inspect(&self, uid: &str) -> Result<RepositoryState, BackendError> {
+        let inspect = |state: &mut State| Ok(state.backups.targets.get(uid).cloned().unwrap_or_default().0);
+        self.call(Op::InspectRepository, uid, inspect).await
+    }
+
+    async fn connect(&self, target: &Target, key: Option<&str>) -> Result<Connection, BackendError> {
+        self.call(Op::ConnectRepository, &target.uid, |state| connect(state, target, key)).await
+    }
+
+    async fn show_key(&self, uid: &str, _password: Option<&str>) -> Result<String, BackendError> {
+        self.call(Op::ShowKey, uid, |state| Ok(state.backups.find_target(uid)?.1.clone())).await
+    }
+
+    async fn confirm_key(&self, uid: &str, text: &str, now: &Time) -> Result<bool, BackendError> {
+        self.call(Op::ConfirmKey, uid, |state| {
+            let (known, key) = state.backups.find_target(uid)?;
+            let is_proved = proves_key(text, key);
+            known.key_confirmed_at = is_proved.then(|| now.clone()).or(known.key_confirmed_at.take());
+            Ok(is_proved)
+        })
+        .await
+    }
+
+    async fn list(&self, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
+        let list = |state: &mut State| {
+            Ok(state.backups.open(target)?.items.iter().map(|item| item.saved.clone()).collect())
+        };
+        self.call(Op::ListBackups, &target.uid, list).await
+    }
+
+    async fn browse(
+        &self,
+        target: &Target,
+        snapshot: &str,
+        path: &str,
+    ) -> Result<Vec<SavedFile>, BackendError> {
+        self.call(Op::BrowseBackup, &target.uid, |state| {
+            Ok(browse(state.backups.open(target)?.find(snapshot)?, path))
+        })
+        .await
+    }
+}
+
+/// The targets of backups.
+impl Machine {
+    /// Unplugs the disk and the network of every target, or plugs them in again.
+    pub fn set_backup_targets_away(&self, are_away: bool) {
+        self.update(|state| state.backups.are_targets_away = are_away);
+    }
+
+    /// Damages the data in every repository, which only reading it back notices.
+    pub fn damage_backups(&self) {
+        self.update(|state| state.backups.repositories.values_mut().for_each(|it| it.is_damaged = true));
+    }
+
+    /// Gives this machine the targets of another, and returns the key of one of them.
+    pub fn attach_backups_of(&self, other: &Self) -> Option<String> {
+        let repositories = other.read_state(|state| state.backups.repositories.clone());
+        let key = repositories.values().next().map(|repository| repository.key.clone());
+        self.update(|state| state.backups.repositories = repositories);
+        key
+    }
+}

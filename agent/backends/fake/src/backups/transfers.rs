@@ -1,0 +1,181 @@
+//! [`Transfers`] of the fake machine. Its folders have no files, and it keeps the newest backups instead of those of
+//! certain days.
+
+use async_trait::async_trait;
+use hearth_backends::repositories::{ItemLabel, SavedItem, Target};
+use hearth_backends::snapshots::CopyProgress;
+use hearth_backends::transfers::{Destination, Lane, Report, Saved, Selection, Source, Transfer, Work};
+use hearth_backends::{BackendError, Op, Transfers};
+
+use super::{Directories, StoredItem};
+use crate::machine::Machine;
+use crate::snapshots::DIRECTORY_BYTES;
+use crate::state::State;
+use crate::volumes::Node;
+
+#[async_trait]
+impl Transfers for Machine {
+    async fn run(&self, _lane: Lane, work: &Work) -> Result<Transfer, BackendError> {
+        self.call(Op::RunTransfer, work.name(), |state| {
+            Ok(match work.target().map(|target| state.backups.open(target).map(drop)) {
+                Some(Err(error)) => Transfer::TargetFailed(error.message().into()),
+                _ => execute(state, work).unwrap_or_else(|error| Transfer::Failed(error.message().into())),
+            })
+        })
+        .await
+    }
+
+    async fn cancel(&self, _lane: Lane) -> Result<(), BackendError> {
+        self.call(Op::CancelTransfer, "", |_| Ok(())).await
+    }
+}
+
+fn execute(state: &mut State, work: &Work) -> Result<Transfer, BackendError> {
+    let mut report = Report::default();
+    match work {
+        Work::Open { .. } => {}
+        Work::Copy { instance, paths, seal } => {
+            let directories = state.disk.copy_all(instance, paths)?;
+            state.backups.copies.remove(instance);
+            if state.disk.estimate(instance, paths).shortage().is_some() {
+                return Ok(Transfer::NoRoom);
+            }
+            let sealed =
+                seal.clone().map(|seal| (instance.clone(), (seal.backup, seal.description, directories)));
+            state.backups.copies.extend(sealed);
+        }
+        Work::Upload { target, label, source } => return upload(state, target, label, source),
+        Work::Prune { target, home, items, keep } => {
+            let all = &mut state.backups.open(target)?.items;
+            for item in items {
+                let is_of_item =
+                    |it: &StoredItem| it.saved.label.home == *home && it.saved.label.item == *item;
+                let kept = usize::try_from(keep.daily + keep.weekly + keep.monthly).unwrap_or(1);
+                let surplus = all.iter().filter(|it| is_of_item(it)).count().saturating_sub(kept);
+                all.extract_if(.., |it| is_of_item(it)).take(surplus).for_each(drop);
+            }
+        }
+        Work::RemoveCopies { except } => state.backups.copies.retain(|instance, _| except.contains(instance)),
+        Work::Check { target, .. } => check(state, target)?,
+        Work::Describe { from } => {
+            report.description =
+                Some(state.backups.open(&from.target)?.find(&from.snapshot)?.description.clone());
+            state.backups.description = Some(from.snapshot.clone()).zip(report.description.clone());
+        }
+        Work::DescribeAgain { snapshot } => {
+            let kept = state.backups.description.clone().filter(|(kept, _)| kept == snapshot);
+            let lost = || BackendError::NotFound("the download was removed; restore again".into());
+            report.description = Some(kept.ok_or_else(lost)?.1);
+        }
+        Work::Download { from, id, paths } => {
+            state.backups.download = Some((id.uid.clone(), read(state, from, paths)?))
+        }
+        Work::Exchange { id, markers, taken_at } => {
+            if !state.disk.exchange(id, &mut state.backups.download, markers, taken_at)? {
+                return Ok(Transfer::Running(CopyProgress::default()));
+            }
+        }
+        Work::RemoveDownload => (state.backups.download, state.backups.description) = (None, None),
+        Work::RestoreFiles { from, into, selection, keep_changed_as } => {
+            report = restore_files(state, from, into, selection, keep_changed_as.as_deref())?
+        }
+        Work::RestorePasswords { from, .. } => state
+            .accounts
+            .import_passwords(&state.backups.open(&from.target)?.find(&from.snapshot)?.passwords),
+    }
+    Ok(Transfer::Done(report))
+}
+
+fn upload(
+    state: &mut State,
+    target: &Target,
+    label: &ItemLabel,
+    source: &Source,
+) -> Result<Transfer, BackendError> {
+    let (description, directories) = match source {
+        Source::Home { description } | Source::Folder { description, .. } => {
+            (description.clone(), Directories::new())
+        }
+        Source::LiveApp { instance, live_paths, description } => {
+            (description.clone(), state.disk.copy_all(instance, live_paths)?)
+        }
+        Source::SealedApp { instance, live_paths } => {
+            let copy = state.backups.copies.get(instance).filter(|(backup, ..)| *backup == label.backup);
+            let Some((_, description, mut directories)) = copy.cloned() else {
+                return Ok(Transfer::CopyLost);
+            };
+            directories.extend(state.disk.copy_all(instance, live_paths)?);
+            (description, directories)
+        }
+    };
+    let passwords =
+        if matches!(source, Source::Home { .. }) { state.accounts.export_passwords() } else { Vec::new() };
+    let bytes = DIRECTORY_BYTES * directories.len() as u64 + description.len() as u64;
+    let (snapshot, files) =
+        (state.new_id("snapshot"), directories.values().map(|it| it.files.len() as u64).sum());
+    let saved = SavedItem {
+        label: label.clone(),
+        snapshot: snapshot.clone(),
+        time: state.now.wall.clone(),
+        bytes,
+        files,
+    };
+    state.backups.open(target)?.items.push(StoredItem { saved, description, directories, passwords });
+    Ok(Transfer::Done(Report {
+        snapshot: Some(snapshot),
+        bytes,
+        added_bytes: bytes / 100,
+        ..Report::default()
+    }))
+}
+
+fn check(state: &mut State, target: &Target) -> Result<(), BackendError> {
+    match state.backups.open(target)?.is_damaged {
+        true => Err(BackendError::Failed("The backup is damaged; restore an earlier one".into())),
+        false => Ok(()),
+    }
+}
+
+fn read(state: &mut State, from: &Saved, paths: &[String]) -> Result<Directories, BackendError> {
+    check(state, &from.target)?;
+    let saved = &state.backups.open(&from.target)?.find(&from.snapshot)?.directories;
+    let absent = |path: &String| BackendError::NotFound(format!("the backup has no data directory {path:?}"));
+    paths
+        .iter()
+        .map(|path| Ok((path.clone(), saved.get(path).cloned().ok_or_else(|| absent(path))?)))
+        .collect()
+}
+
+fn restore_files(
+    state: &mut State,
+    from: &Saved,
+    into: &Destination,
+    selection: &Selection,
+    keep_changed_as: Option<&str>,
+) -> Result<Report, BackendError> {
+    let (mut report, mut saved) = (Report::default(), std::collections::BTreeMap::new());
+    if let Destination::DataDir(data_dir) = into {
+        saved.extend(
+            read(state, from, std::slice::from_ref(&data_dir.path))?.into_values().flat_map(|it| it.files),
+        );
+    }
+    if let Selection::Paths(paths) = selection {
+        let is_in = |name: &str, path: &String| std::path::Path::new(name).starts_with(path);
+        let absent = paths.iter().filter(|path| !saved.keys().any(|name| is_in(name, path)));
+        report.unreadable = absent.map(|path| format!("{path}: not in this backup")).collect();
+        saved.retain(|name, _| paths.iter().any(|path| is_in(name, path)));
+    }
+    let Destination::DataDir(data_dir) = into else { return Ok(report) };
+    let Some(Node::Directory { files, .. }) = state.disk.find_mut(data_dir) else {
+        return Err(BackendError::NotFound(format!("data directory {:?} does not exist", data_dir.path)));
+    };
+    for (name, text) in saved {
+        if let Some((changed, mark)) =
+            files.insert(name.clone(), text.clone()).filter(|old| *old != text).zip(keep_changed_as)
+        {
+            files.insert(format!("{name}.{mark}"), changed);
+            report.kept_files += 1;
+        }
+    }
+    Ok(report)
+}

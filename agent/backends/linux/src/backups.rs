@@ -1,0 +1,176 @@
+//! [`Repositories`] and [`Transfers`] with the program restic.
+//!
+//! restic runs as root on files that apps can change meanwhile, and on a repository that may hold anything. So it reaches
+//! every such directory only through a [`view`], in which the kernel follows no link. What it restores lands in a private
+//! directory, and is checked before it moves to its place.
+//!
+//! - [`restic`] runs the program, and [`diagnosis`] names the cause of its failures.
+//! - [`keys`] is what the machine remembers of a target, [`target`] reaches it, and [`disks`] finds disks.
+//! - [`catalog`] reads a repository, [`upload`] adds to it, and [`download`] and [`merge`] restore from it.
+//! - [`lanes`] runs that work in the background.
+
+use std::path::{Path, PathBuf};
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::repositories::{Connection, Disk, RepositoryState, SavedFile, SavedItem, Target};
+use hearth_backends::transfers::{Lane, Report, Transfer, Work};
+use hearth_backends::{BackendError, Repositories, Transfers};
+use hearth_meta::Time;
+
+use crate::file_systems::run_blocking;
+use crate::volumes::snapshots::CopyResult;
+use crate::volumes::snapshots::job::Job;
+use crate::{LinuxFolders, LinuxVolumes};
+
+mod catalog;
+mod diagnosis;
+mod disks;
+mod download;
+mod keys;
+mod lanes;
+mod merge;
+mod restic;
+mod target;
+mod upload;
+mod view;
+
+use diagnosis::Failure;
+use keys::TargetFiles;
+use lanes::Lanes;
+use view::Views;
+
+#[derive(Clone)]
+pub struct LinuxBackups {
+    machine: Arc<Machine>,
+    lanes: Lanes,
+}
+
+struct Machine {
+    /// Has one directory for each target.
+    state_dir: PathBuf,
+    volumes: LinuxVolumes,
+    folders: LinuxFolders,
+    views: Views,
+}
+
+impl LinuxBackups {
+    /// `state_dir` gets the keys, so only root may read it. `name_prefix` keeps the mounts of two servers apart.
+    pub fn new(state_dir: PathBuf, name_prefix: &str, volumes: LinuxVolumes, folders: LinuxFolders) -> Self {
+        let views = Views::new(Path::new("/run/hearth-backups").join(name_prefix));
+        Self { machine: Arc::new(Machine { state_dir, volumes, folders, views }), lanes: Lanes::default() }
+    }
+
+    async fn call<T: Send + 'static>(
+        &self,
+        work: impl FnOnce(&Machine) -> Result<T, Failure> + Send + 'static,
+    ) -> Result<T, BackendError> {
+        let machine = self.machine.clone();
+        run_blocking(move || work(&machine).map_err(Failure::into_error)).await
+    }
+}
+
+#[async_trait]
+impl Repositories for LinuxBackups {
+    async fn list_disks(&self) -> Result<Vec<Disk>, BackendError> {
+        self.call(|machine| Ok(machine.list_disks()?.into_iter().map(|(_, disk)| disk).collect())).await
+    }
+
+    async fn inspect(&self, uid: &str) -> Result<RepositoryState, BackendError> {
+        let files = TargetFiles::new(&self.machine.state_dir, uid)?;
+        run_blocking(move || files.load_state()).await
+    }
+
+    async fn connect(&self, target: &Target, key: Option<&str>) -> Result<Connection, BackendError> {
+        let (target, key) = (target.clone(), key.map(str::to_owned));
+        self.call(move |machine| machine.connect(&target, key.as_deref())).await
+    }
+
+    async fn show_key(&self, uid: &str, _password: Option<&str>) -> Result<String, BackendError> {
+        let files = TargetFiles::new(&self.machine.state_dir, uid)?;
+        run_blocking(move || files.load_proven_key()).await
+    }
+
+    async fn confirm_key(&self, uid: &str, text: &str, now: &Time) -> Result<bool, BackendError> {
+        let (files, text, now) =
+            (TargetFiles::new(&self.machine.state_dir, uid)?, text.to_owned(), now.clone());
+        run_blocking(move || files.confirm_key(&text, now)).await
+    }
+
+    async fn list(&self, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
+        let target = target.clone();
+        self.call(move |machine| catalog::list(&machine.open(&target, &Job::default())?)).await
+    }
+
+    async fn browse(
+        &self,
+        target: &Target,
+        snapshot: &str,
+        path: &str,
+    ) -> Result<Vec<SavedFile>, BackendError> {
+        let (target, snapshot, path) = (target.clone(), snapshot.to_owned(), path.to_owned());
+        self.call(move |machine| catalog::browse(&machine.open(&target, &Job::default())?, &snapshot, &path))
+            .await
+    }
+}
+
+#[async_trait]
+impl Transfers for LinuxBackups {
+    async fn run(&self, lane: Lane, work: &Work) -> Result<Transfer, BackendError> {
+        let machine = self.machine.clone();
+        self.lanes
+            .poll(lane, work, move |work, job| {
+                machine.execute(work, job).unwrap_or_else(Failure::into_transfer)
+            })
+            .await
+    }
+
+    async fn cancel(&self, lane: Lane) -> Result<(), BackendError> {
+        self.lanes.cancel(lane).await;
+        Ok(())
+    }
+}
+
+impl Machine {
+    fn execute(&self, work: &Work, job: &Job) -> Result<Transfer, Failure> {
+        let disk = &self.volumes.disk;
+        let mut report = Report::default();
+        match work {
+            Work::Open { target } => self.open_for_writing(target, job)?,
+            Work::Copy { instance, paths, seal } => {
+                if disk.update_backup_copy(instance, paths, seal.as_ref(), job)? == CopyResult::NoRoom {
+                    return Ok(Transfer::NoRoom);
+                }
+            }
+            Work::Upload { target, label, source } => {
+                return self.upload(&self.open(target, job)?, label, source);
+            }
+            Work::Prune { target, home, items, keep } => {
+                upload::prune(&self.open(target, job)?, home, items, keep)?
+            }
+            Work::RemoveCopies { except } => disk.remove_copies(except)?,
+            Work::Check { target, percent } => catalog::check(&self.open(target, job)?, *percent)?,
+            Work::Describe { from } => {
+                let restic = self.open(&from.target, job)?;
+                report.description = Some(self.describe(&restic, &from.snapshot)?);
+            }
+            Work::DescribeAgain { snapshot } => report.description = Some(self.describe_again(snapshot)?),
+            Work::Download { from, id, paths } => {
+                self.download(&self.open(&from.target, job)?, &from.snapshot, id, paths)?
+            }
+            Work::Exchange { id, markers, taken_at } => disk.exchange_download(id, markers, taken_at)?,
+            Work::RemoveDownload => {
+                disk.remove_download().and(self.remove_staging()).and(self.remove_description())?
+            }
+            Work::RestoreFiles { from, into, selection, keep_changed_as } => {
+                let restic = self.open(&from.target, job)?;
+                report =
+                    self.restore_files(&restic, &from.snapshot, into, selection, keep_changed_as.as_deref())?;
+            }
+            Work::RestorePasswords { from, .. } => {
+                self.restore_passwords(&self.open(&from.target, job)?, &from.snapshot)?
+            }
+        }
+        Ok(Transfer::Done(report))
+    }
+}

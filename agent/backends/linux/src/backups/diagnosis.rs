@@ -1,0 +1,163 @@
+//! Why a transfer failed, in words that say what to do.
+
+use std::io;
+
+use hearth_backends::BackendError;
+use hearth_backends::transfers::Transfer;
+
+/// Messages come from servers and from file names.
+const MAX_MESSAGE_LENGTH: usize = 300;
+
+#[derive(Debug, PartialEq)]
+pub(super) enum Failure {
+    NoRepository,
+    WrongKey,
+    Locked,
+    Target(String),
+    /// It concerns only this item.
+    Other(String),
+    Backend(BackendError),
+}
+
+/// What restic, ssh and servers say, and what that means.
+struct Cause {
+    signs: &'static [&'static str],
+    meaning: &'static str,
+    /// Whether further attempts are useless.
+    is_final: bool,
+}
+
+const CAUSES: &[Cause] = &[
+    Cause {
+        signs: &["no space left", "insufficient storage", "(507)", "quota"],
+        meaning: "The target is full; free space there, or keep fewer backups",
+        is_final: true,
+    },
+    Cause {
+        signs: &["host key verification failed", "host identification has changed"],
+        meaning: "The SFTP server has another host key than before; if you replaced it, add the target again",
+        is_final: true,
+    },
+    Cause {
+        signs: &[
+            "(401)",
+            "(403)",
+            "access denied",
+            "access key",
+            "request signature",
+            "permission denied (",
+            "authentication failures",
+        ],
+        meaning: "The target refuses the credentials; check the name, the password or the key",
+        is_final: true,
+    },
+    Cause {
+        signs: &["read-only file system", "permission denied"],
+        meaning: "The target cannot be written to; check its permissions and its file system",
+        is_final: true,
+    },
+    Cause {
+        signs: &["x509:", "gave http response to https client"],
+        meaning: "The target has no certificate that this machine trusts; check its URL",
+        is_final: true,
+    },
+    Cause {
+        signs: &["no such host", "could not resolve", "server misbehaving"],
+        meaning: "The name of the target is unknown; check it, and the network",
+        is_final: false,
+    },
+    Cause {
+        signs: &[
+            "connection refused",
+            "no route to host",
+            "unreachable",
+            "timed out",
+            "timeout",
+            "connection reset",
+            "connection lost",
+            "connection closed",
+        ],
+        meaning: "The target cannot be reached; check that it runs, its address and the network",
+        is_final: false,
+    },
+    Cause {
+        signs: &["input/output error"],
+        meaning: "The disk of the target was removed or is failing",
+        is_final: true,
+    },
+];
+
+fn find_cause(message: &str) -> Option<&'static Cause> {
+    let message = message.to_lowercase();
+    CAUSES.iter().find(|cause| cause.signs.iter().any(|sign| message.contains(sign)))
+}
+
+/// Whether restic would retry this in vain.
+pub(super) fn is_final(message: &str) -> bool {
+    find_cause(message).is_some_and(|cause| cause.is_final)
+}
+
+/// `messages` are restic's last words, oldest first. An earlier one often has the cause, such as that of ssh.
+pub(super) fn diagnose(messages: &[String]) -> Failure {
+    let known = messages.iter().rev().find_map(|message| Some((find_cause(message)?, message)));
+    match known {
+        Some((cause, message)) => Failure::Target(format!("{} ({})", cause.meaning, shorten(message))),
+        None if messages.iter().any(|message| message.contains("bucket does not exist")) => {
+            Failure::NoRepository
+        }
+        None => {
+            Failure::Other(shorten(messages.last().map_or("restic ended without a message", String::as_str)))
+        }
+    }
+}
+
+/// One line of limited length, without restic's prefixes.
+pub(super) fn shorten(message: &str) -> String {
+    let retried = message.split_once(", retrying after ").and_then(|(_, rest)| rest.split_once(": "));
+    let message = retried.map_or(message, |(_, cause)| cause).trim().trim_start_matches("Fatal: ");
+    message.chars().map(|it| if it.is_control() { ' ' } else { it }).take(MAX_MESSAGE_LENGTH).collect()
+}
+
+impl Failure {
+    pub(super) fn into_transfer(self) -> Transfer {
+        match self {
+            Self::Other(_) | Self::Backend(_) => Transfer::Failed(self.into_message()),
+            Self::NoRepository | Self::WrongKey | Self::Locked | Self::Target(_) => {
+                Transfer::TargetFailed(self.into_message())
+            }
+        }
+    }
+
+    pub(super) fn into_error(self) -> BackendError {
+        if let Self::Backend(error) = self { error } else { BackendError::Failed(self.into_message()) }
+    }
+
+    pub(super) fn into_message(self) -> String {
+        match self {
+            Self::NoRepository => {
+                "The backups are not at their place; mount their disk, or correct the location".into()
+            }
+            Self::WrongKey => {
+                "Other backups are at this place, which the key does not open; attach the right disk".into()
+            }
+            Self::Locked => {
+                "Another program has locked the repository; a lock that it has left ends after 30 minutes"
+                    .into()
+            }
+            Self::Target(message) | Self::Other(message) => message,
+            Self::Backend(error) => error.message().to_owned(),
+        }
+    }
+}
+
+impl From<BackendError> for Failure {
+    fn from(error: BackendError) -> Self {
+        Self::Backend(error)
+    }
+}
+
+impl From<io::Error> for Failure {
+    fn from(error: io::Error) -> Self {
+        Self::Other(error.to_string())
+    }
+}

@@ -1,0 +1,147 @@
+//! Moves restored files from a private directory into a live one, which apps and people may change meanwhile.
+//!
+//! All work is done on open directories, and no link is followed. Each file appears complete, in one step.
+
+use std::ffi::{CStr, CString};
+use std::fs::File;
+use std::io;
+use std::os::fd::{AsFd as _, BorrowedFd};
+
+use rustix::fs::{AtFlags, FileType, Mode, RenameFlags, Statx};
+use rustix::io::Errno;
+
+use crate::volumes::snapshots::job::Job;
+use crate::volumes::snapshots::walk::{self, file_type};
+use crate::volumes::snapshots::{entry, tree};
+
+/// A copy from another file system has this name until it is complete.
+const UNFINISHED: &CStr = c".hearth-restoring";
+const SET_ID_BITS: u16 = 0o6000;
+const MAX_NAME_BYTES: usize = 255;
+
+/// Removes devices and sockets from a private tree, and the setuid and setgid bits of its files.
+pub(super) fn make_harmless(directory: &File, depth: usize) -> io::Result<()> {
+    walk::check_depth(depth)?;
+    for name in walk::names(directory.as_fd())? {
+        let stat = walk::stat(directory.as_fd(), &name)?;
+        match file_type(&stat) {
+            FileType::Directory => make_harmless(&walk::open_dir(directory, name.to_bytes())?, depth + 1)?,
+            FileType::RegularFile if stat.stx_mode & SET_ID_BITS != 0 => {
+                let mode = Mode::from_raw_mode((stat.stx_mode & !SET_ID_BITS).into());
+                rustix::fs::fchmod(walk::open_file(directory, name.to_bytes())?, mode)?;
+            }
+            FileType::RegularFile | FileType::Symlink | FileType::Fifo => {}
+            _ => rustix::fs::unlinkat(directory, &name, AtFlags::empty())?,
+        }
+    }
+    Ok(())
+}
+
+pub(super) struct Merge<'a> {
+    /// What is added to the name of a file that somebody has changed; `None` to replace it.
+    pub(super) keep_changed_as: Option<&'a str>,
+    pub(super) kept_files: u64,
+    pub(super) job: &'a Job,
+}
+
+impl Merge<'_> {
+    pub(super) fn directory(
+        &mut self,
+        from: BorrowedFd<'_>,
+        into: BorrowedFd<'_>,
+        depth: usize,
+    ) -> io::Result<()> {
+        walk::check_depth(depth)?;
+        for name in walk::names(from)? {
+            self.job.advance(0)?;
+            let named = |error: io::Error| {
+                io::Error::new(error.kind(), format!("{}/{error}", name.to_string_lossy()))
+            };
+            self.entry(from, into, &name, depth).map_err(named)?;
+        }
+        Ok(())
+    }
+
+    fn entry(
+        &mut self,
+        from: BorrowedFd<'_>,
+        into: BorrowedFd<'_>,
+        name: &CStr,
+        depth: usize,
+    ) -> io::Result<()> {
+        let (stat, live) = (walk::stat(from, name)?, walk::unless_deleted(walk::stat(into, name))?);
+        let is_directory = |stat: &Statx| file_type(stat) == FileType::Directory;
+        let merge_below = |merge: &mut Self, live: &File| {
+            merge.directory(walk::open_dir(from, name.to_bytes())?.as_fd(), live.as_fd(), depth + 1)
+        };
+        match live {
+            Some(live) if is_directory(&live) && is_directory(&stat) => {
+                return merge_below(self, &walk::open_dir(into, name.to_bytes())?);
+            }
+            Some(live) if is_directory(&live) || is_directory(&stat) || self.keeps(&live, &stat) => {
+                self.set_aside(into, name)?
+            }
+            _ => {}
+        }
+        match rustix::fs::renameat(from, name, into, name) {
+            Err(Errno::XDEV) if is_directory(&stat) => {
+                let node = walk::read_top(walk::open_dir(from, name.to_bytes())?.as_fd())?;
+                let live = tree::create_dir(into, name.to_bytes())?;
+                // Also at first, since a restore that is repeated leaves existing directories as they are.
+                entry::set_exact_metadata(&live, &node)?;
+                merge_below(self, &live)?;
+                entry::set_exact_metadata(&live, &node)
+            }
+            Err(Errno::XDEV) => self.copy(from, into, name, &stat),
+            moved => Ok(moved?),
+        }
+    }
+
+    /// A pipe holds no data, and setting its owner would open whatever an app has put in its place.
+    fn copy(&self, from: BorrowedFd<'_>, into: BorrowedFd<'_>, name: &CStr, stat: &Statx) -> io::Result<()> {
+        if file_type(stat) == FileType::Fifo {
+            return Ok(());
+        }
+        walk::unless_deleted(rustix::fs::unlinkat(into, UNFINISHED, AtFlags::empty()).map_err(Into::into))?;
+        let copied = entry::copy((from, name, stat), (into, UNFINISHED.to_bytes()), self.job);
+        let synced = copied.and_then(|file| file.map_or(Ok(()), |file| file.sync_all()));
+        synced.inspect_err(|_| _ = rustix::fs::unlinkat(into, UNFINISHED, AtFlags::empty()))?;
+        Ok(rustix::fs::renameat(into, UNFINISHED, into, name)?)
+    }
+
+    /// A file that differs although its time is the same was damaged, not changed.
+    fn keeps(&self, live: &Statx, restored: &Statx) -> bool {
+        let time = |stat: &Statx| (stat.stx_mtime.tv_sec, stat.stx_mtime.tv_nsec);
+        self.keep_changed_as.is_some() && time(live) != time(restored)
+    }
+
+    fn set_aside(&mut self, directory: BorrowedFd<'_>, name: &CStr) -> io::Result<()> {
+        let mark = self.keep_changed_as.unwrap_or("before-restore");
+        for number in 1.. {
+            let mark = if number == 1 { format!(".{mark}") } else { format!(".{mark}-{number}") };
+            let aside = CString::new(name_with_mark(name.to_bytes(), mark.as_bytes()))?;
+            match rustix::fs::renameat_with(directory, name, directory, &aside, RenameFlags::NOREPLACE) {
+                Err(Errno::EXIST) => continue,
+                // Some network file systems lack the flag.
+                Err(Errno::INVAL) if walk::stat(directory, &aside).is_ok() => continue,
+                Err(Errno::INVAL) => rustix::fs::renameat(directory, name, directory, &aside)?,
+                renamed => renamed?,
+            }
+            break;
+        }
+        self.kept_files += 1;
+        Ok(())
+    }
+}
+
+/// Keeps the extension, so that the file still opens with its program.
+fn name_with_mark(name: &[u8], mark: &[u8]) -> Vec<u8> {
+    let dot = name.iter().rposition(|byte| *byte == b'.').filter(|dot| *dot > 0 && name.len() - dot <= 10);
+    let (stem, extension) = name.split_at(dot.unwrap_or(name.len()));
+    let mut end = stem.len().min(MAX_NAME_BYTES - mark.len() - extension.len());
+    // Not within a character.
+    while end > 0 && stem.get(end).is_some_and(|byte| byte & 0xc0 == 0x80) {
+        end -= 1;
+    }
+    [&stem[..end], mark, extension].concat()
+}

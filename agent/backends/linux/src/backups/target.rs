@@ -1,0 +1,269 @@
+//! Reaches the repository of a target, and creates it. A repository is created only once, so nothing is ever written to
+//! the bare mount point of a missing disk.
+
+use std::ffi::OsString;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::{Path, PathBuf};
+use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
+
+use hearth_backends::BackendError;
+use hearth_backends::repositories::{Connection, Target, tidy_key};
+use hearth_kinds::backup_target::{DiskLocation, Place, SftpLocation};
+use serde_json::Value;
+
+use super::diagnosis::Failure;
+use super::keys::{SSH_KEY, TargetFiles, generate_key};
+use super::restic::{self, Call, Restic};
+use super::view::{Access, View};
+use super::{Machine, disks};
+use crate::folders::mounts::mount_points;
+use crate::program;
+use crate::transient::host_path;
+use crate::volumes::directory::{Directory, Lookup};
+use crate::volumes::error::ReadResultExt;
+use crate::volumes::snapshots::job::Job;
+
+const PROBE_TIME: Duration = Duration::from_secs(25);
+/// An S3 service may take a while to create a bucket, and a file system to create 256 directories.
+const CREATE_TIME: Duration = Duration::from_secs(120);
+
+impl Machine {
+    pub(super) fn connect(&self, target: &Target, entered: Option<&str>) -> Result<Connection, Failure> {
+        // Two calls must not create the repository with two keys.
+        static CONNECTING: Mutex<()> = Mutex::new(());
+        let _lock = CONNECTING.lock().unwrap_or_else(PoisonError::into_inner);
+        restic::check_version()?;
+        let (files, job) = (TargetFiles::new(&self.state_dir, &target.uid)?, Job::default());
+        let known_id = files.load_state()?.id;
+        let may_create = target.may_create && known_id.is_none() && entered.is_none();
+        let (mut restic, local_path) = self.reach(target, &files, may_create, &job)?;
+        let keys = match (entered.filter(|_| known_id.is_none()), files.find_key()?) {
+            (Some(entered), _) => Vec::from_iter(tidy_key(entered).into_iter().chain([entered.to_owned()])),
+            (None, Some(own)) => vec![own],
+            (None, None) => vec![generate_key()?],
+        };
+        for key in keys {
+            restic.environment.push(("RESTIC_PASSWORD", key.as_str().into()));
+            let id = match read_id(&restic) {
+                Err(Failure::WrongKey) if known_id.is_none() => continue,
+                Err(Failure::NoRepository) if may_create => {
+                    check_empty(local_path.as_deref())?;
+                    files.save_key(&key)?;
+                    restic.output(&Call::new(&["init"]).within(CREATE_TIME))?;
+                    read_id(&restic)?
+                }
+                id => id?,
+            };
+            check_id(&id, known_id.as_deref())?;
+            files.save_key(&key)?;
+            let data_device = self.volumes.disk.root.metadata()?.dev();
+            files.update_state(|state| {
+                (state.id, state.location) = (Some(id), Some(target.location.describe()));
+                state.is_on_data_disk =
+                    restic.ancestors.last().is_some_and(|(device, _)| *device == data_device);
+            })?;
+            return Ok(Connection::Open);
+        }
+        Ok(if entered.is_some() { Connection::WrongKey } else { Connection::KeyRequired })
+    }
+
+    /// Opens a repository that was connected before.
+    pub(super) fn open<'a>(&'a self, target: &Target, job: &'a Job) -> Result<Restic<'a>, Failure> {
+        let files = TargetFiles::new(&self.state_dir, &target.uid)?;
+        let key = files.load_proven_key().map_err(|error| Failure::Target(error.message().to_owned()))?;
+        let (mut restic, _) = self.reach(target, &files, false, job)?;
+        restic.environment.push(("RESTIC_PASSWORD", key.into()));
+        Ok(restic)
+    }
+
+    pub(super) fn open_for_writing(&self, target: &Target, job: &Job) -> Result<(), Failure> {
+        let open = || {
+            let restic = self.open(target, job)?;
+            let known_id = TargetFiles::new(&self.state_dir, &target.uid)?.load_state()?.id;
+            check_id(&read_id(&restic)?, known_id.as_deref())
+        };
+        open().map_err(|failure| Failure::Target(failure.into_message()))
+    }
+
+    /// Also returns the path of a local repository.
+    fn reach<'a>(
+        &'a self,
+        target: &Target,
+        files: &TargetFiles,
+        may_create: bool,
+        job: &'a Job,
+    ) -> Result<(Restic<'a>, Option<PathBuf>), Failure> {
+        let place = target.location.place().map_err(|problem| BackendError::Rejected(problem.to_string()))?;
+        let cache = ("RESTIC_CACHE_DIR", files.directory.join("cache").into());
+        let mut restic =
+            Restic { environment: vec![cache], options: Vec::new(), ancestors: Vec::new(), _view: None, job };
+        let mut sign_in = |names: [&'static str; 2]| {
+            let values =
+                [&target.username, &target.password].map(|value| value.as_deref().map(OsString::from));
+            restic
+                .environment
+                .extend(names.into_iter().zip(values).filter_map(|(name, value)| Some((name, value?))));
+        };
+        let mut local_path = None;
+        let repository = match place {
+            Place::Disk(disk) => {
+                let view = self.mount_disk(disk)?;
+                let path = view.path().join(&disk.path);
+                restic.ancestors = identify(&view.path(), &disk.path);
+                restic._view = Some(view);
+                local_path.insert(path).clone().into_os_string()
+            }
+            Place::Folder(path) => {
+                let view = self.views.of_directory(&open_folder(path, may_create)?, Access::Write)?;
+                restic.ancestors = identify(&host_path(Path::new("/")), &path[1..]);
+                local_path.insert(restic._view.insert(view).path()).clone().into_os_string()
+            }
+            Place::Sftp(sftp) => configure_ssh(&mut restic, sftp, target.password.as_deref(), files)?.into(),
+            // Without a key, restic would ask a cloud's metadata service for one.
+            Place::S3(_)
+                if [&target.username, &target.password]
+                    .iter()
+                    .any(|it| it.as_deref().is_none_or(str::is_empty)) =>
+            {
+                return Err(Failure::Target(
+                    "S3 needs the ID and the secret of an access key; add them".into(),
+                ));
+            }
+            Place::S3(s3) => {
+                sign_in(["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"]);
+                restic
+                    .environment
+                    .extend(s3.region.as_deref().map(|region| ("AWS_DEFAULT_REGION", region.into())));
+                format!("s3:{}", s3.url).into()
+            }
+            Place::Rest(url) => {
+                sign_in(["RESTIC_REST_USERNAME", "RESTIC_REST_PASSWORD"]);
+                format!("rest:{url}").into()
+            }
+        };
+        restic.environment.push(("RESTIC_REPOSITORY", repository));
+        Ok((restic, local_path))
+    }
+
+    fn mount_disk(&self, DiskLocation { uuid, .. }: &DiskLocation) -> Result<View<'_>, Failure> {
+        let found = self.list_disks()?.into_iter().find(|(_, disk)| disk.uuid.eq_ignore_ascii_case(uuid));
+        let absent = || Failure::Target(format!("The disk {uuid} is not attached; plug it in"));
+        let (device, disk) = found.ok_or_else(absent)?;
+        let mounted = self.views.of_device(&device, disks::driver(&disk.file_system).unwrap_or_default());
+        mounted.map_err(|error| {
+            Failure::Target(format!("The disk {uuid} cannot be mounted ({})", error.message()))
+        })
+    }
+}
+
+fn read_id(restic: &Restic<'_>) -> Result<String, Failure> {
+    let config = restic.output(&Call::new(&["cat", "config", "--no-lock"]).within(PROBE_TIME))?;
+    let id =
+        serde_json::from_slice::<Value>(&config).ok().and_then(|it| it["id"].as_str().map(str::to_owned));
+    id.filter(|id| super::catalog::is_id(id))
+        .ok_or_else(|| Failure::Target("The repository has no valid ID".into()))
+}
+
+fn check_id(found: &str, known: Option<&str>) -> Result<(), Failure> {
+    match known.filter(|known| *known != found) {
+        Some(known) => Err(Failure::Target(format!(
+            "The repository {} is at this place instead of {}; attach the right disk, or add another target",
+            &found[..8],
+            known.get(..8).unwrap_or(known)
+        ))),
+        None => Ok(()),
+    }
+}
+
+/// A repository among other files is easily deleted with them.
+fn check_empty(path: Option<&Path>) -> Result<(), Failure> {
+    let mut entries = path.and_then(|path| path.read_dir().ok()).into_iter().flatten().flatten();
+    match entries.any(|entry| entry.file_name() != "lost+found") {
+        true => Err(Failure::Target("The directory has other files; name a new directory in it".into())),
+        false => Ok(()),
+    }
+}
+
+/// The device and inode of a directory, and of each one on a path below it.
+fn identify(top: &Path, path: &str) -> Vec<(u64, u64)> {
+    let below = Vec::from_iter(Path::new(path).ancestors().filter_map(|part| top.join(part).metadata().ok()));
+    below.iter().rev().map(|metadata| (metadata.dev(), metadata.ino())).collect()
+}
+
+/// Follows no link, and creates only the last directory.
+fn open_folder(path: &str, may_create: bool) -> Result<Directory, Failure> {
+    let fstab = std::fs::read_to_string("/etc/fstab").unwrap_or_default();
+    let entries = fstab.lines().filter(|line| !line.trim_start().starts_with('#'));
+    let expected =
+        entries.filter_map(|line| line.split_whitespace().nth(1)).map(|it| it.replace("\\040", " "));
+    let mounted = mount_points()?;
+    let is_missing = |point: &String| Path::new(path).starts_with(point) && !mounted.contains(&point.into());
+    if let Some(point) = expected.into_iter().find(is_missing) {
+        return Err(Failure::Target(format!("Nothing is mounted at {point}; mount it")));
+    }
+    let root = host_path(Path::new("/"));
+    let mut directory = Directory::open_root(&root).map_read_error("open", &root)?;
+    let (mut names, mut reached) = (path[1..].split('/').peekable(), String::new());
+    while let Some(name) = names.next() {
+        reached = format!("{reached}/{name}");
+        let creates = may_create && names.peek().is_none();
+        directory = match if creates { directory.find_or_create(name) } else { directory.find(name) }? {
+            Lookup::Directory(next) => next,
+            Lookup::Absent => {
+                return Err(Failure::Target(format!(
+                    "{reached} does not exist; mount its disk, or correct the path"
+                )));
+            }
+            Lookup::Other(found) => {
+                return Err(Failure::Target(format!("{reached} is {found}; name a directory")));
+            }
+        };
+    }
+    Ok(directory)
+}
+
+/// Returns the repository. The server's host key is accepted once, and must then stay the same.
+fn configure_ssh(
+    restic: &mut Restic<'_>,
+    SftpLocation { host, port, user, path }: &SftpLocation,
+    password: Option<&str>,
+    files: &TargetFiles,
+) -> Result<String, Failure> {
+    if !program::is_installed("ssh") {
+        return Err(Failure::Target("SFTP needs ssh; run `apt-get install openssh-client`".into()));
+    }
+    let file = |name: &str| files.directory.join(name).display().to_string();
+    files.save("askpass", "#!/bin/sh\nprintf '%s\\n' \"$SFTP_PASSWORD\"\n", 0o700)?;
+    if !files.directory.join(SSH_KEY).exists() {
+        program::run(
+            &["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", "hearth", "-f", &file(SSH_KEY)],
+            "",
+        )?;
+    }
+    let settings = [
+        format!("HostName={host}"),
+        format!("Port={}", port.unwrap_or(22)),
+        format!("User={user}"),
+        format!("IdentityFile={}", file(SSH_KEY)),
+        format!("UserKnownHostsFile={}", file("known_hosts")),
+        format!("BatchMode={}", if password.is_some() { "no" } else { "yes" }),
+    ];
+    let fixed = "IdentitiesOnly=yes StrictHostKeyChecking=accept-new NumberOfPasswordPrompts=1 ConnectTimeout=15 \
+                 ServerAliveInterval=5 ServerAliveCountMax=4";
+    let options =
+        settings.iter().map(String::as_str).chain(fixed.split(' ')).map(|setting| format!(" -o '{setting}'"));
+    // restic drops the last words of ssh, which name the cause, if it ends at once.
+    files.save("run-ssh", "ssh \"$@\" || ! sleep 1\n", 0o600)?;
+    let command = format!("sh '{}' -F none{} target -s sftp", file("run-ssh"), String::from_iter(options));
+    restic.options.push(format!("--option=sftp.command={command}"));
+    if let Some(password) = password {
+        let askpass = [
+            ("SSH_ASKPASS", file("askpass")),
+            ("SSH_ASKPASS_REQUIRE", "force".into()),
+            ("SFTP_PASSWORD", password.into()),
+        ];
+        restic.environment.extend(askpass.map(|(name, value)| (name, value.into())));
+    }
+    Ok(format!("sftp:target:{path}"))
+}

@@ -1,0 +1,94 @@
+//! Temporary mounts through which restic reaches directories that others can change.
+
+use std::path::PathBuf;
+use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
+use std::sync::{Mutex, PoisonError};
+
+use hearth_backends::BackendError;
+
+use crate::folders::mounts::Mounts;
+use crate::transient::host_path;
+use crate::volumes::directory::Directory;
+
+/// A link cannot lead restic out of such a mount, even if an app swaps it in at the right moment.
+pub(super) const CONFINED: &str = "nosuid,nodev,noexec,nosymfollow";
+
+pub(super) struct Views {
+    mounts: Mounts,
+    created: AtomicU64,
+    /// Whether the mounts of an earlier process were removed.
+    is_clean: Mutex<bool>,
+}
+
+/// It is unmounted when it is dropped, with all that is mounted in it.
+pub(super) struct View<'a> {
+    views: &'a Views,
+    name: String,
+}
+
+#[derive(Clone, Copy)]
+pub(super) enum Access {
+    Read,
+    Write,
+}
+
+impl Views {
+    pub(super) fn new(root: PathBuf) -> Self {
+        Self { mounts: Mounts::new(root), created: AtomicU64::default(), is_clean: Mutex::default() }
+    }
+
+    pub(super) fn of_directory(
+        &self,
+        directory: &Directory,
+        access: Access,
+    ) -> Result<View<'_>, BackendError> {
+        let view = self.reserve(None)?;
+        self.bind(&view.name, directory, access).map(|()| view)
+    }
+
+    pub(super) fn of_device(&self, device: &str, file_system: &str) -> Result<View<'_>, BackendError> {
+        let view = self.reserve(None)?;
+        self.mounts.mount(&view.name, &["--types", file_system, "--options", CONFINED, device]).map(|()| view)
+    }
+
+    /// An empty directory in memory. restic recognizes unchanged files only if an item has the same name each time.
+    pub(super) fn of_item(&self, item: &str) -> Result<View<'_>, BackendError> {
+        let view = self.reserve(Some(item.replace('/', "_")))?;
+        let options = format!("{CONFINED},mode=0700,size=32m");
+        self.mounts.mount(&view.name, &["--types", "tmpfs", "--options", &options, "hearth"]).map(|()| view)
+    }
+
+    fn reserve(&self, name: Option<String>) -> Result<View<'_>, BackendError> {
+        let mut is_clean = self.is_clean.lock().unwrap_or_else(PoisonError::into_inner);
+        if !*is_clean {
+            self.mounts.list("")?.iter().try_for_each(|name| self.mounts.unbind(name))?;
+            *is_clean = true;
+        }
+        Ok(View { views: self, name: name.unwrap_or_else(|| self.created.fetch_add(1, Relaxed).to_string()) })
+    }
+
+    fn bind(&self, name: &str, directory: &Directory, access: Access) -> Result<(), BackendError> {
+        let access = if matches!(access, Access::Read) { "ro" } else { "rw" };
+        self.mounts.bind(name, directory, &format!("remount,bind,{access},{CONFINED}"))
+    }
+}
+
+impl View<'_> {
+    /// It leads into the host's mount namespace, since only there the mount has its options.
+    pub(super) fn path(&self) -> PathBuf {
+        host_path(&self.views.mounts.path(&self.name))
+    }
+
+    /// Shows a directory at a relative path in the view of an item.
+    pub(super) fn add(&self, path: &str, directory: &Directory) -> Result<(), BackendError> {
+        self.views.bind(&format!("{}/{path}", self.name), directory, Access::Read)
+    }
+}
+
+impl Drop for View<'_> {
+    fn drop(&mut self) {
+        if let Err(error) = self.views.mounts.unbind(&self.name) {
+            tracing::warn!(%error, "cannot remove a mount of a backup");
+        }
+    }
+}

@@ -1,0 +1,181 @@
+//! Backups with the real restic. They need root for their mounts, and the programs that `testbed/test` provides.
+#![allow(
+    clippy::disallowed_methods,
+    reason = "the tests change the machine as a person would, and start servers"
+)]
+
+use std::path::PathBuf;
+use std::process::Command;
+use std::sync::Arc;
+
+use hearth_backends::Backends;
+use hearth_backends::contract::backups::{self, BackupFixture, complete, finish};
+use hearth_backends::folders::FolderRef;
+use hearth_backends::remote::Remote;
+use hearth_backends::repositories::{Connection, ItemLabel, Target};
+use hearth_backends::transfers::{Destination, Report, Saved, Selection, Source, Transfer, Work};
+use hearth_backends::volumes::DataDir;
+use hearth_kinds::backup_target::Location;
+use hearth_linux::{LinuxBackups, LinuxFolders, LinuxVolumes};
+use serde_json::Value;
+use tempfile::TempDir;
+
+mod files;
+mod state;
+mod targets;
+
+/// Prints everything about a tree that a restore keeps.
+const DESCRIBE: &str = r#"describe() (cd "$1"; find . -mindepth 1 -printf '%p %y %m %U:%G %l %T@ %n\n' | sort; find . -type f -exec md5sum {} + | sort)"#;
+
+struct Fixture {
+    directory: TempDir,
+    backends: Backends,
+}
+
+impl Fixture {
+    fn new() -> Option<Self> {
+        if std::env::var("HEARTH_REAL").as_deref() != Ok("1") {
+            eprintln!("skipped: it needs root and restic");
+            return None;
+        }
+        let directory = tempfile::Builder::new().prefix("backups").tempdir().unwrap();
+        let backends = Self::connect(&directory);
+        Some(Self { directory, backends })
+    }
+
+    /// The backends of a process that has just started.
+    fn connect(directory: &TempDir) -> Backends {
+        let (path, prefix) = (directory.path(), directory.path().file_name().unwrap().to_str().unwrap());
+        let volumes = LinuxVolumes::new(path.join("instances")).unwrap();
+        let folders = LinuxFolders::new(path.into(), path.join("mounts"));
+        let backups =
+            Arc::new(LinuxBackups::new(path.join("state"), prefix, volumes.clone(), folders.clone()));
+        Backends {
+            repositories: backups.clone(),
+            transfers: backups,
+            snapshots: Arc::new(volumes.clone()),
+            volumes: Arc::new(volumes),
+            folders: Arc::new(folders),
+            ..Backends::of(Remote::default())
+        }
+    }
+
+    fn path(&self, name: &str) -> PathBuf {
+        self.directory.path().join(name)
+    }
+
+    /// Returns the output of a script that must succeed.
+    fn shell(&self, script: &str) -> String {
+        let output = Command::new("bash")
+            .args(["-ec", &format!("{DESCRIBE}\n{script}")])
+            .current_dir(&self.directory)
+            .output()
+            .unwrap();
+        let text = String::from_utf8_lossy(&output.stdout).trim().to_owned();
+        assert!(output.status.success(), "{script}\n{text}\n{}", String::from_utf8_lossy(&output.stderr));
+        text
+    }
+
+    async fn open(&self, target: Target) -> Target {
+        assert_eq!(self.backends.repositories.connect(&target, None).await, Ok(Connection::Open));
+        target
+    }
+
+    async fn open_folder(&self) -> Target {
+        self.open(Target { location: self.location(), ..target(&serde_json::json!({})) }).await
+    }
+
+    async fn complete(&self, work: Work) -> Report {
+        complete(&*self.backends.transfers, &work).await
+    }
+
+    /// The message of work that must fail.
+    async fn fail(&self, work: Work) -> String {
+        match finish(&*self.backends.transfers, &work).await {
+            Transfer::Failed(why) => why,
+            Transfer::TargetFailed(why) => format!("target: {why}"),
+            _ => panic!("{} did not fail", work.name()),
+        }
+    }
+
+    /// Creates the folder `folders/household/photos`, and runs a script in it.
+    async fn fill_photos(&self, script: &str) {
+        self.backends.folders.create(&photos(), &[]).await.unwrap();
+        self.shell(&format!("cd {PHOTOS}; {script}"));
+    }
+
+    async fn save_photos(&self, target: &Target) -> Saved {
+        Saved {
+            target: target.clone(),
+            snapshot: self.complete(upload_photos(target)).await.snapshot.unwrap(),
+        }
+    }
+}
+
+impl Drop for Fixture {
+    fn drop(&mut self) {
+        let views = format!("/run/hearth-backups/{}", self.directory.path().file_name().unwrap().display());
+        self.shell(&format!(r#"grep -oE " ($PWD/[^ ]*|{views})( |$)" /proc/self/mounts | sort -r | xargs -r umount -l || true; rmdir {views} || true"#));
+    }
+}
+
+const PHOTOS: &str = "folders/household/photos";
+
+fn photos() -> FolderRef {
+    FolderRef { namespace: "household".into(), name: "photos".into(), path: None }
+}
+
+fn target(location: &Value) -> Target {
+    let location = serde_json::from_value(location.clone()).unwrap();
+    Target { uid: "target".into(), location, username: None, password: None, may_create: true }
+}
+
+fn label(item: &str) -> ItemLabel {
+    ItemLabel { home: "home".into(), backup: "monday".into(), item: item.into() }
+}
+
+fn upload_photos(target: &Target) -> Work {
+    Work::Upload {
+        target: target.clone(),
+        label: label("folder/photos"),
+        source: Source::Folder { folder: photos(), description: "{}".into() },
+    }
+}
+
+fn restore_photos(from: &Saved, paths: &[&str]) -> Work {
+    let selection = if paths.is_empty() {
+        Selection::All
+    } else {
+        Selection::Paths(paths.iter().map(|it| (*it).into()).collect())
+    };
+    Work::RestoreFiles {
+        from: from.clone(),
+        into: Destination::Folder(photos()),
+        selection,
+        keep_changed_as: Some("before".into()),
+    }
+}
+
+impl BackupFixture for Fixture {
+    fn backends(&self) -> &Backends {
+        &self.backends
+    }
+
+    fn location(&self) -> Location {
+        Location { folder: Some(self.path("repository").display().to_string()), ..Location::default() }
+    }
+
+    fn write(&self, DataDir { instance, path }: &DataDir, text: &str) {
+        std::fs::write(self.path(&format!("instances/{instance}/data/{path}/note")), text).unwrap();
+    }
+
+    fn read(&self, DataDir { instance, path }: &DataDir) -> String {
+        self.shell(&format!("cat instances/{instance}/data/{path}/note"))
+    }
+}
+
+#[tokio::test]
+async fn backups_keep_their_contract() {
+    let Some(fixture) = Fixture::new() else { return };
+    backups::run_tests(&fixture).await;
+}

@@ -1,0 +1,107 @@
+//! Restoring people's files.
+
+use hearth_backends::folders::FolderRef;
+use hearth_backends::transfers::{Destination, Selection, Work};
+
+use super::{Fixture, PHOTOS, restore_photos, upload_photos};
+
+/// Names as phones, Windows and old archives make them, and everything that a file can be.
+const TREE: &str = r#"
+    mkdir -p 2025/summer 2026 empty 'odd [1]*'
+    for name in 2025/summer/{a,b,c}.jpg 2026/{rotten,edited,deleted}.jpg 'odd [1]*/a?\ b ' $'latin\xe4' -- '$HOME' ü.txt; do
+        head -c 70000 /dev/urandom > "./$name"
+    done
+    ln 2025/summer/a.jpg 2025/linked.jpg; ln -s /etc/shadow link; truncate -s 50M sparse
+    chown -R 1000:1000 2025; chmod 640 2025/summer/b.jpg; python3 -c 'import os; os.setxattr("2025/summer/c.jpg", "user.rating", b"5")'"#;
+
+#[tokio::test]
+async fn restores_what_is_missing_or_differs_and_loses_nothing() {
+    let Some(fixture) = Fixture::new() else { return };
+    fixture.fill_photos(&format!("{TREE}; mknod device b 8 0; cp /bin/true tool; chmod 6755 tool")).await;
+    let from = fixture.save_photos(&fixture.open_folder().await).await;
+    fixture.shell(&format!(
+        "cd {PHOTOS}; rm device; chmod 0755 tool; chmod ug-s tool; cp -a . ../../../expected
+         rm -r 2025 empty odd* latin* 2026/deleted.jpg tool
+         cp -p 2026/rotten.jpg /dev/shm/time$$; printf x | dd of=2026/rotten.jpg conv=notrunc status=none
+         touch -r /dev/shm/time$$ 2026/rotten.jpg; rm /dev/shm/time$$
+         echo edit > 2026/edited.jpg; echo new > 2026/new.jpg
+         mkdir ../../../outside; ln -s ../../../outside 2025"
+    ));
+    let report = fixture.complete(restore_photos(&from, &[])).await;
+    assert_eq!((report.unreadable, report.kept_files), (vec![], 2));
+    fixture.shell(&format!(
+        r#"cd {PHOTOS}; [ "$(cat 2026/edited.before.jpg 2026/new.jpg)" = $'edit\nnew' ]; [ -L 2025.before ]
+           rm 2026/edited.before.jpg 2026/new.jpg 2025.before; touch -r ../../../expected/2026 2026; rmdir ../../../outside
+           diff <(describe .) <(describe ../../../expected); python3 -c 'import os; os.getxattr("2025/summer/c.jpg", "user.rating")'"#
+    ));
+}
+
+#[tokio::test]
+async fn long_restores_only_the_named_paths() {
+    let Some(fixture) = Fixture::new() else { return };
+    fixture.fill_photos(TREE).await;
+    let from = fixture.save_photos(&fixture.open_folder().await).await;
+    fixture.shell(&format!("find {PHOTOS} -mindepth 1 -delete"));
+    let report = fixture.complete(restore_photos(&from, &["2025/summer/b.jpg", "odd [1]*", "2024"])).await;
+    assert_eq!(report.unreadable, ["2024: not in this backup"]);
+    assert_eq!(
+        fixture.shell(&format!("cd {PHOTOS}; find . -type f | sort")),
+        "./2025/summer/b.jpg\n./odd [1]*/a?\\ b"
+    );
+    assert!(fixture.fail(restore_photos(&from, &["../hearth"])).await.contains("name no directory"));
+}
+
+#[tokio::test]
+async fn long_restores_onto_another_disk_in_batches() {
+    let Some(fixture) = Fixture::new() else { return };
+    fixture
+        .fill_photos(&format!(
+            "{TREE}; rm 2025/linked.jpg; for name in $(seq 900); do echo $name > 2026/$name; done"
+        ))
+        .await;
+    let from = fixture.save_photos(&fixture.open_folder().await).await;
+    // Its own directory, since a Folder must not overlap the data directory.
+    let disk = tempfile::tempdir().unwrap();
+    let path = disk.path().display().to_string();
+    fixture.shell(&format!(
+        "truncate -s 32M image; mkfs.ext4 -q image; mount -o loop image {path}; rmdir {path}/lost+found"
+    ));
+    let into = Destination::Folder(FolderRef { path: Some(path.clone()), ..super::photos() });
+    let result = hearth_backends::contract::backups::finish(
+        &*fixture.backends.transfers,
+        &Work::RestoreFiles { from, into, selection: Selection::All, keep_changed_as: None },
+    )
+    .await;
+    let differences = fixture.shell(&format!("diff <(describe {PHOTOS} | grep -av ' d ') <(describe {path} | grep -av ' d ') || true; umount {path}"));
+    assert!(matches!(result, hearth_backends::transfers::Transfer::Done(_)));
+    assert_eq!(differences, "");
+}
+
+#[tokio::test]
+async fn long_damage_costs_only_the_damaged_file() {
+    let Some(fixture) = Fixture::new() else { return };
+    fixture.fill_photos("for name in a b c; do head -c 3000000 /dev/urandom > $name; done").await;
+    let target = fixture.open_folder().await;
+    let from = fixture.save_photos(&target).await;
+    fixture.shell(&format!(
+        "cp -a {PHOTOS} expected; for name in a b c; do echo live > {PHOTOS}/$name; done
+         pack=$(ls -S repository/data/*/* | head -1); printf damage | dd of=$pack bs=1 seek=1000 conv=notrunc status=none"
+    ));
+    assert!(fixture.fail(Work::Check { target, percent: 100 }).await.contains("are damaged"));
+    let report = fixture.complete(restore_photos(&from, &[])).await;
+    let damaged = report.unreadable[0].split(':').next().unwrap();
+    let restored = fixture.shell(&format!(
+        "for name in a b c; do if cmp -s expected/$name {PHOTOS}/$name; then echo $name; fi; done"
+    ));
+    assert_eq!((restored.lines().count(), &*fixture.shell(&format!("cat {PHOTOS}/{damaged}"))), (2, "live"));
+}
+
+#[tokio::test]
+async fn long_refuses_folder_that_holds_its_backups() {
+    let Some(fixture) = Fixture::new() else { return };
+    fixture.fill_photos("true").await;
+    let target = fixture
+        .open(super::target(&serde_json::json!({ "folder": fixture.path(PHOTOS).join("backups") })))
+        .await;
+    assert!(fixture.fail(upload_photos(&target)).await.contains("contains the backups themselves"));
+}

@@ -1,0 +1,234 @@
+//! Each kind of target, and the causes that Hearth names when one fails. All servers listen on the loopback address.
+
+use std::net::{TcpListener, TcpStream};
+use std::process::{Child, Command, Stdio};
+use std::time::Duration;
+
+use hearth_backends::BackendError;
+use hearth_backends::repositories::Target;
+use hearth_backends::transfers::Work;
+use hearth_kinds::backup_target::Retention;
+use serde_json::json;
+
+use super::{Fixture, PHOTOS, restore_photos, target, upload_photos};
+
+struct Server(Child);
+
+impl Server {
+    /// Runs a script with a free port in `$PORT`, and returns that too.
+    fn start(fixture: &Fixture, script: &str) -> (Self, u16) {
+        let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
+        let mut shell = Command::new("bash");
+        shell
+            .args(["-ec", script])
+            .env("PORT", port.to_string())
+            .current_dir(&fixture.directory)
+            .stdout(Stdio::null());
+        let mut server = Self(shell.spawn().unwrap());
+        while TcpStream::connect(("127.0.0.1", port)).is_err() {
+            assert!(server.0.try_wait().unwrap().is_none(), "the server has ended");
+            std::thread::sleep(Duration::from_millis(50));
+        }
+        (server, port)
+    }
+}
+
+impl Drop for Server {
+    fn drop(&mut self) {
+        self.0.kill().and_then(|()| self.0.wait()).unwrap();
+    }
+}
+
+/// A loop device with a new file system.
+struct Disk {
+    device: String,
+    uuid: String,
+}
+
+impl Disk {
+    fn attach(fixture: &Fixture, name: &str) -> Self {
+        let device = fixture.shell(&format!("[ -e {name} ] || (truncate -s 40M {name}; mkfs.ext4 -q -L {name} {name}); losetup --find --show {name}"));
+        Self { uuid: fixture.shell(&format!("blkid -p -o value -s UUID {device}")), device }
+    }
+}
+
+impl Drop for Disk {
+    fn drop(&mut self) {
+        assert!(Command::new("losetup").args(["--detach", &self.device]).status().unwrap().success());
+    }
+}
+
+fn signed_in(target: Target, username: &str, password: &str) -> Target {
+    Target { username: Some(username.into()), password: Some(password.into()), ..target }
+}
+
+async fn round_trip(fixture: &Fixture, target: &Target) {
+    fixture.fill_photos("head -c 100000 /dev/urandom > beach.jpg; cp -a . ../../../expected").await;
+    let from = fixture.save_photos(&fixture.open(target.clone()).await).await;
+    fixture.shell(&format!("rm {PHOTOS}/beach.jpg"));
+    fixture.complete(restore_photos(&from, &[])).await;
+    fixture.shell(&format!("diff <(describe {PHOTOS}) <(describe expected)"));
+}
+
+/// It would take a quarter of an hour if restic were left to retry, so that the test would time out.
+async fn assert_refused(fixture: &Fixture, target: &Target, cause: &str) {
+    let result = fixture.backends.repositories.connect(target, None).await;
+    assert!(matches!(&result, Err(BackendError::Failed(message)) if message.contains(cause)), "{result:?}");
+}
+
+async fn assert_failure(fixture: &Fixture, work: Work, cause: &str) {
+    let failure = fixture.fail(work).await;
+    assert!(failure.contains(cause), "{failure}");
+}
+
+fn prune(target: &Target) -> Work {
+    let keep = Retention { daily: 1, weekly: 0, monthly: 0 };
+    Work::Prune { target: target.clone(), home: "home".into(), items: vec!["folder/photos".into()], keep }
+}
+
+/// Saves one more snapshot of the photos with restic alone, as the manual does.
+fn backdate(fixture: &Fixture, repository: &str, time: &str) {
+    fixture.shell(&format!(
+        "export RESTIC_PASSWORD_FILE=$PWD/state/target/key RESTIC_REPOSITORY={repository} RESTIC_CACHE_DIR=$PWD/cache
+         restic backup -q --host hearth-home --tag backup=old,item=folder/photos --time '{time} 03:30:00' expected"
+    ));
+}
+
+#[tokio::test]
+async fn disk_is_mounted_by_uuid_and_missed_when_unplugged() {
+    let Some(fixture) = Fixture::new() else { return };
+    let disk = Disk::attach(&fixture, "usb");
+    let listed = fixture.backends.repositories.list_disks().await.unwrap();
+    assert!(listed.iter().any(|it| it.uuid == disk.uuid && it.label.as_deref() == Some("usb")), "{listed:?}");
+    let target = target(&json!({ "disk": { "uuid": disk.uuid } }));
+    round_trip(&fixture, &target).await;
+    assert_eq!(fixture.shell(&format!("grep -c '^{} ' /proc/self/mounts || true", disk.device)), "0");
+    drop(disk);
+    assert_failure(&fixture, upload_photos(&target), "is not attached").await;
+}
+
+#[tokio::test]
+async fn long_full_disk_is_named_and_still_restores() {
+    let Some(fixture) = Fixture::new() else { return };
+    let disk = Disk::attach(&fixture, "usb");
+    let target = fixture.open(target(&json!({ "disk": { "uuid": disk.uuid } }))).await;
+    fixture.fill_photos("echo first > beach.jpg").await;
+    let from = fixture.save_photos(&target).await;
+    fixture.shell(&format!("rm {PHOTOS}/beach.jpg; head -c 60000000 /dev/urandom > {PHOTOS}/film"));
+    assert_failure(&fixture, upload_photos(&target), "target: The target is full").await;
+    fixture.complete(restore_photos(&from, &["beach.jpg"])).await;
+    assert_eq!(fixture.shell(&format!("cat {PHOTOS}/beach.jpg")), "first");
+}
+
+#[tokio::test]
+async fn long_bare_mount_point_stays_empty() {
+    let Some(fixture) = Fixture::new() else { return };
+    fixture.shell("mkdir nas; mount -t tmpfs nas nas");
+    let target = target(&json!({ "folder": fixture.path("nas") }));
+    round_trip(&fixture, &target).await;
+    fixture.shell("umount nas");
+    assert_refused(&fixture, &target, "not at their place").await;
+    for work in [Work::Open { target: target.clone() }, upload_photos(&target)] {
+        assert_failure(&fixture, work, "target: The backups are not at their place").await;
+    }
+    assert_eq!(fixture.shell("ls -A nas"), "");
+    fixture.shell("RESTIC_PASSWORD_FILE=state/target/key restic -q -r nas init");
+    assert_failure(&fixture, Work::Open { target }, "is at this place instead of").await;
+}
+
+#[tokio::test]
+async fn long_prune_follows_a_crash_and_a_long_failure() {
+    let Some(fixture) = Fixture::new() else { return };
+    let target = target(&json!({ "folder": fixture.path("repository") }));
+    round_trip(&fixture, &target).await;
+    for time in ["2020-01-01", "2020-02-01", "2020-02-02"] {
+        backdate(&fixture, "repository", time);
+    }
+    // An exclusive lock, as a prune that was killed leaves it.
+    fixture.shell(
+        r#"RESTIC_PASSWORD_FILE=state/target/key restic -r repository --no-cache check --read-data --limit-download 1 >/dev/null & pid=$!
+           until [ -n "$(ls repository/locks | grep -v tmp)" ]; do sleep 0.02; done; kill -9 $pid; wait $pid || true"#,
+    );
+    fixture.complete(prune(&target)).await;
+    // restic keeps apart what was saved from another directory, so the newest old one stands for a long failure.
+    let listed = fixture.backends.repositories.list(&target).await.unwrap();
+    assert_eq!(
+        Vec::from_iter(listed.iter().map(|it| it.time.0.to_string()[..7].to_owned()))[..2],
+        ["2020-02", "2020-02"]
+    );
+    assert_eq!(listed.len(), 3);
+}
+
+#[tokio::test]
+async fn long_append_only_rest_server_keeps_everything() {
+    let Some(fixture) = Fixture::new() else { return };
+    let script = "echo 'anna:{SHA}5en6G6MezRroT3XKqkdPOmY/BfQ=' > passwords; mkdir rest
+                  exec restic-rest-server --listen 127.0.0.1:$PORT --append-only --path rest --htpasswd-file passwords --max-size 20000000";
+    let (server, port) = Server::start(&fixture, script);
+    let target = signed_in(
+        target(&json!({ "rest": { "url": format!("http://127.0.0.1:{port}/family") } })),
+        "anna",
+        "secret",
+    );
+    assert_refused(&fixture, &signed_in(target.clone(), "anna", "wrong"), "refuses the credentials").await;
+    round_trip(&fixture, &target).await;
+    fixture.complete(Work::Open { target: target.clone() }).await;
+    for time in ["2020-01-01", "2020-02-01"] {
+        backdate(&fixture, "rest/family", time);
+    }
+    assert_failure(&fixture, prune(&target), "appendOnly").await;
+    fixture.shell(&format!("head -c 60000000 /dev/urandom > {PHOTOS}/film"));
+    assert_failure(&fixture, upload_photos(&target), "target: The target is full").await;
+    drop(server);
+    assert_failure(&fixture, upload_photos(&target), "target: The target cannot be reached").await;
+}
+
+#[tokio::test]
+async fn long_s3_server_needs_the_right_key() {
+    let Some(fixture) = Fixture::new() else { return };
+    let script = "mkdir s3; exec rclone serve s3 -q --config /dev/null --addr 127.0.0.1:$PORT --auth-key KEY,SECRET s3";
+    let (_server, port) = Server::start(&fixture, script);
+    let target = target(&json!({ "s3": { "url": format!("http://127.0.0.1:{port}/family/hearth") } }));
+    assert_refused(&fixture, &target, "needs the ID and the secret").await;
+    for (id, secret) in [("KEY", "wrong"), ("wrong", "SECRET")] {
+        assert_refused(&fixture, &signed_in(target.clone(), id, secret), "refuses the credentials").await;
+    }
+    round_trip(&fixture, &signed_in(target, "KEY", "SECRET")).await;
+}
+
+#[tokio::test]
+async fn long_sftp_server_takes_a_key_or_a_password() {
+    let Some(fixture) = Fixture::new() else { return };
+    let script = format!(
+        r#"ssh-keygen -q -t ed25519 -N '' -f host; chmod 755 .; mkdir -m 777 sftp
+           printf '%s\n' "ListenAddress 127.0.0.1:$PORT" "HostKey $PWD/host" "AuthorizedKeysFile $PWD/authorized" 'PidFile none' \
+               'StrictModes no' 'UsePAM no' 'Subsystem sftp internal-sftp' > sshd_config
+           exec {}/../../../testbed/machine/private-host sh -c "useradd nas; echo 'nas:it is \$ecret' | chpasswd; exec /usr/sbin/sshd -D -f $PWD/sshd_config""#,
+        env!("CARGO_MANIFEST_DIR")
+    );
+    let (_server, port) = Server::start(&fixture, &script);
+    let at = |path: &str| {
+        target(
+            &json!({ "sftp": { "host": "127.0.0.1", "port": port, "user": "nas", "path": fixture.path(path) } }),
+        )
+    };
+    let target = at("sftp/with key");
+    assert_refused(&fixture, &target, "refuses the credentials").await;
+    let state = fixture.backends.repositories.inspect(&target.uid).await.unwrap();
+    std::fs::write(fixture.path("authorized"), state.ssh_public_key.unwrap()).unwrap();
+    round_trip(&fixture, &target).await;
+
+    let second = Target { uid: "second".into(), ..at("sftp/password") };
+    assert_refused(&fixture, &signed_in(second.clone(), "", "wrong"), "refuses the credentials").await;
+    fixture.open(signed_in(second, "", "it is $ecret")).await;
+    fixture.shell("sed -i \"s|ssh-ed25519 .*|$(cut -d' ' -f1,2 authorized)|\" state/target/known_hosts");
+    assert_failure(&fixture, Work::Open { target }, "another host key").await;
+}
+
+#[tokio::test]
+async fn long_silent_server_is_given_up() {
+    let Some(fixture) = Fixture::new() else { return };
+    let listener = TcpListener::bind("127.0.0.1:0").unwrap();
+    let url = format!("http://{}/family", listener.local_addr().unwrap());
+    assert_refused(&fixture, &target(&json!({ "rest": { "url": url } })), "has not answered").await;
+}

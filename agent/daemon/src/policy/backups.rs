@@ -1,0 +1,102 @@
+//! Backups for a caller that must not learn password hashes.
+//!
+//! They go only to an approved place, under a key that the caller sees only until a person has confirmed it. What else
+//! the caller asks for concerns data that it can read and change anyway.
+
+use std::collections::BTreeSet;
+
+use hearth_backends::BackendError;
+use hearth_backends::folders::{FolderRef, FolderState};
+use hearth_backends::repositories::{RepositoriesRequest, Target};
+use hearth_backends::transfers::{Destination, Source, TransfersRequest, Work};
+use hearth_kinds::{BackupTarget, Restore};
+
+use crate::Agent;
+use crate::gate::proxy;
+
+pub(super) async fn check_repositories(
+    agent: &Agent,
+    request: &RepositoriesRequest,
+) -> Result<(), BackendError> {
+    match request {
+        RepositoriesRequest::ConnectRepository { target, .. }
+        | RepositoriesRequest::SavedItems(target)
+        | RepositoriesRequest::SavedFiles { target, .. } => check_target(agent, target).map(drop),
+        RepositoriesRequest::ShowKey { uid, password } => {
+            match (agent.backends.repositories.inspect(uid).await?.key_confirmed_at, password) {
+                (None, _) => Ok(()),
+                (Some(_), Some(password)) => agent.approvals.authenticate(password).await.map(drop),
+                (Some(_), None) => {
+                    Err(BackendError::Rejected("Enter your password to see the key again".into()))
+                }
+            }
+        }
+        // Only the last quarter of a key can be guessed on its own, which leaves 120 bits.
+        RepositoriesRequest::ConfirmKey { .. }
+        | RepositoriesRequest::Disks
+        | RepositoriesRequest::Repository { .. } => Ok(()),
+    }
+}
+
+pub(super) async fn check_transfers(agent: &Agent, request: &TransfersRequest) -> Result<(), BackendError> {
+    let TransfersRequest::Transfer { work, .. } = request else { return Ok(()) };
+    let target = work.target().map(|target| check_target(agent, target)).transpose()?;
+    match work {
+        Work::Upload { source: Source::Folder { folder, .. }, .. }
+        | Work::RestoreFiles { into: Destination::Folder(folder), .. } => check_folder(agent, folder).await,
+        Work::Download { id, .. } | Work::Exchange { id, .. } => check_instance(&id.instance),
+        Work::RestoreFiles { into: Destination::DataDir(data_dir), .. } => check_instance(&data_dir.instance),
+        Work::RestorePasswords { restore, .. } => {
+            let is_its_restore = |it: Restore| it.spec.is_whole_home() && Some(it.spec.target) == target;
+            let object = agent
+                .store
+                .by_uid(restore)
+                .filter(|it| it.is::<Restore>() && it.typed().is_ok_and(is_its_restore));
+            agent.approvals.check(&*object.ok_or_else(|| undeclared("restore of the home"))?)
+        }
+        Work::Open { .. }
+        | Work::Copy { .. }
+        | Work::Upload { .. }
+        | Work::Prune { .. }
+        | Work::RemoveCopies { .. }
+        | Work::Check { .. }
+        | Work::Describe { .. }
+        | Work::DescribeAgain { .. }
+        | Work::RemoveDownload => Ok(()),
+    }
+}
+
+/// Returns the name of the target.
+fn check_target(agent: &Agent, target: &Target) -> Result<String, BackendError> {
+    let is_declared = |declared: BackupTarget| declared.spec.location == target.location;
+    let object = agent
+        .store
+        .by_uid(&target.uid)
+        .filter(|it| it.is::<BackupTarget>() && it.typed().is_ok_and(is_declared));
+    let object = object.ok_or_else(|| undeclared("backup target"))?;
+    agent.approvals.check(&object).map(|()| object.name().to_owned())
+}
+
+async fn check_folder(agent: &Agent, folder: &FolderRef) -> Result<(), BackendError> {
+    match agent.backends.folders.inspect(folder, &BTreeSet::new()).await?.state {
+        FolderState::Unapproved(refusal) | FolderState::Unsafe(refusal) => {
+            Err(BackendError::Rejected(refusal))
+        }
+        FolderState::Absent | FolderState::Present { .. } => Ok(()),
+    }
+}
+
+/// The server itself has the directories of the proxy mounted.
+fn check_instance(instance: &str) -> Result<(), BackendError> {
+    match instance == proxy::INSTANCE {
+        true => Err(BackendError::Rejected("nothing is restored into the proxy's directories".into())),
+        false => Ok(()),
+    }
+}
+
+fn undeclared(what: &str) -> BackendError {
+    BackendError::Rejected(format!("no such {what} is declared"))
+}
+
+#[cfg(test)]
+mod tests;

@@ -1,0 +1,163 @@
+//! A server that asks for more than it has declared, or than a person has approved.
+
+use std::sync::Arc;
+
+use hearth_agent_client::approvals::Grant;
+use hearth_backends::folders::FolderRef;
+use hearth_backends::repositories::{ItemLabel, RepositoriesRequest, Target};
+use hearth_backends::snapshots::SnapshotId;
+use hearth_backends::transfers::{Destination, Lane, Saved, Selection, Source, TransfersRequest, Work};
+use hearth_backends::{BackendError, Backends, Request};
+use hearth_engine::store::StoreHooks;
+use hearth_engine::{Object, SystemClock, WriteOptions};
+use hearth_fake::{Latency, Machine};
+use hearth_meta::{Time, Timestamp};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use crate::policy::requests;
+use crate::{Agent, Config, StateOptions};
+
+const PASSWORD: &str = "correct horse";
+
+async fn start(directory: &TempDir, is_new_machine: bool) -> Arc<Agent> {
+    let clock = Arc::new(SystemClock::start());
+    let machine = Machine::new(clock.clone());
+    machine.set_latency(Latency::NONE);
+    let state = StateOptions {
+        directory: directory.path().into(),
+        clock,
+        hooks: StoreHooks::default(),
+        is_new_machine,
+    };
+    Agent::open_with(Config::in_folder(directory.path()), Backends::of(machine), &state).await.unwrap()
+}
+
+/// Its name is also its UID.
+async fn declare(agent: &Agent, kind: &str, name: &str, spec: Value) -> Arc<Object> {
+    let object = json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": { "name": name, "uid": name }, "spec": spec });
+    agent.store.mirror(Object::from_typed(&object), &WriteOptions::controller("test")).await.unwrap()
+}
+
+async fn approve(agent: &Agent, object: &Object) {
+    agent.approvals.approve(&Grant::list(object), "root").await.unwrap();
+}
+
+fn target(folder: &str) -> Target {
+    let location = serde_json::from_value(json!({ "folder": folder })).unwrap();
+    Target { uid: "nas".into(), location, username: None, password: None, may_create: true }
+}
+
+fn upload(target: Target, source: Source) -> Work {
+    Work::Upload {
+        target,
+        label: ItemLabel { home: "a".into(), backup: "b".into(), item: "home".into() },
+        source,
+    }
+}
+
+fn saved() -> Saved {
+    Saved { target: target("/mnt/nas"), snapshot: "1".repeat(64) }
+}
+
+async fn ask(agent: &Agent, request: impl Into<Request>) -> &'static str {
+    match requests::check(agent, &request.into()).await {
+        Ok(()) => "allowed",
+        Err(BackendError::ApprovalRequired(_)) => "needs approval",
+        Err(_) => "refused",
+    }
+}
+
+async fn transfer(agent: &Agent, work: Work) -> &'static str {
+    ask(agent, TransfersRequest::Transfer { lane: Lane::Backup, work }).await
+}
+
+#[tokio::test]
+async fn hashes_go_only_to_an_approved_place() {
+    let directory = TempDir::new().unwrap();
+    let agent = start(&directory, false).await;
+    let send = async |folder: &str| {
+        let answers = [
+            transfer(&agent, upload(target(folder), Source::Home { description: String::new() })).await,
+            ask(
+                &agent,
+                RepositoriesRequest::ConnectRepository { target: target(folder), key: Some("own".into()) },
+            )
+            .await,
+            ask(&agent, RepositoriesRequest::SavedItems(target(folder))).await,
+        ];
+        assert!(answers.iter().all(|answer| *answer == answers[0]), "{answers:?}");
+        answers[0]
+    };
+    assert_eq!(send("/mnt/nas").await, "refused");
+    let declared = declare(&agent, "BackupTarget", "nas", json!({ "folder": "/mnt/nas" })).await;
+    assert_eq!(send("/mnt/nas").await, "needs approval");
+    approve(&agent, &declared).await;
+    assert_eq!([send("/mnt/nas").await, send("/mnt/other").await], ["allowed", "refused"]);
+    declare(&agent, "BackupTarget", "nas", json!({ "folder": "/mnt/other" })).await;
+    assert_eq!(send("/mnt/other").await, "needs approval");
+}
+
+#[tokio::test]
+async fn confirmed_key_is_shown_only_to_an_approver() {
+    let directory = TempDir::new().unwrap();
+    let agent = start(&directory, false).await;
+    let repositories = &agent.backends.repositories;
+    agent.approvals.set_approver("anna", PASSWORD).await.unwrap();
+    repositories.connect(&target("/mnt/nas"), None).await.unwrap();
+    let show = async |password: Option<&str>| {
+        ask(&agent, RepositoriesRequest::ShowKey { uid: "nas".into(), password: password.map(str::to_owned) })
+            .await
+    };
+    assert_eq!(show(None).await, "allowed");
+    let key = repositories.show_key("nas", None).await.unwrap();
+    repositories.confirm_key("nas", &key, &Time(Timestamp::UNIX_EPOCH)).await.unwrap();
+    assert_eq!(
+        [show(Some(PASSWORD)).await, show(None).await, show(Some("a guess")).await],
+        ["allowed", "refused", "refused"]
+    );
+}
+
+#[tokio::test]
+async fn transfers_reach_only_approved_directories() {
+    let directory = TempDir::new().unwrap();
+    let agent = start(&directory, false).await;
+    approve(&agent, &*declare(&agent, "BackupTarget", "nas", json!({ "folder": "/mnt/nas" })).await).await;
+    let folder =
+        FolderRef { namespace: "household".into(), name: "system".into(), path: Some("/etc".into()) };
+    let id = SnapshotId { instance: crate::gate::proxy::INSTANCE.into(), uid: "1".into() };
+    for work in [
+        upload(target("/mnt/nas"), Source::Folder { folder: folder.clone(), description: String::new() }),
+        Work::RestoreFiles {
+            from: saved(),
+            into: Destination::Folder(folder),
+            selection: Selection::All,
+            keep_changed_as: None,
+        },
+        Work::Download { from: saved(), id, paths: Vec::new() },
+    ] {
+        assert_eq!(transfer(&agent, work).await, "refused");
+    }
+}
+
+#[tokio::test]
+async fn home_needs_an_approval_unless_the_machine_is_new() {
+    for (is_new_machine, expected) in [(false, "needs approval"), (true, "allowed")] {
+        let directory = TempDir::new().unwrap();
+        let agent = start(&directory, is_new_machine).await;
+        approve(&agent, &*declare(&agent, "BackupTarget", "nas", json!({ "folder": "/mnt/nas" })).await)
+            .await;
+        declare(&agent, "Restore", "move", json!({ "target": "nas", "item": "home" })).await;
+        declare(&agent, "Restore", "test", json!({ "target": "nas", "item": "home", "test": true })).await;
+        let restore = async |uid: &str| {
+            transfer(&agent, Work::RestorePasswords { from: saved(), restore: uid.into() }).await
+        };
+        assert_eq!(
+            [restore("move").await, restore("test").await, restore("nas").await],
+            [expected, "refused", "refused"]
+        );
+        agent.approvals.set_approver("anna", PASSWORD).await.unwrap();
+        declare(&agent, "Restore", "later", json!({ "target": "nas", "item": "home" })).await;
+        assert_eq!(restore("later").await, "needs approval");
+    }
+}

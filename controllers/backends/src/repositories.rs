@@ -1,0 +1,174 @@
+//! The repositories of backup targets: their keys, and what they hold. [`Transfers`](crate::Transfers) fills and reads them.
+//!
+//! A call that opens a repository ends within 30 seconds. [`BackendError::Failed`] then says what is wrong with the target.
+
+use hearth_backend_macros::backend;
+use hearth_kinds::backup_target::Location;
+use hearth_meta::Time;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::layer::Observation;
+
+/// How many entries of a directory are listed.
+pub const MAX_ENTRIES: usize = 10_000;
+
+#[backend(Disk)]
+pub trait Repositories: Send + Sync {
+    /// The file systems that can hold a repository, without the one of Hearth's data.
+    #[read(ListDisks, remote = Disks)]
+    async fn list_disks(&self) -> Result<Vec<Disk>, BackendError>;
+
+    /// What this machine remembers about the target with this UID. It does not reach the target.
+    #[read(InspectRepository, target = uid, remote = Repository)]
+    async fn inspect(&self, uid: &str) -> Result<RepositoryState, BackendError>;
+
+    /// Opens the repository, and remembers its ID and its key, neither of which ever changes. While there is none, it
+    /// uses `key`, or creates a repository with a new key if the location has none.
+    #[write(ConnectRepository, target = target.uid, remote = ConnectRepository)]
+    async fn connect(&self, target: &Target, key: Option<&str>) -> Result<Connection, BackendError>;
+
+    /// Once the key was confirmed, the agent wants an approver's password for it.
+    #[write(ShowKey, target = uid, remote = ShowKey)]
+    async fn show_key(&self, uid: &str, password: Option<&str>) -> Result<String, BackendError>;
+
+    /// Records the time if `text` passes [`proves_key`], and returns whether it did.
+    #[write(ConfirmKey, target = uid, remote = ConfirmKey)]
+    async fn confirm_key(&self, uid: &str, text: &str, now: &Time) -> Result<bool, BackendError>;
+
+    /// Every item of every backup, oldest first.
+    #[read(ListBackups, target = target.uid, needs_declaration, remote = SavedItems)]
+    async fn list(&self, target: &Target) -> Result<Vec<SavedItem>, BackendError>;
+
+    /// The entries of a directory in the data of an item, which is empty for the top. There are at most [`MAX_ENTRIES`]
+    /// and one more.
+    #[read(BrowseBackup, target = target.uid, needs_declaration, remote = SavedFiles)]
+    async fn browse(
+        &self,
+        target: &Target,
+        snapshot: &str,
+        path: &str,
+    ) -> Result<Vec<SavedFile>, BackendError>;
+}
+
+/// It holds a password, so it cannot be printed.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Target {
+    /// The UID of the BackupTarget.
+    pub uid: String,
+    pub location: Location,
+    pub username: Option<String>,
+    pub password: Option<String>,
+    pub may_create: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Disk {
+    pub uuid: String,
+    pub label: Option<String>,
+    pub model: Option<String>,
+    pub file_system: String,
+    pub bytes: u64,
+    pub is_removable: bool,
+    pub mount_point: Option<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct RepositoryState {
+    pub id: Option<String>,
+    /// The [`Location::describe`] of the place where it was last opened.
+    pub location: Option<String>,
+    pub key_confirmed_at: Option<Time>,
+    pub ssh_public_key: Option<String>,
+    pub is_on_data_disk: bool,
+}
+
+impl Observation for RepositoryState {}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Connection {
+    Open,
+    /// There is a repository, and no key for it.
+    KeyRequired,
+    /// The key that was passed does not open it.
+    WrongKey,
+}
+
+/// How an item is found in a repository.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct ItemLabel {
+    /// The lineage of the store. The backups of one home never push out those of another.
+    pub home: String,
+    pub backup: String,
+    pub item: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SavedItem {
+    pub label: ItemLabel,
+    pub snapshot: String,
+    pub time: Time,
+    pub bytes: u64,
+    pub files: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct SavedFile {
+    pub name: String,
+    pub is_directory: bool,
+    pub bytes: u64,
+    pub modified_at: Time,
+}
+
+/// Crockford's base 32, which has no letters that look like digits.
+const KEY_ALPHABET: &[u8; 32] = b"0123456789ABCDEFGHJKMNPQRSTVWXYZ";
+const GROUP_LENGTH: usize = 4;
+/// 160 bits.
+pub const KEY_LENGTH: usize = 32;
+
+/// A key in eight groups, from random bytes.
+pub fn format_key(random: [u8; KEY_LENGTH]) -> String {
+    group(&random.map(|byte| KEY_ALPHABET[usize::from(byte % 32)]))
+}
+
+fn group(letters: &[u8]) -> String {
+    Vec::from_iter(letters.chunks(GROUP_LENGTH).map(String::from_utf8_lossy)).join("-")
+}
+
+/// Groups of a key as they were printed, however a person has typed them; `None` if the text is something else.
+pub fn tidy_key(typed: &str) -> Option<String> {
+    let letters = typed.bytes().filter(|byte| !b"- \t\r\n".contains(byte)).map(|byte| {
+        match byte.to_ascii_uppercase() {
+            b'O' => b'0',
+            b'I' | b'L' => b'1',
+            other => other,
+        }
+    });
+    let letters = Vec::from_iter(letters);
+    let is_key = [2 * GROUP_LENGTH, KEY_LENGTH].contains(&letters.len())
+        && letters.iter().all(|letter| KEY_ALPHABET.contains(letter));
+    is_key.then(|| group(&letters))
+}
+
+/// Whether a text is the key or its last two groups. Those pass through the server, which so learns only a quarter.
+pub fn proves_key(text: &str, key: &str) -> bool {
+    text == key || tidy_key(text).is_some_and(|groups| key.ends_with(&groups))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{format_key, proves_key};
+
+    #[test]
+    fn key_is_proved_by_its_end_however_it_is_typed() {
+        let key = format_key(std::array::from_fn(|index| 31 - index as u8));
+        assert_eq!(key, "ZYXW-VTSR-QPNM-KJHG-FEDC-BA98-7654-3210");
+        for text in [&key, "7654-3210", " 7654 32lo\n", &key.to_lowercase().replace('-', "")] {
+            assert!(proves_key(text, &key), "{text}");
+        }
+        for text in ["", "-", "3210", "ZYXW-VTSR", "BA98-7654-3210"] {
+            assert!(!proves_key(text, &key), "{text}");
+        }
+    }
+}

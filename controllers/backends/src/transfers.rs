@@ -1,0 +1,189 @@
+//! The long work of backups and restores.
+//!
+//! An item in a repository has its data in `data/`, and in `hearth/backup.json` a description, which the backend does not
+//! read. The home also has `hearth/accounts.json` with password hashes, which no call returns.
+
+use std::collections::BTreeMap;
+
+use hearth_backend_macros::backend;
+use hearth_kinds::backup_target::Retention;
+use hearth_meta::Time;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::folders::FolderRef;
+use crate::repositories::{ItemLabel, Target};
+use crate::snapshots::{CopyProgress, SnapshotId};
+use crate::volumes::DataDir;
+
+/// The largest description. It has to fit into one message to the agent.
+pub const MAX_DESCRIPTION_BYTES: usize = 24 << 20;
+
+#[backend(Disk)]
+pub trait Transfers: Send + Sync {
+    /// Starts or continues some work, and returns after about a second at most. Call it again while it returns
+    /// [`Transfer::Running`], or it is cancelled after a minute. Other work in the same lane cancels it too.
+    #[write(RunTransfer, target = work.name(), remote = Transfer)]
+    async fn run(&self, lane: Lane, work: &Work) -> Result<Transfer, BackendError>;
+
+    /// Returns when the work of the lane has ended.
+    #[write(CancelTransfer, remote = CancelTransfer)]
+    async fn cancel(&self, lane: Lane) -> Result<(), BackendError>;
+}
+
+/// A restore does not wait for a backup, which may take days.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Lane {
+    Backup,
+    Restore,
+}
+
+/// It may hold secrets, so it cannot be printed.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub enum Work {
+    /// Checks that the target has its repository, and removes the locks of processes that died.
+    Open { target: Target },
+    /// Brings the local copy of an app's State up to date. That is quick if little has changed since the last time.
+    Copy { instance: String, paths: Vec<String>, seal: Option<Seal> },
+    /// Saves one item in the repository.
+    Upload { target: Target, label: ItemLabel, source: Source },
+    /// Removes the old backups of these items of one home.
+    Prune { target: Target, home: String, items: Vec<String>, keep: Retention },
+    /// Removes the local copies of all apps but these.
+    RemoveCopies { except: Vec<String> },
+    /// Reads back a share of the repository.
+    Check { target: Target, percent: i32 },
+    /// Returns the description of an item.
+    Describe { from: Saved },
+    /// Returns the description that was read last, without the target. An app must not stay stopped because that is away.
+    DescribeAgain { snapshot: String },
+    /// Restores data directories beside the live ones, for [`Work::Exchange`]. It replaces an earlier download.
+    Download { from: Saved, id: SnapshotId, paths: Vec<String> },
+    /// Puts the download in the place of the data directories, which become the snapshot `id`. A directory keeps its
+    /// marker; one that is absent gets that of its path. Nothing may write to them meanwhile.
+    Exchange { id: SnapshotId, markers: BTreeMap<String, String>, taken_at: Time },
+    /// Removes what a restore has left: a download that was not exchanged, and the description.
+    RemoveDownload,
+    /// Restores the files that are missing or differ, each in one step. No file that the backup lacks is removed.
+    RestoreFiles { from: Saved, into: Destination, selection: Selection, keep_changed_as: Option<String> },
+    /// Gives people their passwords back, if their account exists for the same User and has none.
+    /// `restore` is the UID of the Restore, which needs an approval.
+    RestorePasswords { from: Saved, restore: String },
+}
+
+impl Work {
+    pub fn name(&self) -> &'static str {
+        match self {
+            Self::Open { .. } => "open",
+            Self::Copy { seal: None, .. } => "copy",
+            Self::Copy { .. } => "seal",
+            Self::Upload { .. } => "upload",
+            Self::Prune { .. } => "prune",
+            Self::RemoveCopies { .. } => "remove-copies",
+            Self::Check { .. } => "check",
+            Self::Describe { .. } => "describe",
+            Self::DescribeAgain { .. } => "describe-again",
+            Self::Download { .. } => "download",
+            Self::Exchange { .. } => "exchange",
+            Self::RemoveDownload => "remove-download",
+            Self::RestoreFiles { .. } => "restore-files",
+            Self::RestorePasswords { .. } => "restore-passwords",
+        }
+    }
+
+    pub fn target(&self) -> Option<&Target> {
+        match self {
+            Self::Open { target }
+            | Self::Upload { target, .. }
+            | Self::Prune { target, .. }
+            | Self::Check { target, .. } => Some(target),
+            Self::Describe { from }
+            | Self::Download { from, .. }
+            | Self::RestoreFiles { from, .. }
+            | Self::RestorePasswords { from, .. } => Some(&from.target),
+            Self::Copy { .. }
+            | Self::RemoveCopies { .. }
+            | Self::DescribeAgain { .. }
+            | Self::Exchange { .. }
+            | Self::RemoveDownload => None,
+        }
+    }
+}
+
+/// Marks the copy of a stopped app as that of one moment.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Seal {
+    /// The name of the backup.
+    pub backup: String,
+    pub description: String,
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub enum Source {
+    Home {
+        description: String,
+    },
+    Folder {
+        folder: FolderRef,
+        description: String,
+    },
+    /// The copy that was sealed for this backup, and further data directories as they are.
+    SealedApp {
+        instance: String,
+        live_paths: Vec<String>,
+    },
+    LiveApp {
+        instance: String,
+        live_paths: Vec<String>,
+        description: String,
+    },
+}
+
+/// An item in a repository.
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub struct Saved {
+    pub target: Target,
+    pub snapshot: String,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Destination {
+    Folder(FolderRef),
+    /// It gets what the item has at the same path.
+    DataDir(DataDir),
+}
+
+/// Which files of a [`Destination`] are restored.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub enum Selection {
+    All,
+    /// These relative paths, with all that is below them. At least one must exist in the backup.
+    Paths(Vec<String>),
+}
+
+#[derive(Clone, PartialEq, Serialize, Deserialize)]
+pub enum Transfer {
+    Running(CopyProgress),
+    Done(Report),
+    /// The disk has no room for a copy, and the partial one was removed.
+    NoRoom,
+    /// The sealed copy is lost or may be damaged, as after a power failure.
+    CopyLost,
+    /// The target cannot be used, so other items would fail too. The text is for display.
+    TargetFailed(String),
+    /// The text is for display.
+    Failed(String),
+}
+
+/// What some work has done. Each kind of work fills only its own fields.
+#[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
+pub struct Report {
+    pub snapshot: Option<String>,
+    pub bytes: u64,
+    pub added_bytes: u64,
+    /// Some of the files that could not be read or written, with the reasons.
+    pub unreadable: Vec<String>,
+    /// How many changed files were kept beside the restored ones.
+    pub kept_files: u64,
+    pub description: Option<String>,
+}

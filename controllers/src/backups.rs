@@ -1,0 +1,92 @@
+//! The controllers of backups.
+//!
+//! - [`target`] connects a BackupTarget, schedules its Backups and restore tests, and says whether the home is safe.
+//! - [`backup`] and [`restore`] are procedures: series of phases that [`procedure`] drives and records in the status.
+//! - [`description`] is what an item holds besides its data, and [`home`] which objects belong to the item `home`.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use hearth_backends::Backends;
+use hearth_backends::repositories::Target;
+use hearth_engine::{Engine, Key, Store};
+use hearth_kinds::core::Secret;
+use hearth_kinds::{BackupTarget, SYSTEM};
+use k8s_openapi::jiff::tz::TimeZone;
+
+use crate::typed::ResourceExt;
+
+mod backup;
+mod description;
+mod home;
+mod procedure;
+mod restore;
+mod target;
+
+pub use home::request_reconcile;
+use procedure::ProcedureController;
+
+/// The server's own files that belong to the home, such as the certificate authority that phones trust.
+pub trait HomeFiles: Send + Sync {
+    /// By name.
+    fn load(&self) -> Result<BTreeMap<String, Vec<u8>>, String>;
+
+    /// The files come from a backup, so any name and any content must be expected.
+    fn restore(&self, files: &BTreeMap<String, Vec<u8>>) -> Result<(), String>;
+}
+
+/// What the procedures work with.
+#[derive(Clone)]
+struct Home {
+    store: Store,
+    backends: Backends,
+    files: Arc<dyn HomeFiles>,
+}
+
+pub fn add_controllers(
+    engine: &mut Engine,
+    store: &Store,
+    backends: &Backends,
+    files: Arc<dyn HomeFiles>,
+    time_zone: TimeZone,
+) {
+    let home = Home { store: store.clone(), backends: backends.clone(), files };
+    engine.add(target::TargetController::new(home.clone(), time_zone));
+    engine.add(ProcedureController::new(backup::BackupProcedure(home.clone())));
+    engine.add(ProcedureController::new(restore::RestoreProcedure(home)));
+}
+
+/// The BackupTarget of this name, and the same with its credentials for a backend.
+///
+/// # Errors
+/// What is missing.
+pub fn find_target(store: &Store, name: &str) -> Result<(BackupTarget, Target), String> {
+    let object = store.get(&Key::of::<BackupTarget>("", name));
+    let object: BackupTarget =
+        object.ok_or_else(|| format!("The backup target {name} does not exist"))?.typed()?;
+    let data = match &object.spec.credentials {
+        Some(name) => {
+            let secret = store.get(&Key::of::<Secret>(SYSTEM, name));
+            let secret = secret.ok_or_else(|| format!("Secret {SYSTEM}/{name} does not exist"))?;
+            secret
+                .body
+                .get("data")
+                .cloned()
+                .and_then(|data| serde_json::from_value(data).ok())
+                .unwrap_or_default()
+        }
+        None => BTreeMap::<String, k8s_openapi::ByteString>::new(),
+    };
+    // A file that a Secret was made from usually ends with a line break.
+    let text = |key: &str| {
+        Some(String::from_utf8_lossy(&data.get(key)?.0).trim_end_matches(['\r', '\n']).to_owned())
+    };
+    let target = Target {
+        uid: object.uid().to_owned(),
+        location: object.spec.location.clone(),
+        username: text("username"),
+        password: text("password"),
+        may_create: !object.spec.existing,
+    };
+    Ok((object, target))
+}

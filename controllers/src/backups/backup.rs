@@ -1,0 +1,334 @@
+//! The procedure of a Backup: the home, then each app, then each folder.
+//!
+//! ```text
+//! (Preparing: its hook) -> Copying, while it runs -> Stopping: copy the rest -> Uploading, while it runs -> Succeeded
+//!                             \-> without room for a copy: UploadingStopped ------------------------------/
+//! ```
+//!
+//! - **Reads** Apps with their Volumes and Secrets, Folders, and the objects of the home.
+//! - **Triggered by** its own status, by other runs and by the App that it waits for.
+//! - **When an item fails** the others go on, and its older backups are all kept.
+
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::folders::FolderState;
+use hearth_backends::repositories::{ItemLabel, Target};
+use hearth_backends::transfers::{Lane, Report, Seal, Source, Transfer, Work};
+use hearth_engine::controller::{Desired, Wait};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::app::DataClass;
+use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run, RunPhase};
+use hearth_kinds::{App, Backup, BackupStatus, BackupTarget, Folder, Restore, SYSTEM, Volume};
+use hearth_meta::labels::RESTORE_TEST;
+use hearth_meta::{CommonStatus, Reason};
+
+use super::description::Description;
+use super::procedure::{Halt, Phase, Procedure, is_stopped, not_stopped, wait_for_stop, wait_for_target};
+use super::{Home, find_target, home};
+use crate::folder::{find_problem, folder_ref};
+use crate::typed::ResourceExt;
+
+mod app;
+
+use app::AppContents;
+
+pub(super) struct BackupProcedure(pub(super) Home);
+
+#[async_trait]
+impl Procedure for BackupProcedure {
+    type Kind = Backup;
+    const NAME: &'static str = "backup";
+    const LANE: Lane = Lane::Backup;
+    const FAILED: Reason = Reason::BackupFailed;
+
+    fn home(&self) -> &Home {
+        &self.0
+    }
+
+    fn run_of(backup: &Backup) -> Run {
+        backup.status.as_ref().map(|status| status.run.clone()).unwrap_or_default()
+    }
+
+    fn status(common: CommonStatus, run: Run) -> BackupStatus {
+        BackupStatus { common, run }
+    }
+
+    fn describe(run: &Run) -> String {
+        match (run.phase, run.current()) {
+            (RunPhase::Pending, _) => "Open the target".into(),
+            (_, Some((_, item))) if item.phase == ItemPhase::Stopping => {
+                format!("Copy {} while it is stopped", item.item)
+            }
+            (_, Some((_, item)))
+                if matches!(item.phase, ItemPhase::Pending | ItemPhase::Preparing | ItemPhase::Copying) =>
+            {
+                format!("Back up {}", item.item)
+            }
+            (_, Some((_, item))) => format!("Send {} to the target", item.item),
+            (_, None) => "Remove old backups".into(),
+        }
+    }
+
+    fn wait(&self, desired: &Desired<Backup>, run: &Run) -> Option<Wait> {
+        let store = &self.0.store;
+        if run.phase != RunPhase::Pending {
+            return wait_for_stop(store, run, &desired.object.reference(), desired.now)
+                .or_else(|| app::wait_for_hook(store, desired, run));
+        }
+        let order =
+            |it: &Arc<Object>| (!has_begun(it), it.metadata.creation_timestamp.clone(), it.name().to_owned());
+        let first =
+            unfinished::<Backup>(store).min_by_key(order).filter(|first| first.uid() != desired.uid());
+        // A home that is half restored is not worth a backup.
+        let of_home = || unfinished::<Restore>(store).find(|it| has_begun(it) && it.spec()["item"] == "home");
+        let Some(other) = first.or_else(of_home).map(|other| other.key().reference()) else {
+            return wait_for_target(store, &desired.object.spec.target);
+        };
+        Some(Wait::new(Reason::DependencyNotReady, format!("Waiting for {other} to end")))
+    }
+
+    async fn advance(&self, backup: &Backup, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        let (settings, target) =
+            find_target(&self.0.store, &backup.spec.target).map_err(Halt::TargetFailed)?;
+        match phase.run.phase {
+            RunPhase::Pending => {
+                phase.complete(Work::Open { target }).await?;
+                (phase.run.items, phase.run.left_out) = self.choose_items(backup, &settings).await?;
+                phase.run.phase = RunPhase::Running;
+                Ok(())
+            }
+            RunPhase::Running => {
+                let label = ItemLabel {
+                    home: self.0.store.lineage().to_owned(),
+                    backup: backup.name().to_owned(),
+                    item: phase.item.item.clone(),
+                };
+                self.back_up_item(backup, Upload { target, label }, phase).await
+            }
+            _ => self.clean_up(&settings, target, phase).await,
+        }
+    }
+
+    async fn abandon(&self, _: &Backup, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        if phase.run.phase != RunPhase::Pending {
+            self.0.backends.transfers.cancel(Lane::Backup).await?;
+        }
+        Ok(())
+    }
+}
+
+/// Where an item goes.
+struct Upload {
+    target: Target,
+    label: ItemLabel,
+}
+
+impl BackupProcedure {
+    /// The items, and what is left out.
+    async fn choose_items(
+        &self,
+        backup: &Backup,
+        target: &BackupTarget,
+    ) -> Result<(Vec<ItemStatus>, Vec<String>), Halt> {
+        let store = &self.0.store;
+        let parse =
+            |items: &[String]| BTreeSet::from_iter(items.iter().filter_map(|item| item.parse::<Item>().ok()));
+        let (mut items, mut left_out) = (parse(&backup.spec.items), Vec::new());
+        if items.is_empty() {
+            let (all, excluded) = (all_items(store), parse(&target.spec.exclude));
+            items = &all - &excluded;
+            left_out.extend((&all & &excluded).iter().map(|item| format!("{item}: it is excluded")));
+            let volumes = store.list(&Query::of::<Volume>()).items;
+            let loose =
+                volumes.iter().filter(|it| it.owners().next().is_none() && it.key().namespace != SYSTEM);
+            left_out.extend(loose.map(|volume| format!("{}: it belongs to no app", volume.key())));
+            let kept = self
+                .0
+                .backends
+                .volumes
+                .list()
+                .await?
+                .into_iter()
+                .filter(|it| store.by_uid(&it.marker).is_none());
+            if kept.count() > 0 {
+                left_out.push("the data that was kept of removed apps".into());
+            }
+        }
+        let mut items = Vec::from_iter(items);
+        // Apps are stopped close to the scheduled time, and folders may take days.
+        items.sort_by_key(|item| matches!(item, Item::Folder { .. }));
+        Ok((
+            items.iter().map(|item| ItemStatus { item: item.to_string(), ..ItemStatus::default() }).collect(),
+            left_out,
+        ))
+    }
+
+    async fn back_up_item(&self, backup: &Backup, upload: Upload, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        let absent = || "It does not exist".to_owned();
+        let source = match phase.item.item.parse()? {
+            Item::Home => {
+                let mut description = home::describe(&self.0)?;
+                description.items = all_items(&self.0.store).iter().map(Item::to_string).collect();
+                Source::Home { description: description.render() }
+            }
+            Item::Folder { namespace, name } => {
+                let object = self.0.store.get(&Key::of::<Folder>(&namespace, &name)).ok_or_else(absent)?;
+                let (folder, description) =
+                    (object.typed::<Folder>()?, Description::new([&*object], [].into()).render());
+                let observed =
+                    self.0.backends.folders.inspect(&folder_ref(&folder), &BTreeSet::new()).await?;
+                match find_problem(&folder, &observed) {
+                    Some(problem) => return Err(problem.message.into()),
+                    None if observed.state == FolderState::Absent => return Err(absent().into()),
+                    None => Source::Folder { folder: folder_ref(&folder), description },
+                }
+            }
+            Item::App { namespace, name } => {
+                let app = self.0.store.get(&Key::of::<App>(&namespace, &name));
+                let is_same =
+                    |app: &Arc<Object>| phase.item.instance.as_deref().is_none_or(|uid| uid == app.uid());
+                let app = app.filter(|app| is_same(app) && !app.is_terminating()).ok_or_else(absent)?;
+                if phase.item.phase.stops_app()
+                    && !is_stopped(&self.0.store, &phase.item, &backup.reference())
+                {
+                    return Err(not_stopped());
+                }
+                if app::run_hook(&app.typed()?, backup, &mut phase.item) {
+                    return Ok(());
+                }
+                match copy_state(AppContents::read(&self.0, &app).await?, backup, phase).await? {
+                    Some(source) => source,
+                    None => return Ok(()),
+                }
+            }
+        };
+        match phase.transfer(Work::Upload { target: upload.target, label: upload.label, source }).await? {
+            Transfer::Done(report) => note_upload(phase, report),
+            _ => {
+                phase.item.phase = ItemPhase::Copying;
+                Ok(())
+            }
+        }
+    }
+
+    async fn clean_up(
+        &self,
+        settings: &BackupTarget,
+        target: Target,
+        phase: &mut Phase<'_>,
+    ) -> Result<(), Halt> {
+        let store = &self.0.store;
+        let targets = store.list(&Query::of::<BackupTarget>()).items;
+        let is_excluded = |item: &Item, target: &Arc<Object>| {
+            target.spec()["exclude"]
+                .as_array()
+                .into_iter()
+                .flatten()
+                .any(|it| it.as_str().map(str::parse) == Some(Ok(item.clone())))
+        };
+        let apps = store.list(&Query::of::<App>()).items;
+        let included =
+            apps.iter().filter(|app| !targets.iter().all(|target| is_excluded(&item_of(app), target)));
+        phase
+            .complete(Work::RemoveCopies { except: included.map(|app| app.uid().to_owned()).collect() })
+            .await?;
+        // A restore takes no lock, so nothing may be removed meanwhile.
+        if !settings.spec.append_only
+            && !phase.run.target_failed
+            && !unfinished::<Restore>(store).any(|it| has_begun(&it))
+        {
+            let succeeded = phase.run.items.iter().filter(|item| item.phase == ItemPhase::Succeeded);
+            let (home, items) =
+                (store.lineage().to_owned(), succeeded.map(|item| item.item.clone()).collect());
+            phase.complete(Work::Prune { target, home, items, keep: settings.spec.keep }).await?;
+        }
+        phase.run.phase = RunPhase::Succeeded;
+        Ok(())
+    }
+}
+
+/// Does the phases of an app before its upload. Returns what to upload once that is due.
+async fn copy_state(
+    app: AppContents,
+    backup: &Backup,
+    phase: &mut Phase<'_>,
+) -> Result<Option<Source>, Halt> {
+    let AppContents { instance, description, left_out } = app;
+    let (state, files) = (description.paths(DataClass::State), description.paths(DataClass::Files));
+    (phase.item.instance, phase.item.left_out) = (Some(instance.clone()), left_out);
+    let seal = match phase.item.phase {
+        ItemPhase::Uploading => return Ok(Some(Source::SealedApp { instance, live_paths: files })),
+        ItemPhase::Stopping => {
+            Some(Seal { backup: backup.name().to_owned(), description: description.render() })
+        }
+        ItemPhase::Pending | ItemPhase::Copying if !state.is_empty() => None,
+        _ => {
+            return Ok(Some(Source::LiveApp {
+                instance,
+                live_paths: [state, files].concat(),
+                description: description.render(),
+            }));
+        }
+    };
+    let next = match (phase.transfer(Work::Copy { instance, paths: state, seal }).await?, phase.item.phase) {
+        (Transfer::Done(_), ItemPhase::Pending | ItemPhase::Copying) => ItemPhase::Stopping,
+        (Transfer::Done(_), _) => ItemPhase::Uploading,
+        _ => {
+            let message = "It was stopped for the whole upload, because the disk has no room for a copy";
+            phase.item.message.get_or_insert(message.into());
+            ItemPhase::UploadingStopped
+        }
+    };
+    end_phase(phase, next);
+    Ok(None)
+}
+
+fn end_phase(phase: &mut Phase<'_>, next: ItemPhase) {
+    if let Some(since) = phase.item.since.as_ref().filter(|_| phase.item.phase.stops_app()) {
+        let stopped = i64::try_from(phase.now().duration_since(since.0).as_millis()).unwrap_or_default();
+        *phase.item.stopped_milliseconds.get_or_insert(0) += stopped.max(0);
+    }
+    phase.item.phase = next;
+}
+
+fn note_upload(phase: &mut Phase<'_>, report: Report) -> Result<(), Halt> {
+    end_phase(phase, ItemPhase::Succeeded);
+    let item = &mut phase.item;
+    (item.snapshot, item.bytes, item.added_bytes) =
+        (report.snapshot, report.bytes.try_into().ok(), report.added_bytes.try_into().ok());
+    let Some(first) = report.unreadable.first().cloned() else {
+        return item
+            .message
+            .clone()
+            .filter(|it| it.starts_with(app::HOOK_FAILURE))
+            .map_or(Ok(()), |it| Err(it.into()));
+    };
+    item.left_out = report.unreadable;
+    Err(format!("Some files could not be read and are missing from the backup, such as {first}").into())
+}
+
+fn all_items(store: &Store) -> BTreeSet<Item> {
+    let objects =
+        [Query::of::<App>(), Query::of::<Folder>()].into_iter().flat_map(|query| store.list(&query).items);
+    let is_test = |object: &Object| object.metadata.labels.iter().any(|all| all.contains_key(RESTORE_TEST));
+    objects
+        .filter(|it| !it.is_terminating() && !is_test(it))
+        .map(|object| item_of(&object))
+        .chain([Item::Home])
+        .collect()
+}
+
+fn item_of(object: &Object) -> Item {
+    let Key { namespace, name, .. } = object.key();
+    if object.is::<App>() { Item::App { namespace, name } } else { Item::Folder { namespace, name } }
+}
+
+pub(super) fn unfinished<K: hearth_meta::Resource>(store: &Store) -> impl Iterator<Item = Arc<Object>> {
+    store.list(&Query::of::<K>()).items.into_iter().filter(|run| run.status()["finishedAt"].is_null())
+}
+
+pub(super) fn has_begun(run: &Object) -> bool {
+    !run.status()["startedAt"].is_null()
+}

@@ -1,0 +1,135 @@
+//! What an item of a backup holds besides its data: `hearth/backup.json`.
+
+use std::collections::BTreeMap;
+
+use hearth_engine::Object;
+use hearth_kinds::App;
+use hearth_kinds::app::DataClass;
+use hearth_kinds::revision::RevisionImage;
+use hearth_meta::labels::{DECLARED_IN, RECONCILE_REQUESTED_AT, is_user_request};
+use hearth_meta::{ObjectMeta, Resource};
+use k8s_openapi::ByteString;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+const FORMAT: u64 = 1;
+const VERSION: &str = env!("CARGO_PKG_VERSION");
+
+#[derive(Default, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub(super) struct Description {
+    format: u64,
+    /// The version of Hearth that wrote it.
+    program: String,
+    /// An App with its Secrets, a Folder, or the objects of the home.
+    pub(super) objects: Vec<Object>,
+    /// The files of an instance, or the server's own.
+    files: BTreeMap<String, ByteString>,
+    /// The data directories of an app that are in the item.
+    pub(super) data: Vec<SavedDirectory>,
+    /// All items that the home had, also those that were excluded or failed.
+    pub(super) items: Vec<String>,
+    /// The images that the data belongs to, for people who restore without Hearth.
+    pub(super) images: Vec<RevisionImage>,
+}
+
+#[derive(Serialize, Deserialize)]
+pub(super) struct SavedDirectory {
+    pub(super) path: String,
+    pub(super) class: DataClass,
+    pub(super) uid: u32,
+    pub(super) gid: u32,
+    pub(super) mode: u32,
+}
+
+/// The status lacks the directories of services that were removed.
+pub(super) fn find_class(app: &App, path: &str) -> Option<DataClass> {
+    let mut all = app.status.iter().flat_map(|status| &status.data).chain(&app.spec.data);
+    all.find(|data| data.path.trim_start_matches("./").trim_end_matches('/') == path).map(|data| data.class)
+}
+
+impl Description {
+    pub(super) fn new<'a>(
+        objects: impl IntoIterator<Item = &'a Object>,
+        files: BTreeMap<String, Vec<u8>>,
+    ) -> Self {
+        Self {
+            format: FORMAT,
+            program: VERSION.into(),
+            objects: objects.into_iter().map(portable).collect(),
+            files: files.into_iter().map(|(name, bytes)| (name, ByteString(bytes))).collect(),
+            ..Self::default()
+        }
+    }
+
+    pub(super) fn render(&self) -> String {
+        format!("{:#}\n", serde_json::json!(self))
+    }
+
+    /// A newer Hearth may have added fields, which this one would drop in silence.
+    pub(super) fn parse(text: &str) -> Result<Self, String> {
+        let damaged = |_| "Its description in the backup is damaged; restore an earlier backup".to_owned();
+        let value: Value = serde_json::from_str(text).map_err(damaged)?;
+        let program = value["program"].as_str().unwrap_or_default();
+        if value["format"].as_u64() > Some(FORMAT) || numbers(program) > numbers(VERSION) {
+            let program = String::from_iter(program.chars().take(40));
+            return Err(format!(
+                "Hearth {program} made this backup, and this is {VERSION}; install {program} or newer"
+            ));
+        }
+        serde_json::from_value(value).map_err(damaged)
+    }
+
+    pub(super) fn files(&self) -> BTreeMap<String, Vec<u8>> {
+        self.files.iter().map(|(name, bytes)| (name.clone(), bytes.0.clone())).collect()
+    }
+
+    pub(super) fn find<K: Resource>(&self) -> Result<K, String> {
+        let object = self.objects.iter().find(|object| object.is::<K>());
+        object.ok_or_else(|| format!("Its description in the backup has no {}", K::kind(&())))?.typed()
+    }
+
+    /// People's files are never exchanged, whatever class they had at the time of the backup.
+    pub(super) fn keep_files_of(&mut self, live: &App) {
+        let is_files = |data: &&mut SavedDirectory| find_class(live, &data.path) == Some(DataClass::Files);
+        self.data.iter_mut().filter(is_files).for_each(|data| data.class = DataClass::Files);
+    }
+
+    pub(super) fn paths(&self, class: DataClass) -> Vec<String> {
+        self.data.iter().filter(|data| data.class == class).map(|data| data.path.clone()).collect()
+    }
+}
+
+fn numbers(version: &str) -> Vec<u64> {
+    version.split(['.', '-', '+']).map_while(|number| number.parse().ok()).collect()
+}
+
+/// An object without what ties it to this store, and without requests, which must not be repeated.
+pub(super) fn portable(object: &Object) -> Object {
+    let mut annotations = object.metadata.annotations.clone().unwrap_or_default();
+    // The request for a reconcile says whether the copy of a package is current.
+    annotations
+        .retain(|name, _| name == RECONCILE_REQUESTED_AT || !is_user_request(name) && name != DECLARED_IN);
+    let ObjectMeta { name, namespace, uid, labels, .. } = object.metadata.clone();
+    let annotations = Some(annotations).filter(|all| !all.is_empty());
+    let mut portable = Object {
+        metadata: ObjectMeta { name, namespace, uid, labels, annotations, ..ObjectMeta::default() },
+        ..object.clone()
+    };
+    portable.body.remove("status");
+    portable
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Description;
+
+    #[test]
+    fn refuses_backup_of_newer_hearth_by_name() {
+        let refusal = |text: &str| Description::parse(text).err().unwrap_or_default();
+        assert!(refusal(r#"{"format": 1, "program": "41.0.3"}"#).contains("install 41.0.3 or newer"));
+        assert!(refusal(r#"{"format": 2, "program": "0.0.9", "objects": 7}"#).contains("Hearth 0.0.9 made"));
+        assert!(refusal(r#"{"format": 1, "prog"#).contains("damaged"));
+        assert_eq!(refusal(r#"{"format": 1, "program": "0.0.9"}"#), "");
+    }
+}

@@ -1,0 +1,443 @@
+//! Drives a Backup or a Restore through its phases.
+//!
+//! The work of a phase is one slow step, which returns the next state of the run. A quick step then writes that to the
+//! status, and only from there does the next phase begin. After a crash in between, the work is done again.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::Duration;
+
+use async_trait::async_trait;
+use hearth_backends::BackendError;
+use hearth_backends::transfers::{Lane, Report, Transfer, Work};
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Unavailable, Wait, Watch, Watches, spec_hash,
+};
+use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
+use hearth_kinds::backup::{ItemPhase, ItemStatus, Run, RunPhase};
+use hearth_kinds::{App, BackupTarget, Container};
+use hearth_meta::{
+    CommonStatus, ObjectRef, Progress, Reason, Resource, SignedDuration, Time, Timestamp, Unit,
+};
+use kube::core::object::HasStatus;
+
+use super::Home;
+use crate::app::hold;
+use crate::errors::step_error;
+use crate::ready::ready_condition;
+
+/// Reading the index of a large repository reports no progress.
+const STEP_TIMEOUT: Duration = Duration::from_mins(30);
+/// How long an app may take to stop, including an update or a job that it completes first.
+const STOP_DEADLINE: SignedDuration = SignedDuration::from_mins(30);
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+
+#[async_trait]
+pub(super) trait Procedure: Send + Sync + 'static {
+    type Kind: Resource<Spec: Sync, Status: Sync>;
+    const NAME: &'static str;
+    const LANE: Lane;
+    const FAILED: Reason;
+
+    fn home(&self) -> &Home;
+    fn run_of(object: &Self::Kind) -> Run;
+    fn status(common: CommonStatus, run: Run) -> <Self::Kind as HasStatus>::Status;
+    /// What the next phase does, in the imperative.
+    fn describe(run: &Run) -> String;
+    /// Why the next phase cannot begin yet.
+    fn wait(&self, desired: &Desired<Self::Kind>, run: &Run) -> Option<Wait>;
+    /// Does the work of one phase, and notes the next one in the run or in its current item.
+    async fn advance(&self, object: &Self::Kind, phase: &mut Phase<'_>) -> Result<(), Halt>;
+    /// Removes what a run that was deleted has left.
+    async fn abandon(&self, object: &Self::Kind, phase: &mut Phase<'_>) -> Result<(), Halt>;
+}
+
+/// Why a phase ended early.
+pub(super) enum Halt {
+    /// The current item has failed, or the run if it has none.
+    Failed(String),
+    /// No further item is tried.
+    TargetFailed(String),
+    /// The phase is repeated.
+    Retry(StepError),
+}
+
+impl From<String> for Halt {
+    fn from(message: String) -> Self {
+        Self::Failed(message)
+    }
+}
+
+impl From<BackendError> for Halt {
+    fn from(error: BackendError) -> Self {
+        match error {
+            BackendError::Unavailable(_) => Self::Retry(step_error(error)),
+            BackendError::ApprovalRequired(message) => Self::TargetFailed(message),
+            other => Self::Failed(other.message().to_owned()),
+        }
+    }
+}
+
+impl From<WriteError> for Halt {
+    fn from(error: WriteError) -> Self {
+        match error {
+            WriteError::Invalid(_)
+            | WriteError::AlreadyExists(_)
+            | WriteError::Conflict(_)
+            | WriteError::NotFound(_) => Self::Failed(error.to_string()),
+            _ => Self::Retry(StepError::new(Reason::StepFailed, error.to_string())),
+        }
+    }
+}
+
+/// One phase of a run, while its work is done.
+pub(super) struct Phase<'a> {
+    pub(super) run: Run,
+    /// The current item. It is written back to the run.
+    pub(super) item: ItemStatus,
+    home: &'a Home,
+    lane: Lane,
+    progress: Progress,
+    context: &'a StepContext,
+}
+
+impl Phase<'_> {
+    pub(super) fn now(&self) -> Timestamp {
+        self.home.store.clock().now()
+    }
+
+    /// Returns [`Transfer::Done`], [`Transfer::NoRoom`] or [`Transfer::CopyLost`].
+    pub(super) async fn transfer(&self, work: Work) -> Result<Transfer, Halt> {
+        loop {
+            match self.home.backends.transfers.run(self.lane, &work).await? {
+                Transfer::Running(copied) => (self.context.progress)(Progress {
+                    unit: Some(Unit::Bytes),
+                    done: copied.done_bytes.try_into().ok(),
+                    of: copied.total_bytes.try_into().ok().filter(|total| *total > 0),
+                    ..self.progress.clone()
+                }),
+                Transfer::Failed(message) => return Err(Halt::Failed(message)),
+                Transfer::TargetFailed(message) => return Err(Halt::TargetFailed(message)),
+                ended => return Ok(ended),
+            }
+        }
+    }
+
+    /// For work that does not depend on a local copy.
+    pub(super) async fn complete(&self, work: Work) -> Result<Report, Halt> {
+        match self.transfer(work).await? {
+            Transfer::Done(report) => Ok(report),
+            _ => Err(Halt::Failed("the transfer ended without a result".into())),
+        }
+    }
+
+    /// Waits for other controllers. `None` after the time limit.
+    pub(super) async fn wait_for<T>(&self, limit: Duration, find: impl Fn() -> Option<T>) -> Option<T> {
+        let clock = self.home.store.clock();
+        let found = async {
+            loop {
+                match find() {
+                    Some(found) => return found,
+                    None => clock.sleep(POLL_INTERVAL).await,
+                }
+            }
+        };
+        clock.timeout(limit, found).await
+    }
+}
+
+/// Whether the App of an item has answered this holder. An App that does not exist has nothing to stop.
+pub(super) fn is_stopped(store: &Store, item: &ItemStatus, holder: &ObjectRef) -> bool {
+    let app = item.instance.as_deref().and_then(|uid| store.by_uid(uid));
+    // After a crash, the status may still have the answer to an earlier request.
+    let should_run = |child: &Arc<Object>| child.is::<Container>() && child.spec()["power"] != "Stopped";
+    app.is_none_or(|app| {
+        app.status()["stoppedFor"] == hold::name_of(holder)
+            && !store.dependents(app.uid()).iter().any(should_run)
+    })
+}
+
+/// `None` also after the deadline, when the phase fails.
+pub(super) fn wait_for_stop(store: &Store, run: &Run, holder: &ObjectRef, now: Timestamp) -> Option<Wait> {
+    let (_, item) =
+        run.current().filter(|(_, item)| item.phase.stops_app() && !is_stopped(store, item, holder))?;
+    let deadline =
+        item.since.as_ref()?.0.checked_add(STOP_DEADLINE).ok().filter(|deadline| now < *deadline)?;
+    Some(Wait::new(Reason::Applying, format!("Waiting for {} to stop", item.item)).until(deadline))
+}
+
+/// A target that was declared together with the run is tested first.
+pub(super) fn wait_for_target(store: &Store, name: &str) -> Option<Wait> {
+    let target = store.get(&Key::of::<BackupTarget>("", name))?;
+    let (status, message) = (target.status(), format!("Waiting for the test of {}", target.key()));
+    let is_new = status["repositoryId"].is_null()
+        && (status["summary"].is_null() || status["summary"] == "Progressing");
+    is_new.then(|| Wait::new(Reason::DependencyNotReady, message))
+}
+
+pub(super) fn not_stopped() -> Halt {
+    Halt::Failed("The app did not stop within 30 minutes; it may be paused, or in an update or a job".into())
+}
+
+pub(super) struct ProcedureController<P> {
+    procedure: P,
+    /// The state of a run before and after the work that was done last, by its UID.
+    results: Mutex<BTreeMap<String, (Run, Run)>>,
+}
+
+pub(super) struct RunObservation {
+    wait: Option<Wait>,
+    next: Option<Run>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum RunStep {
+    /// The hash of the run tells the phases apart.
+    Advance {
+        description: String,
+        run_hash: String,
+    },
+    Abandon,
+    Record(Box<Run>),
+}
+
+impl<P: Procedure> ProcedureController<P> {
+    pub(super) fn new(procedure: P) -> Self {
+        Self { procedure, results: Mutex::default() }
+    }
+
+    async fn work(
+        &self,
+        step: &RunStep,
+        desired: &Desired<P::Kind>,
+        context: &StepContext,
+    ) -> Result<(), StepError> {
+        let before = P::run_of(&desired.object);
+        let current = before.current().filter(|_| before.phase == RunPhase::Running);
+        let progress = Progress {
+            step: step.description(),
+            index: current.map_or(0, |(index, _)| index as i32) + 1,
+            total: before.items.len().max(1) as i32,
+            unit: None,
+            done: None,
+            of: None,
+            started_at: None,
+            last_advance_at: None,
+        };
+        let item = current.map(|(_, item)| item.clone()).unwrap_or_default();
+        let mut phase = Phase {
+            run: before.clone(),
+            item,
+            home: self.procedure.home(),
+            lane: P::LANE,
+            progress,
+            context,
+        };
+        let result = match step {
+            RunStep::Abandon => match self.procedure.abandon(&desired.object, &mut phase).await {
+                Err(Halt::Retry(error)) => Err(Halt::Retry(error)),
+                _ => {
+                    phase.run.phase = RunPhase::Failed;
+                    Err(Halt::TargetFailed("It was cancelled".into()))
+                }
+            },
+            _ => self.procedure.advance(&desired.object, &mut phase).await,
+        };
+        let now = Time(phase.now());
+        let next = conclude(phase.run, current.map(|(index, _)| (index, phase.item)), result, now)?;
+        self.results
+            .lock()
+            .unwrap_or_else(PoisonError::into_inner)
+            .insert(desired.uid().to_owned(), (before, next));
+        Ok(())
+    }
+
+    async fn record(&self, run: &Run, desired: &Desired<P::Kind>) -> Result<(), StepError> {
+        let common =
+            desired.object.status().map(|status| hearth_meta::HasCommonStatus::common(status).clone());
+        let status = serde_json::json!(P::status(common.unwrap_or_default(), run.clone()));
+        let (store, key) = (&self.procedure.home().store, Key::of::<P::Kind>("", desired.name()));
+        let written = store.update_status(&key, desired.uid(), status).await;
+        written.map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))?;
+        self.results.lock().unwrap_or_else(PoisonError::into_inner).remove(desired.uid());
+        Ok(())
+    }
+}
+
+/// The run after the work of a phase.
+fn conclude(
+    mut run: Run,
+    item: Option<(usize, ItemStatus)>,
+    result: Result<(), Halt>,
+    now: Time,
+) -> Result<Run, StepError> {
+    let index = item.map(|(index, item)| {
+        run.items[index] = ItemStatus { since: Some(now.clone()), ..item };
+        index
+    });
+    let is_target = matches!(result, Err(Halt::TargetFailed(_)));
+    match (result, index) {
+        (Ok(()), _) => {}
+        (Err(Halt::Retry(error)), _) => return Err(error),
+        (Err(Halt::Failed(message)), Some(index)) => {
+            (run.items[index].phase, run.items[index].message) = (ItemPhase::Failed, Some(message))
+        }
+        (Err(Halt::Failed(message) | Halt::TargetFailed(message)), _)
+            if run.phase == RunPhase::CleaningUp =>
+        {
+            (run.warning, run.phase) = (Some(message), RunPhase::Succeeded)
+        }
+        (Err(Halt::Failed(message) | Halt::TargetFailed(message)), _) => {
+            run.target_failed = is_target && run.phase != RunPhase::Failed;
+            for item in run.items.iter_mut().filter(|item| !item.phase.is_finished()) {
+                (item.phase, item.message) = (ItemPhase::Failed, Some(message.clone()));
+            }
+            run.failure = Some(message);
+            run.phase = if run.phase == RunPhase::Running { run.phase } else { RunPhase::Failed };
+        }
+    }
+    run.started_at.get_or_insert(now.clone());
+    if run.phase == RunPhase::Running && run.current().is_none() {
+        run.phase = RunPhase::CleaningUp;
+    } else if run.is_finished() {
+        run.phase = if run.problem().is_some() { RunPhase::Failed } else { RunPhase::Succeeded };
+        run.finished_at = Some(now);
+    }
+    Ok(run)
+}
+
+fn unfinished_runs<P: Procedure>(_: &Object, store: &Store) -> Vec<Key> {
+    let runs = store.list(&Query::of::<P::Kind>()).items;
+    runs.iter().filter(|run| run.status()["finishedAt"].is_null()).map(|run| run.key()).collect()
+}
+
+#[async_trait]
+impl<P: Procedure> Controller for ProcedureController<P> {
+    type Kind = P::Kind;
+    type Subject = Desired<P::Kind>;
+    type Observed = RunObservation;
+    type Step = RunStep;
+
+    const NAME: &'static str = P::NAME;
+
+    fn watches(&self) -> Watches {
+        let runs = ["Backup", "Restore"].map(|kind| {
+            Watch::new(kind, unfinished_runs::<P>)
+                .if_changed(|old, new| old.status()["phase"] != new.status()["phase"])
+        });
+        let apps = Watch::of::<App>(unfinished_runs::<P>).if_changed(|old, new| {
+            ["stoppedFor", "summary", "lastHook"]
+                .iter()
+                .any(|field| old.status()[field] != new.status()[field])
+        });
+        Watches {
+            owned: Vec::new(),
+            related: runs
+                .into_iter()
+                .chain([apps, Watch::of::<BackupTarget>(unfinished_runs::<P>)])
+                .collect(),
+        }
+    }
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        // What is in a repository outlives its object.
+        Ok(Vec::new())
+    }
+
+    async fn observe(&self, desired: &Desired<P::Kind>) -> Result<RunObservation, Unavailable> {
+        let run = P::run_of(&desired.object);
+        let results = self.results.lock().unwrap_or_else(PoisonError::into_inner);
+        let next =
+            results.get(desired.uid()).filter(|(before, _)| *before == run).map(|(_, next)| next.clone());
+        Ok(RunObservation {
+            wait: (!run.is_finished()).then(|| self.procedure.wait(desired, &run)).flatten(),
+            next,
+        })
+    }
+
+    fn diff(&self, desired: &Desired<P::Kind>, _: &RunObservation) -> Comparison {
+        match P::run_of(&desired.object).is_finished() == desired.deleting {
+            true => Comparison::Absent,
+            false => Comparison::Owned(Vec::new()),
+        }
+    }
+
+    fn plan(&self, desired: &Desired<P::Kind>, observed: &RunObservation) -> Plan<RunStep> {
+        let run = P::run_of(&desired.object);
+        // Half of an exchange belongs to neither version, so it is completed even after a deletion.
+        let is_replacing =
+            observed.wait.is_none() && run.current().is_some_and(|(_, it)| it.phase == ItemPhase::Replacing);
+        let step = match (&observed.next, &observed.wait, run.problem()) {
+            (_, _, Some(problem)) if run.is_finished() && !desired.deleting => {
+                return Plan::blocked(P::FAILED, problem);
+            }
+            _ if run.is_finished() => return Plan::nothing(),
+            (Some(next), ..) => RunStep::Record(Box::new(next.clone())),
+            _ if desired.deleting && !is_replacing => RunStep::Abandon,
+            (None, Some(wait), _) => return Plan::wait(wait.clone()),
+            (None, None, _) => RunStep::Advance { description: P::describe(&run), run_hash: spec_hash(&run) },
+        };
+        Plan::steps(vec![step])
+    }
+
+    async fn act(
+        &self,
+        step: &RunStep,
+        desired: &Desired<P::Kind>,
+        context: &StepContext,
+    ) -> Result<(), StepError> {
+        match step {
+            RunStep::Record(run) => self.record(run, desired).await,
+            RunStep::Advance { .. } | RunStep::Abandon => self.work(step, desired, context).await,
+        }
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<P::Kind>,
+        observed: Result<&RunObservation, &Unavailable>,
+        outcome: &Outcome<RunStep>,
+    ) -> StatusReport<P::Kind> {
+        let run = P::run_of(&desired.object);
+        let mut common = outcome.common_status(desired.deleting, observed.map(drop), Reason::Completed);
+        common.message = common.message.or_else(|| run.warning.clone());
+        let conditions = vec![ready_condition(observed.map(|_| run.phase == RunPhase::Succeeded), &common)];
+        StatusReport { status: P::status(common, run), conditions }
+    }
+}
+
+/// For the objects that the procedures write.
+pub(super) fn write_options() -> WriteOptions {
+    WriteOptions::controller("restore")
+}
+
+impl Step for RunStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Advance { description, .. } => description.clone(),
+            Self::Abandon => "End the unfinished work".into(),
+            Self::Record(_) => "Record the progress".into(),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Advance { description, .. } => ("PhaseEnded", format!("Ended the phase \"{description}\"")),
+            Self::Abandon => ("Cancelled", "Ended the unfinished work".into()),
+            Self::Record(run) => match (run.phase, run.problem()) {
+                (RunPhase::Succeeded, _) => ("Succeeded", format!("Completed {} items", run.items.len())),
+                (RunPhase::Failed, Some(problem)) => ("Failed", format!("Failed: {problem}")),
+                _ => ("Recorded", "Recorded the progress".into()),
+            },
+        }
+    }
+
+    fn is_slow(&self) -> bool {
+        !matches!(self, Self::Record(_))
+    }
+
+    fn timeout(&self) -> Duration {
+        if self.is_slow() { STEP_TIMEOUT } else { hearth_engine::controller::DEFAULT_STEP_TIMEOUT }
+    }
+}

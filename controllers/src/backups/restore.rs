@@ -1,0 +1,240 @@
+//! The procedure of a Restore: files, an app, the whole home, or a test.
+//!
+//! - **Reads** the repository, and the objects that it restores into.
+//! - **Triggered by** its own status, by other runs and by the App that it waits for.
+//! - **Never** removes a file, and changes an app only once its State is complete on the disk; see [`app`].
+//! - **When an item fails** the others go on. A restore of the home can be repeated: it adds what is still missing.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::BackendError;
+use hearth_backends::repositories::{SavedItem, Target};
+use hearth_backends::transfers::{Lane, Saved, Work};
+use hearth_engine::controller::{Desired, Wait};
+use hearth_engine::{Key, Object};
+use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run, RunPhase};
+use hearth_kinds::{App, Backup, Restore, RestoreSpec, RestoreStatus};
+use hearth_meta::{CommonStatus, Reason};
+
+use super::backup::{has_begun, unfinished};
+use super::description::Description;
+use super::procedure::{Halt, Phase, Procedure, wait_for_stop, wait_for_target};
+use super::{Home, find_target, home};
+use crate::errors::step_error;
+use crate::typed::ResourceExt;
+
+mod app;
+mod copy;
+mod files;
+mod secrets;
+mod start;
+
+/// The first item of a test.
+pub(super) const REPOSITORY: &str = "repository";
+
+pub(super) struct RestoreProcedure(pub(super) Home);
+
+#[async_trait]
+impl Procedure for RestoreProcedure {
+    type Kind = Restore;
+    const NAME: &'static str = "restore";
+    const LANE: Lane = Lane::Restore;
+    const FAILED: Reason = Reason::RestoreFailed;
+
+    fn home(&self) -> &Home {
+        &self.0
+    }
+
+    fn run_of(restore: &Restore) -> Run {
+        restore.status.as_ref().map(|status| status.run.clone()).unwrap_or_default()
+    }
+
+    fn status(common: CommonStatus, run: Run) -> RestoreStatus {
+        RestoreStatus { common, run }
+    }
+
+    fn describe(run: &Run) -> String {
+        let Some((_, ItemStatus { item, phase, .. })) = run.current() else {
+            return if run.phase == RunPhase::Pending { "Find the backup" } else { "Remove temporary files" }
+                .into();
+        };
+        match phase {
+            _ if item == REPOSITORY => "Read back a share of the repository".into(),
+            ItemPhase::RestoringFiles => format!("Restore the files of {item}"),
+            ItemPhase::Replacing => format!("Put the restored data of {item} in place"),
+            ItemPhase::Starting => format!("Check that {item} runs"),
+            _ => format!("Restore {item}"),
+        }
+    }
+
+    fn wait(&self, desired: &Desired<Restore>, run: &Run) -> Option<Wait> {
+        let store = &self.0.store;
+        let pruning = || unfinished::<Backup>(store).find(|it| it.status()["phase"] == "CleaningUp");
+        let other =
+            if run.phase == RunPhase::Pending { pruning() } else { self.find_earlier(&desired.object) };
+        match other.map(|other| other.key().reference()) {
+            Some(other) => Some(Wait::new(Reason::DependencyNotReady, format!("Waiting for {other} to end"))),
+            None if run.phase == RunPhase::Pending => wait_for_target(store, &desired.object.spec.target),
+            None => wait_for_stop(store, run, &desired.object.reference(), desired.now)
+                .or_else(|| start::wait_for_start(store, run, desired.now)),
+        }
+    }
+
+    async fn advance(&self, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        // These need no target, which may be away by then.
+        match (phase.run.phase, phase.item.phase) {
+            (RunPhase::CleaningUp, _) => {
+                self.clean_up(restore, phase).await?;
+                phase.run.phase = RunPhase::Succeeded;
+                return Ok(());
+            }
+            (_, ItemPhase::Replacing) => return app::replace(&self.0, restore, phase).await,
+            (_, ItemPhase::Starting) => return start::judge(&self.0.store, restore, phase),
+            _ => {}
+        }
+        let (settings, target) =
+            find_target(&self.0.store, &restore.spec.target).map_err(Halt::TargetFailed)?;
+        if phase.run.phase == RunPhase::Pending {
+            return self.choose_items(restore, &target, phase).await;
+        }
+        if phase.item.item == REPOSITORY {
+            phase.complete(Work::Check { target, percent: settings.spec.restore_test.read_percent }).await?;
+            phase.item.phase = ItemPhase::Succeeded;
+            return Ok(());
+        }
+        self.restore_item(
+            restore,
+            Saved { target, snapshot: phase.item.snapshot.clone().unwrap_or_default() },
+            phase,
+        )
+        .await
+    }
+
+    async fn abandon(&self, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        match phase.run.phase == RunPhase::Pending || self.find_earlier(restore).is_some() {
+            // The lane belongs to another restore.
+            true => Ok(()),
+            false => self.clean_up(restore, phase).await,
+        }
+    }
+}
+
+impl RestoreProcedure {
+    /// The restore whose turn it is instead.
+    fn find_earlier(&self, restore: &Restore) -> Option<Arc<Object>> {
+        let begun = unfinished::<Restore>(&self.0.store).filter(|it| has_begun(it));
+        let first = begun.min_by_key(|it| {
+            (it.status()["startedAt"].to_string(), it.status()["items"][0]["since"].is_null(), it.key())
+        });
+        first.filter(|first| first.uid() != restore.uid())
+    }
+
+    async fn choose_items(
+        &self,
+        restore: &Restore,
+        target: &Target,
+        phase: &mut Phase<'_>,
+    ) -> Result<(), Halt> {
+        match self.0.backends.host.check_approval(restore.uid()).await {
+            Err(error @ BackendError::ApprovalRequired(_)) => return Err(Halt::Retry(step_error(error))),
+            other => other?,
+        }
+        let saved = self.0.backends.repositories.list(target).await?;
+        phase.run.items = choose(&restore.spec, &saved, self.0.store.lineage())?;
+        phase.run.phase = RunPhase::Running;
+        Ok(())
+    }
+
+    async fn restore_item(&self, restore: &Restore, from: Saved, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        let work = match phase.item.phase {
+            ItemPhase::Pending => Work::Describe { from: from.clone() },
+            _ => Work::DescribeAgain { snapshot: from.snapshot.clone() },
+        };
+        let description =
+            match Description::parse(&phase.complete(work).await?.description.unwrap_or_default()) {
+                // Without the home, it is unknown which other items belong to it.
+                Err(problem) if phase.item.item == "home" => return Err(Halt::TargetFailed(problem)),
+                parsed => parsed?,
+            };
+        match phase.item.item.parse()? {
+            Item::Home => {
+                self.narrow_items(&description.items, &mut phase.run);
+                home::restore(&self.0, restore, (from, description), phase).await?
+            }
+            Item::Folder { namespace, name } => {
+                let folder = files::ensure_folder(&self.0, &description, (&namespace, &name), phase).await?;
+                files::restore_folder(folder, restore, from, phase).await?
+            }
+            Item::App { .. } if restore.spec.paths.is_empty() => {
+                return app::prepare(&self.0, restore, (from, description), phase).await;
+            }
+            Item::App { namespace, name } => {
+                let app = self.0.store.get(&Key::of::<App>(namespace, name));
+                let app = app.ok_or_else(|| "The app does not exist; restore it as a whole".to_owned())?;
+                files::restore_app_paths(app.uid(), restore, (from, &description), phase).await?
+            }
+        }
+        files::finish(phase)
+    }
+
+    /// Keeps the items that the home had and this machine lacks, and names the others. The home itself stays the first.
+    fn narrow_items(&self, had: &[String], run: &mut Run) {
+        run.items.retain(|status| status.item == "home" || had.contains(&status.item));
+        let absent = had.iter().filter(|item| run.items.iter().all(|status| status.item != **item));
+        run.left_out = absent.map(|item| format!("{item}: no backup has it")).collect();
+        let exists = |status: &mut ItemStatus| match status.item.parse() {
+            Ok(Item::App { namespace, name }) => self.0.store.get(&Key::of::<App>(namespace, name)).is_some(),
+            _ => false,
+        };
+        let existing = run.items.extract_if(.., exists);
+        run.left_out.extend(
+            existing.map(|it| format!("{}: it exists; restore it on its own to replace it", it.item)),
+        );
+    }
+
+    async fn clean_up(&self, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        phase.complete(Work::RemoveDownload).await?;
+        if restore.spec.test { copy::remove(&self.0, restore, phase).await } else { Ok(()) }
+    }
+}
+
+/// The items of a restore with their snapshots. `saved` is sorted by time.
+fn choose(spec: &RestoreSpec, saved: &[SavedItem], lineage: &str) -> Result<Vec<ItemStatus>, String> {
+    let item = spec.item.parse::<Item>()?.to_string();
+    let is_candidate = |it: &&SavedItem| {
+        it.label.item == item && spec.backup.as_ref().is_none_or(|name| *name == it.label.backup)
+    };
+    // A new machine may have made a backup of its empty home already.
+    let is_preferred = |it: &SavedItem| spec.is_whole_home() && it.label.home != lineage;
+    let chosen = saved.iter().filter(is_candidate).max_by_key(|it| is_preferred(it)).ok_or_else(|| {
+        match &spec.backup {
+            Some(name) => format!("There is no backup {name} with {item}; `hearth backup show` lists them"),
+            None => format!("No backup has {item}; `hearth backup show` lists them"),
+        }
+    })?;
+    let status = |it: &SavedItem| ItemStatus {
+        item: it.label.item.clone(),
+        snapshot: Some(it.snapshot.clone()),
+        bytes: it.bytes.try_into().ok(),
+        ..ItemStatus::default()
+    };
+    if spec.test {
+        let repository = ItemStatus { item: REPOSITORY.into(), ..ItemStatus::default() };
+        return Ok([repository].into_iter().chain((item != "home").then(|| status(chosen))).collect());
+    }
+    if !spec.is_whole_home() {
+        return Ok(vec![status(chosen)]);
+    }
+    Ok(items_of_home(chosen, saved).into_values().map(status).collect())
+}
+
+/// The newest snapshot of each item up to the end of the chosen backup. One that failed in that backup, or that it did
+/// not reach, so comes from an earlier one. The home says later which of them it still had.
+fn items_of_home<'a>(chosen: &SavedItem, saved: &'a [SavedItem]) -> BTreeMap<Item, &'a SavedItem> {
+    let of_home = || saved.iter().filter(|it| it.label.home == chosen.label.home);
+    let end = of_home().filter(|it| it.label.backup == chosen.label.backup).map(|it| it.time.0).max();
+    let until_end = of_home().filter(|it| Some(it.time.0) <= end);
+    until_end.filter_map(|it| Some((it.label.item.parse().ok()?, it))).collect()
+}

@@ -1,0 +1,125 @@
+//! Restores people's files, one by one, while apps and shares go on using them.
+
+use std::collections::BTreeSet;
+use std::path::Path;
+use std::time::Duration;
+
+use hearth_backends::folders::{FolderRef, FolderState};
+use hearth_backends::transfers::{Destination, Saved, Selection, Work};
+use hearth_backends::volumes::DataDir;
+use hearth_engine::{Key, Object};
+use hearth_kinds::backup::ItemPhase;
+use hearth_kinds::restore::ChangedFiles;
+use hearth_kinds::{Folder, Restore};
+use hearth_meta::Summary;
+
+use crate::backups::Home;
+use crate::backups::description::Description;
+use crate::backups::procedure::{Halt, Phase, write_options};
+use crate::folder::{find_problem, folder_ref};
+use crate::typed::ResourceExt;
+
+const FOLDER_DEADLINE: Duration = Duration::from_mins(2);
+
+/// Creates the Folder again if it was deleted, and waits for its directory.
+pub(super) async fn ensure_folder(
+    home: &Home,
+    description: &Description,
+    (namespace, name): (&str, &str),
+    phase: &Phase<'_>,
+) -> Result<FolderRef, Halt> {
+    let key = Key::of::<Folder>(namespace, name);
+    if home.store.get(&key).is_none() {
+        let mut folder = Folder::new(name, description.find::<Folder>()?.spec);
+        folder.metadata.namespace = Some(namespace.to_owned());
+        home.store.create(Object::from_typed(&folder), &write_options()).await?;
+    }
+    let settled = || {
+        let folder = home.store.get(&key)?.typed::<Folder>().ok()?;
+        folder.summary().is_some_and(|summary| summary != Summary::Progressing).then_some(folder)
+    };
+    let folder = phase.wait_for(FOLDER_DEADLINE, settled).await;
+    let folder =
+        folder.ok_or_else(|| format!("The Folder did not become ready; see `hearth why folder/{name}`"))?;
+    let observed = home.backends.folders.inspect(&folder_ref(&folder), &BTreeSet::new()).await?;
+    match find_problem(&folder, &observed) {
+        Some(problem) => Err(format!("{}; then restore this folder again", problem.message).into()),
+        None if observed.state == FolderState::Absent => {
+            Err("Its directory does not exist".to_owned().into())
+        }
+        None => Ok(folder_ref(&folder)),
+    }
+}
+
+pub(super) async fn restore_folder(
+    folder: FolderRef,
+    restore: &Restore,
+    from: Saved,
+    phase: &mut Phase<'_>,
+) -> Result<(), Halt> {
+    let paths = restore.spec.paths.clone();
+    let selection = if paths.is_empty() { Selection::All } else { Selection::Paths(paths) };
+    restore_into(Destination::Folder(folder), selection, (restore, from), phase).await
+}
+
+/// The paths begin with a data directory, or with a directory above several.
+pub(super) async fn restore_app_paths(
+    instance: &str,
+    restore: &Restore,
+    (from, description): (Saved, &Description),
+    phase: &mut Phase<'_>,
+) -> Result<(), Halt> {
+    let is_unknown = |path: &&String| {
+        description.data.iter().all(|it| select(std::slice::from_ref(*path), &it.path).is_none())
+    };
+    let unknown = restore.spec.paths.iter().filter(is_unknown).take(20);
+    phase.item.left_out = unknown.map(|path| format!("{path}: not in this backup")).collect();
+    for directory in description.data.iter().map(|data| &data.path) {
+        let Some(selection) = select(&restore.spec.paths, directory) else { continue };
+        let into = Destination::DataDir(DataDir { instance: instance.to_owned(), path: directory.clone() });
+        restore_into(into, selection, (restore, from.clone()), phase).await?;
+    }
+    Ok(())
+}
+
+/// What some paths in the data of an app select of one data directory.
+pub(super) fn select(paths: &[String], directory: &str) -> Option<Selection> {
+    let paths = || paths.iter().map(|path| Path::new(path.trim_start_matches("./")));
+    let inside = Vec::from_iter(
+        paths().filter_map(|path| Some(path.strip_prefix(directory).ok()?.to_str()?.to_owned())),
+    );
+    match paths().any(|path| Path::new(directory).starts_with(path)) {
+        true => Some(Selection::All),
+        false => (!inside.is_empty()).then_some(Selection::Paths(inside)),
+    }
+}
+
+/// Notes the files that it could not restore in the item.
+pub(super) async fn restore_into(
+    into: Destination,
+    selection: Selection,
+    (restore, from): (&Restore, Saved),
+    phase: &mut Phase<'_>,
+) -> Result<(), Halt> {
+    let day = phase.run.started_at.as_ref().map_or(phase.now(), |time| time.0).strftime("%Y-%m-%d");
+    let keep_changed_as =
+        (restore.spec.changed_files == ChangedFiles::Keep).then(|| format!("before-restore-{day}"));
+    let report = phase.complete(Work::RestoreFiles { from, into, selection, keep_changed_as }).await?;
+    phase.item.left_out.extend(report.unreadable);
+    phase.item.left_out.truncate(20);
+    if report.kept_files > 0 {
+        phase.item.message = Some(
+            "Files that were changed after the backup are kept, with before-restore in their names".into(),
+        );
+    }
+    Ok(())
+}
+
+/// Ends an item, which has failed if any file is missing.
+pub(super) fn finish(phase: &mut Phase<'_>) -> Result<(), Halt> {
+    phase.item.phase = ItemPhase::Succeeded;
+    match phase.item.left_out.first() {
+        Some(first) => Err(format!("Some files were not restored, such as {first}").into()),
+        None => Ok(()),
+    }
+}

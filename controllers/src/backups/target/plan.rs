@@ -1,0 +1,235 @@
+//! What a target does next, and what a person has to know about it.
+
+use std::sync::Arc;
+use std::time::Duration;
+
+use hearth_engine::controller::{Blocked, Desired, Plan, Step, Wait, spec_hash};
+use hearth_engine::{Key, Object};
+use hearth_kinds::backup::{ItemPhase, Run, RunPhase};
+use hearth_kinds::backup_target::TestResult;
+use hearth_kinds::{Backup, BackupSpec, BackupTarget, BackupTargetStatus, Restore, RestoreSpec};
+use hearth_meta::{Reason, Resource, SignedDuration, Timestamp};
+use k8s_openapi::jiff::tz::TimeZone;
+
+use super::TargetObservation;
+use super::history::{self, later, next_scheduled};
+use crate::folder::wait_for_machine;
+use crate::naming::dns_label;
+use crate::typed::ResourceExt;
+
+const DAY: SignedDuration = SignedDuration::from_hours(24);
+const KEY_CONFIRMATION_INTERVAL: SignedDuration = SignedDuration::from_hours(183 * 24);
+/// The first test follows the first backup soon, but not while a person is still watching that.
+const FIRST_TEST_DELAY: SignedDuration = SignedDuration::from_hours(1);
+/// How many finished Backups, and how many finished Restores, are kept as objects.
+const MAX_FINISHED_RUNS: usize = 10;
+
+#[derive(Clone, Debug, PartialEq)]
+pub(in crate::backups) enum TargetStep {
+    /// With the hash, a changed spec cancels the step.
+    Connect { spec_hash: String },
+    /// Creates a Backup or a restore test.
+    Create(Box<Object>),
+    /// Deletes Backups and Restores.
+    Delete(Vec<Key>),
+    /// Deletes the last of them, and the local copies of apps if no other target needs those.
+    Remove(Vec<Key>),
+}
+
+/// A Backup or a Restore.
+struct RunObject {
+    key: Key,
+    run: Run,
+    is_terminating: bool,
+    /// Whether a later run of the same sort replaces its result.
+    is_routine: bool,
+}
+
+fn list<K: Resource>(objects: &[Arc<K>], describe: impl Fn(&K) -> (Option<&Run>, bool)) -> Vec<RunObject> {
+    let mut runs = Vec::from_iter(objects.iter().map(|object| {
+        let (run, is_routine) = describe(object);
+        RunObject {
+            key: Key::of::<K>("", object.name()),
+            run: run.cloned().unwrap_or_default(),
+            is_terminating: object.is_terminating(),
+            is_routine,
+        }
+    }));
+    runs.sort_by_key(|it| std::cmp::Reverse((it.run.started_at.clone(), it.key.clone())));
+    runs
+}
+
+pub(super) fn is_connected(target: &BackupTarget, observed: &TargetObservation) -> bool {
+    observed.repository.id.is_some() && observed.repository.location == Some(target.spec.location.describe())
+}
+
+pub(super) fn plan(
+    desired: &Desired<BackupTarget>,
+    observed: &TargetObservation,
+    zone: &TimeZone,
+) -> Plan<TargetStep> {
+    let backups = list(&observed.backups, |it| (it.status.as_ref().map(|it| &it.run), true));
+    let restores = list(&observed.restores, |it| (it.status.as_ref().map(|it| &it.run), it.spec.test));
+    let step = |step| Plan::steps(vec![step]);
+    if desired.deleting {
+        return plan_removal(Vec::from_iter(backups.iter().chain(&restores)));
+    }
+    if let Some(Blocked { reason, message }) = observed.obstacle.clone() {
+        return Plan::wait(wait_for_machine(reason, message, desired.now));
+    }
+    if !is_connected(&desired.object, observed) {
+        return step(TargetStep::Connect { spec_hash: spec_hash(&desired.object.spec) });
+    }
+    let is_running = |it: &RunObject| !it.run.is_finished();
+    let is_person_waiting = restores.iter().any(|it| is_running(it) && !it.is_routine);
+    let interrupted = restores.iter().filter(|it| is_person_waiting && is_running(it) && it.is_routine);
+    let obsolete = outdated(&backups).chain(outdated(&restores)).chain(interrupted);
+    let obsolete = Vec::from_iter(obsolete.filter(|it| !it.is_terminating).map(|it| it.key.clone()));
+    if !obsolete.is_empty() {
+        return step(TargetStep::Delete(obsolete));
+    }
+    let (status, target) = (history::read(desired, observed, zone), desired.name().to_owned());
+    let name = |purpose: &str| {
+        format!("{}-{purpose}{}", dns_label(&target, 40), desired.now.strftime("%Y%m%d-%H%M%S"))
+    };
+    let is_backing_up = backups.iter().any(is_running);
+    if !is_backing_up && status.next_backup_at.as_ref().is_some_and(|next| next.0 <= desired.now) {
+        let backup = Backup::new(&name(""), BackupSpec { target: target.clone(), items: Vec::new() });
+        return step(TargetStep::Create(Box::new(Object::from_typed(&backup))));
+    }
+    if !is_backing_up && !restores.iter().any(is_running) && is_test_due(desired, &status) {
+        let spec = RestoreSpec {
+            target: target.clone(),
+            item: next_tested_item(&backups, &status),
+            test: true,
+            ..RestoreSpec::default()
+        };
+        return step(TargetStep::Create(Box::new(Object::from_typed(&Restore::new(&name("test-"), spec)))));
+    }
+    find_problem(desired, &status, zone)
+        .map_or_else(Plan::nothing, |(reason, message)| Plan::blocked(reason, message))
+}
+
+fn plan_removal(runs: Vec<&RunObject>) -> Plan<TargetStep> {
+    let keys = |is_finished: bool| {
+        Vec::from_iter(
+            runs.iter()
+                .filter(|it| it.run.is_finished() == is_finished && !it.is_terminating)
+                .map(|it| it.key.clone()),
+        )
+    };
+    match (keys(false), keys(true)) {
+        _ if runs.is_empty() => Plan::nothing(),
+        (running, _) if !running.is_empty() => Plan::steps(vec![TargetStep::Delete(running)]),
+        (_, finished) if runs.iter().all(|it| !it.is_terminating) => {
+            Plan::steps(vec![TargetStep::Remove(finished)])
+        }
+        _ => Plan::wait(Wait::new(Reason::Removing, "Waiting for its backups and restores to end")),
+    }
+}
+
+/// `runs` begins with the newest. A failure stays until a later run has taken its place, or a person deletes it.
+fn outdated(runs: &[RunObject]) -> impl Iterator<Item = &RunObject> {
+    let finished = || runs.iter().filter(|it| it.run.is_finished());
+    let replaced =
+        finished().filter(|it| it.is_routine).skip(1).filter(|it| it.run.phase == RunPhase::Failed);
+    replaced.chain(finished().filter(|it| it.run.phase == RunPhase::Succeeded).skip(MAX_FINISHED_RUNS))
+}
+
+fn is_test_due(desired: &Desired<BackupTarget>, status: &BackupTargetStatus) -> bool {
+    let (spec, days) = (&desired.object.spec, desired.object.spec.restore_test.every_days);
+    let due = match (&status.last_restore_test, &desired.object.metadata.creation_timestamp) {
+        (Some(test), _) => later(test.time.0, DAY * if test.result == TestResult::Failed { 1 } else { days }),
+        (None, created) => later(created.as_ref().map_or(Timestamp::MIN, |time| time.0), FIRST_TEST_DELAY),
+    };
+    // A target that is away is reported already.
+    let is_reachable = status.last_attempt.as_ref().is_some_and(|attempt| !attempt.target_failed);
+    days > 0 && !spec.suspend && is_reachable && due <= desired.now
+}
+
+/// The apps take turns.
+fn next_tested_item(backups: &[RunObject], status: &BackupTargetStatus) -> String {
+    let last =
+        backups.iter().find(|it| status.last_attempt.as_ref().is_some_and(|last| last.backup == it.key.name));
+    let saved = last.into_iter().flat_map(|it| &it.run.items).filter(|it| it.phase == ItemPhase::Succeeded);
+    let apps = saved.map(|it| &it.item).filter(|item| item.starts_with("app/"));
+    let previous = status.last_restore_test.as_ref().and_then(|test| test.item.as_ref());
+    apps.min_by_key(|item| (Some(*item) <= previous, *item)).cloned().unwrap_or_else(|| "home".into())
+}
+
+/// The worst first.
+fn find_problem(
+    desired: &Desired<BackupTarget>,
+    status: &BackupTargetStatus,
+    zone: &TimeZone,
+) -> Option<(Reason, String)> {
+    let spec = &desired.object.spec;
+    let since = status.last_success.as_ref().map(|it| it.time.0).or(desired
+        .object
+        .metadata
+        .creation_timestamp
+        .as_ref()
+        .map(|it| it.0))?;
+    let is_overdue = !spec.suspend
+        && next_scheduled(&spec.schedule, since, zone).is_some_and(|due| later(due, DAY) < desired.now);
+    let failure = status
+        .last_attempt
+        .as_ref()
+        .and_then(|attempt| Some((attempt.target_failed, attempt.failure.as_ref()?)));
+    let failed_test = status.last_restore_test.as_ref().filter(|test| test.result == TestResult::Failed);
+    let is_key_confirmed = status
+        .key_confirmed_at
+        .as_ref()
+        .is_some_and(|time| desired.now < later(time.0, KEY_CONFIRMATION_INTERVAL));
+    Some(match (failure, failed_test) {
+        (Some((true, failure)), _) => (Reason::BackupTargetUnavailable, failure.clone()),
+        (Some((false, failure)), _) => {
+            (Reason::BackupFailed, format!("The last backup is incomplete: {failure}"))
+        }
+        _ if is_overdue => {
+            (Reason::BackupOverdue, format!("No backup has succeeded since {}", since.strftime("%Y-%m-%d")))
+        }
+        (_, Some(test)) => (
+            Reason::BackupFailed,
+            format!("The restore test failed: {}", test.message.as_deref().unwrap_or_default()),
+        ),
+        _ if is_key_confirmed => return None,
+        _ => (
+            Reason::BackupKeyUnconfirmed,
+            "Without their key nobody can open the backups; confirm that you have it outside this machine"
+                .into(),
+        ),
+    })
+}
+
+impl Step for TargetStep {
+    fn description(&self) -> String {
+        match self {
+            Self::Connect { .. } => "Open the repository".into(),
+            Self::Create(run) => format!("Start {}", run.key()),
+            Self::Delete(_) | Self::Remove(_) => "Delete the objects of earlier backups and restores".into(),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Connect { .. } => ("Connected", "Opened the repository".into()),
+            Self::Create(run) => (
+                "Started",
+                format!("Started a {}", if run.is::<Backup>() { "backup" } else { "restore test" }),
+            ),
+            Self::Delete(_) | Self::Remove(_) => {
+                ("Deleted", "Deleted the objects of earlier backups and restores".into())
+            }
+        }
+    }
+
+    fn is_slow(&self) -> bool {
+        matches!(self, Self::Connect { .. } | Self::Remove(_))
+    }
+
+    /// Removing the copies reports no progress.
+    fn timeout(&self) -> Duration {
+        Duration::from_mins(if self.is_slow() { 30 } else { 3 })
+    }
+}

@@ -1,0 +1,151 @@
+//! The progress of a Backup or a Restore. Its controller continues from here after a crash.
+
+use hearth_meta::Time;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Progress and results of a Backup or a Restore.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Run {
+    /// How far it is.
+    #[serde(default)]
+    pub phase: RunPhase,
+    /// Time at which it started.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub started_at: Option<Time>,
+    /// Time at which it ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub finished_at: Option<Time>,
+    /// The items, in the order in which they are worked on. One that fails does not stop the others.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub items: Vec<ItemStatus>,
+    /// What is not part of it, with the reason.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub left_out: Vec<String>,
+    /// What went wrong with the run as a whole, such as a target that cannot be reached.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failure: Option<String>,
+    /// Whether the target itself has failed, so that no further item was tried.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub target_failed: bool,
+    /// What went wrong without harm to its result, such as the removal of old backups.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub warning: Option<String>,
+}
+
+/// How far a Backup or a Restore is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum RunPhase {
+    /// It waits for its turn, or opens the target.
+    #[default]
+    Pending,
+    /// It works on its items.
+    Running,
+    /// It removes old backups and temporary copies.
+    CleaningUp,
+    /// Every item has succeeded.
+    Succeeded,
+    /// The run or at least one item has failed.
+    Failed,
+}
+
+/// Progress and result of one item.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ItemStatus {
+    /// `home`, or such as `app/immich`, `folder/photos` or `folder/anna/files`.
+    pub item: String,
+    /// How far it is.
+    pub phase: ItemPhase,
+    /// Time at which this phase began.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub since: Option<Time>,
+    /// UID of the App that is backed up or restored.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub instance: Option<String>,
+    /// ID of the snapshot in the repository, for use with restic.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub snapshot: Option<String>,
+    /// Size of its data, in bytes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bytes: Option<i64>,
+    /// How much the repository grew by it, in bytes.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub added_bytes: Option<i64>,
+    /// How long the app was stopped, in milliseconds.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stopped_milliseconds: Option<i64>,
+    /// Why it failed, or what else a person should know.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
+    /// Directories and files that were left out, with the reason; at most 20.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub left_out: Vec<String>,
+}
+
+/// How far an item is.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum ItemPhase {
+    /// It has not begun.
+    #[default]
+    Pending,
+    /// The app runs its hook `beforeBackup`.
+    Preparing,
+    /// The State is copied while the app runs.
+    Copying,
+    /// The app is stopped, and what has changed in its State since the first copy is copied.
+    Stopping,
+    /// It is sent to the target. The app runs.
+    Uploading,
+    /// It is sent to the target while the app is stopped, because the disk has no room for a copy.
+    UploadingStopped,
+    /// Files are restored one by one. The app runs.
+    RestoringFiles,
+    /// The app is stopped, and its State and its version are exchanged.
+    Replacing,
+    /// The restored app, or its copy, starts.
+    Starting,
+    /// It is complete.
+    Succeeded,
+    /// The app or its copy was restored, but did not become healthy.
+    NotStarted,
+    /// It is absent or incomplete; `message` says why.
+    Failed,
+}
+
+impl ItemPhase {
+    pub fn is_finished(self) -> bool {
+        matches!(self, Self::Succeeded | Self::NotStarted | Self::Failed)
+    }
+
+    /// Whether the app has to be stopped.
+    pub fn stops_app(self) -> bool {
+        matches!(self, Self::Stopping | Self::UploadingStopped | Self::Replacing)
+    }
+}
+
+impl Run {
+    pub fn is_finished(&self) -> bool {
+        matches!(self.phase, RunPhase::Succeeded | RunPhase::Failed)
+    }
+
+    /// The item that is worked on, and its index.
+    pub fn current(&self) -> Option<(usize, &ItemStatus)> {
+        self.items.iter().enumerate().find(|(_, item)| !item.phase.is_finished())
+    }
+
+    /// What went wrong, in one sentence.
+    pub fn problem(&self) -> Option<String> {
+        let failed = Vec::from_iter(self.items.iter().filter(|item| item.phase == ItemPhase::Failed));
+        let of_items = failed.split_first().map(|(first, others)| {
+            let more =
+                if others.is_empty() { String::new() } else { format!(" (and {} more)", others.len()) };
+            format!("{}: {}{more}", first.item, first.message.as_deref().unwrap_or_default())
+        });
+        self.failure.clone().or(of_items)
+    }
+}

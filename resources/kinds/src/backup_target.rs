@@ -1,0 +1,248 @@
+//! `BackupTarget`: where backups go, when they are made and how long they are kept.
+//!
+//! The key of its repository is in no object. A backup holds password hashes, so only the agent keeps it.
+
+use hearth_meta::name::check_dns_label;
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::app::parse_time_of_day;
+use crate::backup::check_items;
+use crate::kind::{Kind, Placement, Rights};
+
+mod location;
+
+pub use location::{DiskLocation, Location, Place, S3Location, SftpLocation, UrlLocation};
+
+/// A place for encrypted backups of the whole home, with their schedule.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "BackupTarget",
+    plural = "backuptargets",
+    singular = "backuptarget",
+    status = "BackupTargetStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Last-Success","type":"date","jsonPath":".status.lastSuccess.time","description":"Time since the last complete backup"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct BackupTargetSpec {
+    /// Where the repository is. Exactly one of its fields must be set.
+    #[serde(flatten)]
+    pub location: Location,
+    /// Name of a Secret in the namespace `system` with the keys `username` and `password`. For S3 they hold the ID and the
+    /// secret of the access key. For SFTP only `password` is read; without it, `status.sshPublicKey` signs in.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub credentials: Option<String>,
+    /// Whether the location must hold backups already. Otherwise a repository is created if there is none, and the
+    /// first backup does not wait for the schedule.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub existing: bool,
+    /// When backups are made. By default that is every night at 03:30.
+    #[serde(default)]
+    pub schedule: Schedule,
+    /// Whether no backups and restore tests are scheduled. Restoring still works.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub suspend: bool,
+    /// Which backups are kept, besides all of the last two days.
+    #[serde(default)]
+    pub keep: Retention,
+    /// Whether the target refuses deletions. Hearth then removes no old backups.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub append_only: bool,
+    /// Items that are left out, such as `app/frigate` or `folder/media`. Everything else is included, also what is added
+    /// later.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub exclude: Vec<String>,
+    /// How Hearth proves that the backups can be restored.
+    #[serde(default)]
+    pub restore_test: RestoreTest,
+}
+
+/// When backups are made. At most one field may be set.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Schedule {
+    /// Time of day in the machine's time zone, such as `03:30`. A backup that was missed is made as soon as possible.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub at: Option<String>,
+    /// Hours between two backups.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 744))]
+    pub every_hours: Option<i32>,
+}
+
+impl Schedule {
+    /// In minutes after midnight.
+    pub fn time_of_day(&self) -> u32 {
+        self.at.as_deref().and_then(parse_time_of_day).unwrap_or(3 * 60 + 30)
+    }
+}
+
+/// How many backups of each item are kept. Periods without a backup of the item do not count.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default)]
+pub struct Retention {
+    /// Days, of which the last backup is kept.
+    #[schemars(range(min = 1, max = 10_000))]
+    pub daily: i32,
+    /// Weeks, of which the last backup is kept.
+    #[schemars(range(min = 0, max = 10_000))]
+    pub weekly: i32,
+    /// Months, of which the last backup is kept.
+    #[schemars(range(min = 0, max = 10_000))]
+    pub monthly: i32,
+}
+
+impl Default for Retention {
+    fn default() -> Self {
+        Self { daily: 7, weekly: 4, monthly: 12 }
+    }
+}
+
+/// Settings of the restore test.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default, rename_all = "camelCase")]
+pub struct RestoreTest {
+    /// Days between two tests; 0 turns them off.
+    #[schemars(range(min = 0, max = 366))]
+    pub every_days: i32,
+    /// The share of the repository that a test reads back, in percent.
+    #[schemars(range(min = 1, max = 100))]
+    pub read_percent: i32,
+}
+
+impl Default for RestoreTest {
+    fn default() -> Self {
+        Self { every_days: 7, read_percent: 2 }
+    }
+}
+
+/// Observed state of a BackupTarget.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct BackupTargetStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// ID of the repository, once it was opened. Hearth uses no other one for this target.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub repository_id: Option<String>,
+    /// For SFTP: the line to add to `~/.ssh/authorized_keys` on the server.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ssh_public_key: Option<String>,
+    /// Whether the repository is on the same file system as the data, so that both are lost together.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub on_data_disk: bool,
+    /// Time at which a person last proved that they have the key elsewhere.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub key_confirmed_at: Option<Time>,
+    /// The last backup of everything that has ended, whatever its result.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_attempt: Option<BackupRecord>,
+    /// The last backup of everything in which no item failed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_success: Option<BackupRecord>,
+    /// The last restore test that has ended.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_restore_test: Option<TestRecord>,
+    /// Time at which the last backup of everything was requested, even one that was cancelled.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub last_requested_at: Option<Time>,
+    /// Time of the next scheduled backup.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub next_backup_at: Option<Time>,
+    /// Size of the data in the last successful backup, in bytes, before compression.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub bytes: Option<i64>,
+}
+
+/// The result of one Backup.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct BackupRecord {
+    /// Name of the Backup.
+    pub backup: String,
+    /// Time at which it started.
+    #[schemars(with = "hearth_meta::schema_types::DateTime")]
+    pub time: Time,
+    /// What went wrong.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failure: Option<String>,
+    /// Whether the target itself failed, so that another attempt follows after an hour.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub target_failed: bool,
+}
+
+/// The result of one restore test.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct TestRecord {
+    /// Name of the Restore.
+    pub restore: String,
+    /// Time at which it started.
+    #[schemars(with = "hearth_meta::schema_types::DateTime")]
+    pub time: Time,
+    /// The app that was restored; absent if the backups hold none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub item: Option<String>,
+    /// How far the test got.
+    pub result: TestResult,
+    /// Why it failed, or why the app did not start.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub message: Option<String>,
+}
+
+/// How far a restore test got.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum TestResult {
+    /// The app was restored, started and became healthy.
+    Started,
+    /// The app was restored, but did not become healthy in a closed network.
+    NotStarted,
+    /// A share of the repository was read back. There was no app to restore.
+    Read,
+    /// The repository is damaged or could not be read.
+    Failed,
+}
+
+impl HasCommonStatus for BackupTargetStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+impl Kind for BackupTarget {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        let spec = &new.spec;
+        let name = new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err());
+        let mut problems = Vec::from_iter(name.map(|message| Problem::new("metadata.name", message)));
+        problems.extend(spec.location.place().err());
+        problems.extend(check_items("spec.exclude", &spec.exclude));
+        match (&spec.schedule.at, spec.schedule.every_hours) {
+            (Some(_), Some(_)) => {
+                problems.push(Problem::new("spec.schedule", "has both at and everyHours; remove one of them"))
+            }
+            (Some(at), None) if parse_time_of_day(at).is_none() => {
+                problems.push(Problem::new("spec.schedule.at", "must be a time of day such as \"03:30\""))
+            }
+            _ => {}
+        }
+        problems
+    }
+}

@@ -1,0 +1,134 @@
+//! `Restore`: one request to get files, an app or the whole home back from a backup.
+
+use hearth_meta::name::check_slug;
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::backup::{Item, Run};
+use crate::folder::is_file_name;
+use crate::kind::{Kind, Placement, Rights};
+
+const MAX_PATHS: usize = 1000;
+
+/// A restore from a BackupTarget. It is carried out once.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "Restore",
+    plural = "restores",
+    singular = "restore",
+    status = "RestoreStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Item","type":"string","jsonPath":".spec.item","description":"What is restored"}"#,
+    printcolumn = r#"{"name":"Phase","type":"string","jsonPath":".status.phase","description":"How far it is"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct RestoreSpec {
+    /// Name of the BackupTarget.
+    #[schemars(length(min = 1))]
+    pub target: String,
+    /// Name of the backup, as `hearth backup show` lists it. By default the newest one that has the item.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub backup: Option<String>,
+    /// What to restore, such as `app/immich` or `folder/photos`. `home` restores all of a backup that this machine does
+    /// not have, with people and their passwords.
+    pub item: String,
+    /// Only these files and directories, relative to the folder or to the app's data. The app keeps running.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub paths: Vec<String>,
+    /// Name of a new App beside the original. It gets the State, but no internet, no grants and no Files.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub r#as: Option<String>,
+    /// What happens to a file that was changed after the backup. Files that were added since always stay.
+    #[serde(default)]
+    pub changed_files: ChangedFiles,
+    /// Whether this is a restore test. It reads back a share of the repository, starts a copy of the app in a closed
+    /// network and removes it again. With the item `home` it only reads.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub test: bool,
+}
+
+/// What happens to a file that was changed after the backup.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum ChangedFiles {
+    /// It stays beside the restored one, with `before-restore` and the date in its name.
+    #[default]
+    Keep,
+    /// The restored one replaces it.
+    Replace,
+}
+
+/// Observed state of a Restore.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RestoreStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// Its progress and its results.
+    #[serde(flatten)]
+    pub run: Run,
+}
+
+impl HasCommonStatus for RestoreStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+impl RestoreSpec {
+    pub fn is_whole_home(&self) -> bool {
+        self.item == "home" && !self.test
+    }
+}
+
+impl Kind for Restore {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+    const NOT_EXPORTED: Option<&'static str> = Some("each is one request, which must not be repeated");
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        let (spec, mut problems) = (&new.spec, Vec::new());
+        let mut add = |field: &str, message: &str| problems.push(Problem::new(field, message));
+        match spec.item.parse() {
+            Err(message) => add("spec.item", &message),
+            Ok(Item::Home) if !spec.paths.is_empty() => {
+                add("spec.paths", "needs a folder or an app as spec.item")
+            }
+            Ok(Item::Home | Item::Folder { .. }) if spec.r#as.is_some() => {
+                add("spec.as", "needs an app as spec.item")
+            }
+            Ok(Item::Folder { .. }) if spec.test => add("spec.test", "needs an app or home as spec.item"),
+            Ok(_) => {}
+        }
+        if [!spec.paths.is_empty(), spec.r#as.is_some(), spec.test].into_iter().filter(|it| *it).count() > 1 {
+            add("spec", "may have only one of paths, as and test");
+        }
+        if let Some(Err(message)) = spec.r#as.as_deref().map(check_slug) {
+            add("spec.as", &message);
+        }
+        if spec.paths.len() > MAX_PATHS {
+            add("spec.paths", &format!("may have at most {MAX_PATHS} entries; name their directory instead"));
+        }
+        for (index, _) in spec.paths.iter().enumerate().filter(|(_, path)| !path.split('/').all(is_file_name))
+        {
+            add(
+                &format!("spec.paths[{index}]"),
+                "must be a relative path without . or .., such as 2026/beach.jpg",
+            );
+        }
+        if old.is_some_and(|old| old.spec != *spec) {
+            add("spec", "is immutable; create another Restore");
+        }
+        problems
+    }
+}

@@ -1,0 +1,102 @@
+//! What goes wrong around a backup never makes it look good, and never harms the live data.
+
+use hearth_backends::BackendError;
+use hearth_fake::Op;
+use hearth_simulation::{Fault, Operation};
+use serde_json::{Value, json};
+
+use super::{
+    backup, changed_home, complete, directory, home, read_state, restore, restore_ledger, status, succeed,
+    wait_until, wait_until_ready,
+};
+use crate::manifests::{secret, shop};
+use crate::simulation::Simulation;
+use crate::updates::ledger::{NEW, OLD};
+
+fn item(run: &Value, name: &str) -> Value {
+    run["items"].as_array().unwrap().iter().find(|item| item["item"] == name).unwrap().clone()
+}
+
+#[test]
+fn missing_data_fails_its_item_and_is_restored() {
+    let mut simulation = home(Simulation::new(51));
+    succeed(&mut simulation, &backup("first"));
+    wait_until_ready(&mut simulation, "ledger");
+    simulation.machine.delete_data_dir(&directory(&simulation, "ledger", "rows"));
+    let second = complete(&mut simulation, &backup("second"));
+    assert_eq!(
+        [&item(&second, "app/ledger")["phase"], &item(&second, "home")["phase"]],
+        ["Failed", "Succeeded"]
+    );
+    wait_until(&mut simulation, "the report", |it| {
+        status(it, "BackupTarget", "/nas")["reason"] == "BackupFailed"
+    });
+    let target = status(&simulation, "BackupTarget", "/nas");
+    assert_eq!([&target["lastAttempt"]["backup"], &target["lastSuccess"]["backup"]], ["second", "first"]);
+    succeed(&mut simulation, &restore_ledger());
+    wait_until_ready(&mut simulation, "ledger");
+    assert_eq!(read_state(&simulation, "ledger"), ("saved".into(), OLD));
+}
+
+#[test]
+fn damaged_backup_leaves_live_data_and_fails_the_test() {
+    let mut simulation = changed_home(52);
+    simulation.machine.damage_backups();
+    let stops = simulation.writes().into_iter().filter(|(write, _)| write.starts_with("stop"));
+    let stops = Vec::from_iter(stops);
+    assert_eq!(complete(&mut simulation, &restore_ledger())["phase"], "Failed");
+    assert_eq!(read_state(&simulation, "ledger"), ("changed".into(), NEW));
+    assert!(simulation.writes().into_iter().filter(|(write, _)| write.starts_with("stop")).eq(stops));
+    complete(&mut simulation, &restore("test", json!({ "item": "app/ledger", "test": true })));
+    wait_until(&mut simulation, "the report", |it| {
+        status(it, "BackupTarget", "/nas")["reason"] == "BackupFailed"
+    });
+}
+
+#[test]
+fn app_starts_again_if_target_fails_while_it_is_stopped() {
+    let mut simulation = home(Simulation::new(53));
+    // Without room for a copy, the app is stopped for the whole upload.
+    simulation.machine.set_disk_full(&directory(&simulation, "ledger", "rows"), true);
+    let (machine, mut is_copied) = (simulation.machine.clone(), false);
+    simulation.faults = Box::new(move |operation| {
+        if let Operation::Call(Op::RunTransfer, work) = operation {
+            machine.set_backup_targets_away(is_copied);
+            is_copied |= work == "copy";
+        }
+        Fault::None
+    });
+    let run = complete(&mut simulation, &backup("first"));
+    assert_eq!((&run["phase"], &run["targetFailed"]), (&json!("Failed"), &json!(true)));
+    wait_until(&mut simulation, "the start", |it| it.machine.http_get("ledger.local").container.is_some());
+    assert_eq!(status(&simulation, "BackupTarget", "/nas")["reason"], "BackupTargetUnavailable");
+}
+
+#[test]
+fn app_that_was_installed_again_gets_its_old_password() {
+    let mut simulation = Simulation::new(54);
+    simulation.start();
+    for object in [secret("sesame"), shop("shop", "1"), super::target()] {
+        simulation.apply(&object);
+    }
+    wait_until_ready(&mut simulation, "shop");
+    simulation.machine.write_data(&directory(&simulation, "shop", "rows"), "row", "milk");
+    succeed(&mut simulation, &backup("first"));
+    simulation.delete("App", "shop");
+    wait_until(&mut simulation, "the removal", |it| status(it, "App", "shop").is_null());
+    simulation.apply(&secret("other"));
+    simulation.apply(&shop("shop", "1"));
+    wait_until_ready(&mut simulation, "shop");
+    let mut has_failed = false;
+    simulation.faults = Box::new(move |operation| match operation {
+        Operation::Call(Op::SaveFiles, _) if !std::mem::replace(&mut has_failed, true) => {
+            Fault::Error(BackendError::Failed("full".into()))
+        }
+        _ => Fault::None,
+    });
+    succeed(&mut simulation, &restore("back", json!({ "item": "app/shop" })));
+    wait_until_ready(&mut simulation, "shop");
+    assert_eq!(simulation.machine.read_data(&directory(&simulation, "shop", "rows"))["row"], "milk");
+    let secrets = simulation.store().all().into_iter().filter(|it| it.kind == "Secret");
+    assert_eq!(Vec::from_iter(secrets.map(|it| it.body["data"]["word"].clone())), ["c2VzYW1l", "b3RoZXI="]);
+}

@@ -1,0 +1,92 @@
+//! Hooks run once for each occasion, beside the running app.
+
+use hearth_fake::manual_changes::Behaviour;
+use hearth_meta::labels::ROLLBACK;
+use serde_json::{Value, json};
+
+use super::{
+    Running, backup, complete, directory, home, read_state, restore, restore_ledger, status, succeed,
+    wait_until, wait_until_ready,
+};
+use crate::manifests::with;
+use crate::simulation::Simulation;
+use crate::updates::ledger::{self, NEW, OLD, PHOTOS};
+
+fn manifest(version: char) -> Value {
+    let events = ["beforeBackup", "afterRestore", "beforeUpdate", "afterRollback"];
+    let hooks = events.map(|on| json!({ "on": on, "service": "web", "command": ["hook", on] }));
+    with(ledger::manifest(version), &json!({ "hooks": hooks, "neededFiles": ["./photos/note"] }))
+}
+
+fn home_with_hooks(seed: u64) -> Simulation {
+    let mut simulation = home(Simulation::new(seed));
+    simulation.apply(&manifest(OLD));
+    simulation.settle_for(super::PAUSE).unwrap();
+    simulation
+}
+
+/// Returns how many hooks have started in all, once this one has ended and its container is removed.
+fn wait_for_hook(simulation: &mut Running, on: &str) -> u64 {
+    wait_until(simulation, on, |it| status(it, "App", "ledger")["lastHook"]["on"] == on);
+    wait_until_ready(simulation, "ledger");
+    let starts = simulation
+        .writes()
+        .into_iter()
+        .filter(|(write, _)| write.starts_with("start container") && is_hook(write));
+    starts.map(|(_, count)| count).sum()
+}
+
+fn is_hook(name: &str) -> bool {
+    name.contains("hook")
+}
+
+#[test]
+fn each_hook_runs_once_at_its_occasion() {
+    let mut simulation = home_with_hooks(71);
+    succeed(&mut simulation, &backup("first"));
+    assert_eq!(wait_for_hook(&mut simulation, "beforeBackup"), 1);
+    simulation.apply(&manifest(NEW));
+    assert_eq!(wait_for_hook(&mut simulation, "beforeUpdate"), 2);
+    wait_until(&mut simulation, "the update", |it| ledger::last_update(it)["phase"] == "Succeeded");
+    let revision = ledger::last_update(&simulation)["fromRevision"].as_str().unwrap().to_owned();
+    let undo = ledger::request(&simulation, ROLLBACK, &revision);
+    simulation.apply(&undo);
+    assert_eq!(wait_for_hook(&mut simulation, "afterRollback"), 3);
+    succeed(&mut simulation, &restore_ledger());
+    assert_eq!(wait_for_hook(&mut simulation, "afterRestore"), 4);
+    assert_eq!(read_state(&simulation, "ledger"), ("saved".into(), OLD));
+
+    succeed(&mut simulation, &restore("beside", json!({ "item": "app/ledger", "as": "old" })));
+    assert_eq!(simulation.machine.read_data(&directory(&simulation, "old", PHOTOS))["note"], "saved");
+}
+
+#[test]
+fn long_failing_hook_stops_an_update_but_no_backup() {
+    let mut simulation = home_with_hooks(72);
+    succeed(&mut simulation, &backup("first"));
+    wait_for_hook(&mut simulation, "beforeBackup");
+    let started = simulation
+        .writes()
+        .into_keys()
+        .find(|write| write.starts_with("start container") && is_hook(write))
+        .unwrap();
+    simulation.machine.set_behaviour(
+        started.rsplit(' ').next().unwrap(),
+        Behaviour::Exits { after: std::time::Duration::ZERO, code: 3 },
+    );
+    let run = complete(&mut simulation, &backup("second"));
+    let item = run["items"].as_array().unwrap().iter().find(|item| item["item"] == "app/ledger").unwrap();
+    assert!(item["phase"] == "Failed" && item["snapshot"].is_string(), "{item}");
+    wait_until_ready(&mut simulation, "ledger");
+    simulation.apply(&manifest(NEW));
+    wait_until(&mut simulation, "the end of the update", |it| {
+        ledger::last_update(it)["finishedAt"].is_string()
+    });
+    assert!(
+        ledger::last_update(&simulation)["message"]
+            .as_str()
+            .unwrap()
+            .contains("The hook beforeUpdate failed")
+    );
+    assert_eq!(read_state(&simulation, "ledger").1, OLD);
+}

@@ -1,0 +1,82 @@
+//! The machine is lost, and a new one restores the home. Both run the server and the agent as the package does.
+
+use hearth_backends::accounts::AccountRef;
+use hearth_backends::{Accounts, Repositories};
+use hearth_simulation::settle::key;
+use serde_json::json;
+
+use super::{
+    Running, backup, cluster_object, home, kill_during, read_state, restore, status, succeed, target,
+    wait_until, wait_until_ready,
+};
+use crate::manifests::{object, page};
+use crate::simulation::Simulation;
+use crate::updates::ledger::{self, OLD, SERVICES};
+
+const PASSWORD: &str = "correct horse";
+
+fn anna(simulation: &Running) -> AccountRef {
+    AccountRef {
+        name: "anna".into(),
+        owner: simulation.store().get(&key("User", "/anna")).unwrap().uid().into(),
+    }
+}
+
+/// A new machine that has opened the backups of a lost one.
+fn new_machine(seed: u64) -> Simulation {
+    let mut lost = home(Simulation::split(seed));
+    let share = object("Share", "films", &json!({ "folder": "films", "write": ["anna"] }));
+    for object in [
+        cluster_object("User", "anna", &json!({})),
+        object("Folder", "films", &json!({})),
+        share,
+        page("removed"),
+    ] {
+        lost.apply(&object);
+    }
+    wait_until(&mut lost, "the share", |it| {
+        status(it, "Share", "films")["summary"] == "Ready"
+            && status(it, "User", "/anna")["summary"] == "Ready"
+    });
+    lost.block_on(lost.machine.set_password(&anna(&lost), PASSWORD)).unwrap();
+    succeed(&mut lost, &backup("first"));
+    lost.delete("App", "removed");
+    succeed(&mut lost, &backup("second"));
+
+    let mut new = Simulation::split(seed + 1000);
+    new.use_other_uids();
+    let secret = new.machine.attach_backups_of(&lost.machine);
+    SERVICES
+        .iter()
+        .for_each(|service| new.machine.write_on_start(&ledger::image(service, OLD), "starts", "1"));
+    new.start();
+    new.apply(&target());
+    wait_until(&mut new, "the question", |it| {
+        status(it, "BackupTarget", "/nas")["reason"] == "BackupKeyRequired"
+    });
+    let (_, target) = hearth_controllers::backups::find_target(&new.store(), "nas").unwrap();
+    new.block_on(new.machine.connect(&target, secret.as_deref())).unwrap();
+    new
+}
+
+fn check_home(simulation: &mut Running) {
+    succeed(simulation, &restore("move", json!({ "item": "home" })));
+    wait_until_ready(simulation, "ledger");
+    assert_eq!(read_state(simulation, "ledger"), ("saved".into(), OLD));
+    assert_eq!(
+        simulation.block_on(simulation.machine.verify_password(&anna(simulation), PASSWORD)),
+        Ok(true)
+    );
+    wait_until(simulation, "the share", |it| it.machine.connect_to_share("films", "anna") == Some(true));
+    assert!(status(simulation, "App", "removed").is_null());
+}
+
+#[test]
+fn home_returns_with_apps_shares_and_passwords() {
+    check_home(&mut new_machine(61));
+}
+
+#[test]
+fn long_home_returns_despite_kill_after_every_change() {
+    kill_during(new_machine(62), &restore("move", json!({ "item": "home" })), 1, check_home);
+}

@@ -1,0 +1,113 @@
+//! What a BackupTarget holds, its key, and the restore of a home on the first-run screen.
+
+use hearth_kinds::backup::RunPhase;
+use hearth_kinds::backup_target::Location;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// An item of `GET /hearth/v1/disks`: a file system that can hold backups.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct BackupDisk {
+    pub uuid: String,
+    pub label: Option<String>,
+    pub model: Option<String>,
+    /// Such as `ext4`.
+    pub file_system: String,
+    pub bytes: u64,
+    pub is_removable: bool,
+    /// Where the machine has mounted it.
+    pub mount_point: Option<String>,
+}
+
+/// An item of `GET /hearth/v1/backup-targets/NAME/backups`, newest first.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SavedBackup {
+    /// For `spec.backup` of a Restore.
+    pub name: String,
+    pub time: String,
+    /// Whether this installation made it, and not an earlier or another one.
+    pub is_own: bool,
+    pub items: Vec<SavedBackupItem>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SavedBackupItem {
+    /// Such as `app/immich`.
+    pub item: String,
+    /// The ID for restic.
+    pub snapshot: String,
+    pub bytes: u64,
+    pub files: u64,
+}
+
+/// `GET /hearth/v1/backup-targets/NAME/files?snapshot=ID&path=DIRECTORY`
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SavedDirectory {
+    pub entries: Vec<SavedEntry>,
+    /// Whether the directory has more entries than are listed.
+    pub is_truncated: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SavedEntry {
+    pub name: String,
+    pub is_directory: bool,
+    pub bytes: u64,
+    pub modified_at: String,
+}
+
+/// The answer of `POST /hearth/v1/backup-targets/NAME/key/show`, and the body of `…/key` and `…/key/confirm`. To confirm,
+/// the last two groups of a key that Hearth made are enough.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct BackupKey {
+    pub key: String,
+}
+
+/// The body of `POST /hearth/v1/backup-targets/NAME/key/show`.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct KeyRequest {
+    /// An approver's password. The agent asks for it once the key was confirmed.
+    pub password: Option<String>,
+}
+
+/// The body of `POST /hearth/v1/setup/disks` and `POST /hearth/v1/setup/restore/progress`.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SetupCode {
+    pub code: String,
+}
+
+/// The body of `POST /hearth/v1/setup/backups`, which answers with the backups there.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SetupTarget {
+    pub code: String,
+    pub location: Location,
+    pub username: Option<String>,
+    pub password: Option<String>,
+    pub key: String,
+}
+
+/// The body of `POST /hearth/v1/setup/restore`.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SetupRestore {
+    pub code: String,
+    /// The name of a backup.
+    pub backup: String,
+}
+
+/// The answer of `POST /hearth/v1/setup/restore` and `POST /hearth/v1/setup/restore/progress`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SetupProgress {
+    pub phase: RunPhase,
+    pub message: Option<String>,
+}

@@ -1,0 +1,229 @@
+//! `hearth backup add`: creates a BackupTarget, and waits until Hearth has tested it.
+
+use std::time::Duration;
+
+use clap::Args;
+use hearth_kinds::backup_target::{DiskLocation, Location, S3Location, SftpLocation, UrlLocation};
+use hearth_kinds::{BackupTarget, BackupTargetSpec, SYSTEM};
+use hearth_meta::labels::RECONCILE_REQUESTED_AT;
+use hearth_meta::{Reason, Summary};
+use http::Method;
+use serde_json::{Value, json};
+
+use super::{KINDS_PATH, key};
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+const TEST_TIME: Duration = Duration::from_secs(180);
+
+/// Add a place for backups. Hearth tests it, makes the first backup at once, and then one every night.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth backup add usb --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13\n  hearth backup add nas --sftp anna@nas.example.org:backups/hearth\n  hearth backup add cloud --s3 https://s3.example.org/family --username KEY_ID"
+)]
+pub(super) struct Add {
+    /// Name of the target.
+    #[arg(value_name = "NAME")]
+    name: String,
+    #[command(flatten)]
+    place: PlaceOptions,
+}
+
+#[derive(Debug, Args)]
+pub(super) struct PlaceOptions {
+    /// A disk that `hearth backup disks` lists, optionally with a directory on it [default: hearth].
+    #[arg(long, value_name = "UUID[/PATH]", group = "location")]
+    disk: Option<String>,
+    /// A directory of the server.
+    #[arg(long, value_name = "PATH", group = "location")]
+    folder: Option<String>,
+    /// A directory of an SFTP server.
+    #[arg(long, value_name = "USER@HOST[:PORT]:PATH", group = "location")]
+    sftp: Option<String>,
+    /// A bucket of an S3 service.
+    #[arg(long, value_name = "URL", group = "location", requires = "username")]
+    s3: Option<String>,
+    /// A server for restic's REST protocol.
+    #[arg(long, value_name = "URL", group = "location")]
+    rest: Option<String>,
+    /// Region of the S3 bucket.
+    #[arg(long, value_name = "NAME", requires = "s3")]
+    region: Option<String>,
+    /// The account on the REST server, or the ID of the S3 key. The password or secret is asked for, or read from a pipe.
+    #[arg(long, value_name = "NAME", requires = "location")]
+    username: Option<String>,
+    /// Sign in to the SFTP server with a password instead of a key. It is asked for, or read from a pipe.
+    #[arg(long, requires = "sftp")]
+    password: bool,
+    /// The target refuses deletions, so Hearth removes no old backups.
+    #[arg(long, requires = "location")]
+    append_only: bool,
+}
+
+impl PlaceOptions {
+    /// `None` without a location.
+    pub(super) fn spec(&self) -> Result<Option<BackupTargetSpec>, Failure> {
+        let disk = |text: &str| {
+            let (uuid, path) = text.split_once('/').unwrap_or((text, "hearth"));
+            DiskLocation { uuid: uuid.into(), path: path.into() }
+        };
+        let invalid = || {
+            Failure::usage("--sftp needs a user, a host and a path")
+                .hint("write it like anna@nas.example.org:backups/hearth")
+        };
+        let location = Location {
+            disk: self.disk.as_deref().map(disk),
+            folder: self.folder.as_deref().map(|path| path.trim_end_matches('/').to_owned()),
+            sftp: self.sftp.as_deref().map(|text| parse_sftp(text).ok_or_else(invalid)).transpose()?,
+            s3: self.s3.clone().map(|url| S3Location { url, region: self.region.clone() }),
+            rest: self.rest.clone().map(|url| UrlLocation { url }),
+        };
+        if location == Location::default() {
+            return Ok(None);
+        }
+        location.place().map_err(|problem| Failure::usage(problem.to_string()))?;
+        Ok(Some(BackupTargetSpec { location, append_only: self.append_only, ..BackupTargetSpec::default() }))
+    }
+
+    /// Creates the target. It replaces one that has no repository yet, unless nothing would change: that one keeps its
+    /// approval and its SSH key.
+    pub(super) async fn create(
+        &self,
+        name: &str,
+        mut spec: BackupTargetSpec,
+        client: &Client,
+        out: &Output,
+    ) -> Result<(), Failure> {
+        let path = format!("{KINDS_PATH}/backuptargets/{name}");
+        let has_password = self.password || self.username.is_some();
+        let is_same = |target: &Value| {
+            parse_answer::<BackupTarget>(target).is_ok_and(|it| it.spec.location == spec.location)
+        };
+        let is_new = |target: &Value| target["status"]["repositoryId"].is_null();
+        let mut exists = false;
+        match client.get(&path).await {
+            Ok(target) if is_same(&target) && has_password == target["spec"]["credentials"].is_string() => {
+                exists = true
+            }
+            Ok(target) if is_new(&target) => remove(&path, client).await?,
+            Ok(_) => {
+                let failure = Failure::new(
+                    Exit::Conflict,
+                    format!("the backup target {name} exists, with another location"),
+                );
+                return Err(failure
+                    .hint(format!("choose another name, or see `hearth describe backuptarget/{name}`")));
+            }
+            Err(error) if error.is_not_found() => {}
+            Err(error) => return Err(error.into()),
+        }
+        if has_password {
+            let (secret, secrets) =
+                (format!("backup-{name}"), format!("/api/v1/namespaces/{SYSTEM}/secrets"));
+            let password =
+                key::read_hidden(if self.s3.is_some() { "Secret of the key" } else { "Password" }, out)
+                    .await?;
+            let data = json!({ "username": self.username.clone().unwrap_or_default(), "password": password });
+            let object = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": secret }, "stringData": data });
+            remove(&format!("{secrets}/{secret}"), client).await?;
+            client.send(Method::POST, &secrets, JSON, &object).await?;
+            spec.credentials = Some(secret);
+        }
+        if exists {
+            let annotations = json!({ RECONCILE_REQUESTED_AT: client.now().to_string() });
+            let change = json!({ "metadata": { "annotations": annotations }, "spec": { "credentials": spec.credentials } });
+            client.send(Method::PATCH, &path, "application/merge-patch+json", &change).await?;
+            // Until then the status has the result of the earlier attempt.
+            tokio::time::sleep(4 * POLL_INTERVAL).await;
+        } else {
+            client
+                .send(
+                    Method::POST,
+                    &format!("{KINDS_PATH}/backuptargets"),
+                    JSON,
+                    &json!(BackupTarget::new(name, spec)),
+                )
+                .await?;
+        }
+        Ok(())
+    }
+}
+
+fn parse_sftp(text: &str) -> Option<SftpLocation> {
+    let (address, path) = text.split_once(':')?;
+    let (user, host) = address.rsplit_once('@')?;
+    let with_port = path.split_once(':').and_then(|(port, path)| Some((Some(port.parse().ok()?), path)));
+    let (port, path) = with_port.unwrap_or((None, path));
+    Some(SftpLocation { host: host.into(), port, user: user.into(), path: path.trim_end_matches('/').into() })
+}
+
+/// Returns when the object is absent.
+async fn remove(path: &str, client: &Client) -> Result<(), Failure> {
+    for _ in 0..TEST_TIME.div_duration_f32(POLL_INTERVAL) as u32 {
+        match client.send(Method::DELETE, path, JSON, &json!({})).await {
+            Err(error) if error.is_not_found() => return Ok(()),
+            other => drop(other?),
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    Err(Failure::new(Exit::TimedOut, "the earlier target of this name is still being deleted"))
+}
+
+pub(super) async fn run(Add { name, place }: Add, client: &Client, out: &Output) -> Outcome {
+    let missing =
+        || Failure::usage("the target needs a place").hint("add --disk, --folder, --sftp, --s3 or --rest");
+    place.create(&name, place.spec()?.ok_or_else(missing)?, client, out).await?;
+    if wait_until_tested(&name, client, out).await? == Tested::NeedsKey {
+        key::enter(&name, client, out).await?;
+        out.line(&format!("added the backup target {name}, with the backups that it holds"));
+        return Ok(Exit::Done);
+    }
+    out.note(&format!(
+        "added the backup target {name}; `hearth get backups` shows how far its first backup is"
+    ));
+    key::show(&name, client, out).await
+}
+
+#[derive(PartialEq, Eq)]
+pub(super) enum Tested {
+    Open,
+    NeedsKey,
+}
+
+/// On a terminal it also waits for an approval.
+pub(super) async fn wait_until_tested(name: &str, client: &Client, out: &Output) -> Result<Tested, Failure> {
+    let mut shown = None;
+    for _ in 0..TEST_TIME.div_duration_f32(POLL_INTERVAL) as u32 {
+        let target: BackupTarget =
+            parse_answer(&client.get(&format!("{KINDS_PATH}/backuptargets/{name}")).await?)?;
+        let status = target.status.unwrap_or_default();
+        let (message, reason) = (status.common.message.unwrap_or_default(), status.common.reason);
+        match (reason, status.common.summary) {
+            _ if status.repository_id.is_some() => return Ok(Tested::Open),
+            (Some(Reason::BackupKeyRequired), _) => return Ok(Tested::NeedsKey),
+            (Some(Reason::ApprovalRequired), _) if prompt::is_interactive(out) => {
+                if shown.replace(message.clone()).is_none() {
+                    out.message(&format!("{message}; waiting for that"));
+                }
+            }
+            (Some(Reason::ApprovalRequired), _) => {
+                return Err(Failure::new(Exit::Unhealthy, message).hint("then run the same command again"));
+            }
+            (_, Some(Summary::NeedsYou | Summary::Failed)) => {
+                let key = status.ssh_public_key.filter(|_| target.spec.credentials.is_none());
+                let key =
+                    key.map(|key| format!("the server must have this line in ~/.ssh/authorized_keys: {key}"));
+                let hint = "correct that, and run the same command again";
+                return Err(Failure::new(Exit::Unhealthy, message)
+                    .with_details(Vec::from_iter(key))
+                    .hint(hint));
+            }
+            _ => {}
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    Err(Failure::new(Exit::TimedOut, "the target was not tested in time")
+        .hint(format!("see `hearth why backuptarget/{name}`")))
+}

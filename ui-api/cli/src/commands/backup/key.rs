@@ -1,0 +1,81 @@
+//! `hearth backup key`: shows, confirms or enters the key of a target.
+
+use clap::Args;
+use hearth_api::backups::BackupKey;
+use http::Method;
+use serde_json::json;
+
+use super::{TargetChoice, target_path};
+use crate::client::{Client, ClientError, JSON, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+
+/// Show the key of the backups. Without it, nobody can open them after this machine is lost.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth backup key\n  hearth backup key --confirm\n  hearth backup key --enter < key.txt"
+)]
+pub(super) struct Key {
+    #[command(flatten)]
+    target: TargetChoice,
+    /// Prove that you have the key elsewhere, by entering its last two groups.
+    #[arg(long, conflicts_with = "enter")]
+    confirm: bool,
+    /// Enter the key of a target that holds backups already.
+    #[arg(long)]
+    enter: bool,
+}
+
+pub(super) async fn run(args: Key, client: &Client, out: &Output) -> Outcome {
+    let name = args.target.resolve(client).await?;
+    if args.enter {
+        enter(&name, client, out).await?;
+        out.line(&format!("opened the backups of {name}"));
+    } else if args.confirm {
+        let key = read_hidden("Last two groups of the key", out).await?;
+        client
+            .send(Method::POST, &target_path(&name, "key/confirm"), JSON, &json!(BackupKey { key }))
+            .await?;
+        out.line("confirmed the key; Hearth asks again in half a year");
+    } else {
+        return show(&name, client, out).await;
+    }
+    Ok(Exit::Done)
+}
+
+pub(super) async fn show(name: &str, client: &Client, out: &Output) -> Outcome {
+    let path = target_path(name, "key/show");
+    let answer = match client.send(Method::POST, &path, JSON, &json!({})).await {
+        Err(ClientError::Api(refusal))
+            if refusal.problems.iter().any(|problem| problem.field == "password") =>
+        {
+            let password = read_hidden("Your password for approvals", out).await?;
+            client.send(Method::POST, &path, JSON, &json!({ "password": password })).await?
+        }
+        answer => answer?,
+    };
+    out.line(&parse_answer::<BackupKey>(&answer)?.key);
+    out.note("Print this key or write it down, and keep it away from this machine. Without it, the backups cannot be opened.");
+    out.note(&format!("Then run `hearth backup key --target {name} --confirm`."));
+    Ok(Exit::Done)
+}
+
+pub(super) async fn enter(name: &str, client: &Client, out: &Output) -> Result<(), Failure> {
+    let key = read_hidden("Key of the backups", out).await?;
+    client.send(Method::POST, &target_path(name, "key"), JSON, &json!(BackupKey { key })).await?;
+    Ok(())
+}
+
+/// Asks on a terminal, and otherwise reads the next line of standard input.
+pub(super) async fn read_hidden(question: &str, out: &Output) -> Result<String, Failure> {
+    let line = if prompt::is_interactive(out) {
+        prompt::read_secret(question, out).await?
+    } else {
+        prompt::read_line().await?
+    };
+    match line.trim_end_matches(['\r', '\n']) {
+        "" => Err(Failure::usage(format!("nothing was entered for \"{question}\""))
+            .hint("type it, or pass it as one line on standard input")),
+        text => Ok(text.to_owned()),
+    }
+}

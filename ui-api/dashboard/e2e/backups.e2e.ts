@@ -1,0 +1,98 @@
+/** Setting up backups, saving their key, and getting things back. */
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Page } from '@playwright/test';
+import { expectAccessible, expectToFit } from './accessibility';
+import { expect, heading, newDevice, PHONE, test, tile } from './browser';
+import { webApp } from './server';
+
+const NOTES = { manifests: webApp('notes'), ready: ['notes'] };
+const USB = {
+  apiVersion: 'hearth.dev/v1',
+  kind: 'BackupTarget',
+  metadata: { name: 'usb' },
+  spec: { folder: '/mnt/usb/hearth' },
+};
+
+const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
+const follow = (page: Page, name: string) => page.getByRole('main').getByRole('link', { name, exact: true }).click();
+
+test('a USB disk is set up from Home, and its key is saved', async ({ ownHome }) => {
+  const { page } = await ownHome(NOTES);
+  await expect(page.getByRole('region', { name: 'Backups' })).toContainText('Nothing is backed up.');
+  await follow(page, 'Set up backups');
+  await expect(page.getByLabel('Folder on the disk')).toHaveValue('hearth');
+  await press(page, 'Test and back up');
+  await expect(heading(page)).toContainText('Last backup just now.');
+  await expectAccessible(page);
+
+  await follow(page, 'Save the key');
+  const key = (await page.getByRole('code').textContent()) ?? '';
+  await press(page, 'I have saved it');
+  await expect(page.getByText(key)).toHaveCount(0);
+  const groups = page.getByLabel('Last two groups of the key');
+  await groups.fill('not it');
+  await press(page, 'Confirm the key');
+  await expect(groups).toHaveAttribute('aria-invalid');
+  await groups.fill(key.split('-').slice(-2).join('-'));
+  await press(page, 'Confirm the key');
+  await expect(heading(page)).toHaveText('Last backup just now.');
+});
+
+test('an unreachable server names its cause, and is corrected', { tag: '@long' }, async ({ ownHome }) => {
+  const { page } = await ownHome();
+  await page.setViewportSize(PHONE);
+  await follow(page, 'Set up backups');
+  await page.getByRole('radio', { name: 'SFTP' }).check();
+  await page.getByLabel('Server', { exact: true }).fill('unreachable.example');
+  await page.getByLabel('User name').fill('anna');
+  await press(page, 'Test and back up');
+  const notice = page.getByRole('listitem').filter({ hasText: 'Hearth cannot back up to unreachable.example' });
+  await expect(notice).toContainText('cannot be reached');
+  await expectToFit(page);
+
+  await press(page, 'Change the place');
+  await page.getByLabel('Server', { exact: true }).fill('nas.example');
+  await page.getByLabel('Password').fill('a secret');
+  await press(page, 'Test and save');
+  await expect(heading(page)).toContainText('Last backup');
+});
+
+test('an app comes back as a copy and in its place', async ({ ownHome }) => {
+  const { page, server } = await ownHome(NOTES);
+  await server.apply(JSON.stringify(USB));
+  await expect(page.getByRole('region', { name: 'Backups' })).toContainText('Last backup');
+  await page.goto('/apps/household/notes');
+  await follow(page, 'See its backups');
+  await press(page, 'Restore Notes');
+  await page.getByRole('radio', { name: 'As a copy' }).check();
+  await expectAccessible(page);
+  await press(page, 'Make the copy');
+  await expect(page.getByRole('heading', { name: 'Restored a copy of Notes' })).toBeVisible();
+
+  await follow(page, 'Restore');
+  await press(page, 'Restore Notes');
+  await expect(page.getByRole('dialog')).toContainText('stays on the server for 7 days');
+  await page.getByRole('dialog').getByRole('button', { name: 'Restore Notes' }).click();
+  await expect(page.getByRole('heading', { name: 'Restored Notes' })).toBeVisible();
+  await page.goto('/');
+  await expect(tile(page, 'Notes copy')).toContainText('Working');
+});
+
+test('the first run looks for backups only with the setup code', async ({ browser, server }) => {
+  const page = await (await newDevice(browser, server.url)).newPage();
+  await page.goto('/');
+  await press(page, 'Restore from a backup');
+  await page.getByLabel('Setup code').fill('a guess');
+  await press(page, 'Continue');
+  await expect(page.getByLabel('Setup code')).toHaveAttribute('aria-invalid');
+  await page.getByLabel('Setup code').fill(readFileSync(join(server.dataDir, 'setup-code'), 'utf8'));
+  await press(page, 'Continue');
+  await page.getByRole('radio', { name: 'REST' }).check();
+  await page.getByLabel('Address').fill('https://unreachable.example/family');
+  await page.getByLabel('Key of the backups').fill('any key');
+  await press(page, 'Find my backups');
+  await expect(page.getByText('Hearth cannot open this place')).toBeVisible();
+  await expectAccessible(page);
+  await page.context().close();
+});

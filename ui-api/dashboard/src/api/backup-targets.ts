@@ -1,0 +1,145 @@
+/** Places for backups, what they hold, their keys, and the requests to back up and to restore. */
+import { serverNow } from '../lib/clock';
+import type { Requests, Responses } from './bodies';
+import { request } from './client';
+import { isStatus } from './errors';
+import { useObjects } from './live';
+import {
+  type Backup,
+  type BackupTarget,
+  collectionPath,
+  DISPLAY_NAME,
+  HOUSEHOLD,
+  type Metadata,
+  objectPath,
+  type Restore,
+} from './resources';
+import { removeSecret, saveSecret, secretOf } from './secrets';
+
+export type BackupDisk = Responses['BackupDisk'];
+export type SavedBackup = Responses['SavedBackup'];
+export type SavedItem = Responses['SavedBackupItem'];
+export type Location = Pick<BackupTarget['spec'], 'disk' | 'folder' | 'sftp' | 's3' | 'rest'>;
+
+export interface Credentials {
+  username: string;
+  password: string;
+}
+
+/** What a person enters about a target. */
+export interface Place {
+  title: string;
+  location: Location;
+  credentials?: Credentials;
+}
+
+const API_VERSION = 'hearth.dev/v1';
+const SYSTEM = 'system';
+const BACKUP_KINDS = ['BackupTarget', 'Backup', 'Restore'];
+
+const post = <T>(path: string, body: object) => request<T>(path, { method: 'POST', body });
+const endpoint = ({ metadata }: BackupTarget, rest: string) =>
+  `/hearth/v1/backup-targets/${encodeURIComponent(metadata.name)}/${rest}`;
+const secretName = (target: string) => `backup-${target}`;
+
+export const useTargets = () => useObjects<BackupTarget>('backuptargets');
+export const useBackups = () => useObjects<Backup>('backups');
+export const useRestores = () => useObjects<Restore>('restores');
+
+export const isBackupKind = (object?: { kind: string }) => BACKUP_KINDS.includes(object?.kind ?? '');
+
+/** The name of an app or a folder within backups, such as `app/immich` or `folder/anna/files`. */
+export function itemOf(kind: 'app' | 'folder', { namespace = HOUSEHOLD, name }: Metadata): string {
+  return namespace === HOUSEHOLD ? `${kind}/${name}` : `${kind}/${namespace}/${name}`;
+}
+
+export const loadDisks = async () => (await request<{ items: BackupDisk[] }>('/hearth/v1/disks')).items;
+
+export async function createTarget(name: string, { title, location, credentials }: Place): Promise<void> {
+  const body = {
+    apiVersion: API_VERSION,
+    kind: 'BackupTarget',
+    metadata: { name, annotations: { [DISPLAY_NAME]: title } },
+    spec: { ...location, credentials: credentials && secretName(name) },
+  };
+  if (credentials) {
+    // Hearth tests a target at once, so its Secret comes first. A refused target must not leave one behind.
+    await post(`${collectionPath('backuptargets')}?dryRun=All`, body);
+    await saveSecret(secretOf(secretName(name), SYSTEM, { ...credentials }));
+  }
+  await post(collectionPath('backuptargets'), body);
+}
+
+export function patchTarget(target: BackupTarget, body: object, query = ''): Promise<BackupTarget> {
+  const contentType = 'application/merge-patch+json';
+  return request(objectPath('backuptargets', target.metadata) + query, { method: 'PATCH', body, contentType });
+}
+
+const retryAnnotation = () => ({ 'hearth.dev/reconcile-requested-at': serverNow().toISOString() });
+
+export const retryTarget = (target: BackupTarget) =>
+  patchTarget(target, { metadata: { annotations: retryAnnotation() } });
+
+export async function moveTarget(target: BackupTarget, place: Place, keepsCredentials: boolean): Promise<void> {
+  const { disk = null, folder = null, sftp, s3, rest = null } = place.location;
+  const secret = place.credentials && secretName(target.metadata.name);
+  // A merge patch keeps every field that it does not set to null.
+  const spec = {
+    ...{ disk, folder, rest },
+    sftp: sftp ? { ...sftp, port: sftp.port ?? null } : null,
+    s3: s3 ? { ...s3, region: s3.region ?? null } : null,
+    credentials: keepsCredentials ? undefined : (secret ?? null),
+  };
+  const body = { metadata: { annotations: { ...retryAnnotation(), [DISPLAY_NAME]: place.title } }, spec };
+  if (secret) {
+    await patchTarget(target, body, '?dryRun=All');
+    await saveSecret(secretOf(secret, SYSTEM, { ...place.credentials }));
+  }
+  await patchTarget(target, body);
+}
+
+/** The backups stay in their place. A Secret that somebody made by hand stays too. */
+export async function removeTarget({ metadata, spec }: BackupTarget): Promise<void> {
+  await request(objectPath('backuptargets', metadata), { method: 'DELETE' });
+  if (spec.credentials === secretName(metadata.name)) await removeSecret({ namespace: SYSTEM, name: spec.credentials });
+}
+
+export const showKey = async (target: BackupTarget, password?: string) =>
+  (await post<Responses['BackupKey']>(endpoint(target, 'key/show'), { password })).key;
+export const confirmKey = (target: BackupTarget, key: string) => post(endpoint(target, 'key/confirm'), { key });
+export const enterKey = (target: BackupTarget, key: string) => post(endpoint(target, 'key'), { key });
+
+/** Newest first. They are read from the target, which takes seconds. */
+export const loadSavedBackups = async (target: BackupTarget) =>
+  (await request<{ items: SavedBackup[] }>(endpoint(target, 'backups'))).items;
+
+export const loadSavedDirectory = (target: BackupTarget, snapshot: string, path: string) =>
+  request<Responses['SavedDirectory']>(endpoint(target, `files?${new URLSearchParams({ snapshot, path })}`));
+
+export function startBackup({ metadata: { name } }: BackupTarget): Promise<Backup> {
+  const metadata = { generateName: `${name}-` };
+  return post(collectionPath('backups'), { apiVersion: API_VERSION, kind: 'Backup', metadata, spec: { target: name } });
+}
+
+export function startRestore(spec: Restore['spec']): Promise<Restore> {
+  const metadata = { generateName: 'restore-' };
+  return post(collectionPath('restores'), { apiVersion: API_VERSION, kind: 'Restore', metadata, spec });
+}
+
+/** Cancels a run, or forgets one that has ended. */
+export function removeRun({ kind, metadata }: Backup | Restore): Promise<void> {
+  return request(objectPath(kind === 'Backup' ? 'backups' : 'restores', metadata), { method: 'DELETE' });
+}
+
+/** At the first run, the setup code takes the place of a session. */
+export const firstRun = {
+  loadDisks: async (code: string) => (await post<{ items: BackupDisk[] }>('/hearth/v1/setup/disks', { code })).items,
+  loadBackups: async (target: Requests['SetupTarget']) =>
+    (await post<{ items: SavedBackup[] }>('/hearth/v1/setup/backups', target)).items,
+  restore: (code: string, backup: string) => post('/hearth/v1/setup/restore', { code, backup }),
+  /** `null` once the home is set up. */
+  loadProgress: (code: string) =>
+    post<Responses['SetupProgress']>('/hearth/v1/setup/restore/progress', { code }).catch((error) =>
+      isStatus(error, 409) ? null : Promise.reject(error),
+    ),
+};

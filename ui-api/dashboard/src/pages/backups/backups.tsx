@@ -1,0 +1,62 @@
+/** The places for backups with their state, and the restores that are under way or have just ended. */
+import { useLocation, useNavigate } from '@tanstack/react-router';
+import { useBackups, useTargets } from '../../api/backup-targets';
+import { useConnectionReason } from '../../components/use-action';
+import { useTitle } from '../../components/use-title';
+import { useNow } from '../../lib/clock';
+import { paths } from '../../paths';
+import { t } from '../../texts/texts';
+import { Button } from '../../ui/button';
+import { Forbidden, Loading } from '../../ui/states';
+import { PlaceSheet } from './place-sheet';
+import { RestoreList } from './restore-list';
+import { freshest, hasProblem, lastBackupSentence } from './status';
+import { TargetCard } from './target-card';
+import './backups.css';
+
+const texts = t.backups;
+const MANUAL = ['back-up', 'restore', 'new-machine'] as const;
+
+export default function BackupsPage() {
+  const { items: targets, isComplete, denial } = useTargets();
+  const backups = useBackups().items;
+  const isAdding = new URLSearchParams(useLocation().searchStr).has('add');
+  const navigate = useNavigate();
+  const unavailable = useConnectionReason();
+  const now = useNow();
+  useTitle(texts.title);
+  if (denial) return <Forbidden denial={denial} />;
+  if (!isComplete) return <Loading lines={6} />;
+  const best = freshest(targets);
+  const isEmpty = targets.length === 0;
+  const show = (href: string) => void navigate({ href, replace: true, resetScroll: false });
+  return (
+    <div className="backups">
+      <h1>
+        <span>{best ? lastBackupSentence(best, now) : texts.nothing}</span>{' '}
+        {targets.some(hasProblem) && <span>{texts.needsYou}</span>}
+      </h1>
+      <p className="soft lead">{isEmpty ? `${texts.nothingHint} ${texts.lead}` : texts.lead}</p>
+      <RestoreList />
+      {targets.map((target) => (
+        <TargetCard
+          key={target.metadata.uid}
+          target={target}
+          backups={backups.filter(({ spec }) => spec.target === target.metadata.name)}
+        />
+      ))}
+      <Button look={isEmpty ? 'main' : 'plain'} unavailable={unavailable} onClick={() => show(paths.newBackupTarget)}>
+        {isEmpty ? texts.setUp : texts.addPlace}
+      </Button>
+      <nav className="manual-links small" aria-label={texts.manual.title}>
+        <span className="soft">{texts.manual.title}</span>
+        {MANUAL.map((page) => (
+          <a key={page} href={paths.manual(page)} target="_blank" rel="noreferrer">
+            {texts.manual[page]}
+          </a>
+        ))}
+      </nav>
+      {isAdding && <PlaceSheet onClose={() => show(paths.backups)} />}
+    </div>
+  );
+}

@@ -1,0 +1,60 @@
+/** Between the fields of a form and the location of a target. Pure. */
+import type { BackupDisk, Credentials, Location, Place } from '../../api/backup-targets';
+import { t } from '../../texts/texts';
+
+export const PLACE_KINDS = ['disk', 'folder', 'sftp', 's3', 'rest'] as const;
+export type PlaceKind = (typeof PLACE_KINDS)[number];
+export const DEFAULT_PATH = 'hearth';
+
+const texts = t.backups.place;
+
+export const kindOf = (location: Location): PlaceKind => PLACE_KINDS.find((kind) => location[kind]) ?? 'disk';
+
+export const diskName = ({ label, model }: BackupDisk) => label || model || texts.unnamedDisk;
+
+/** With everything that a person needs to find it again. */
+export function describeLocation({ disk, folder, sftp, s3, rest }: Location): string {
+  if (disk) return texts.onDisk(disk.path ?? DEFAULT_PATH, disk.uuid);
+  if (sftp) return `sftp://${sftp.user}@${sftp.host}:${sftp.port ?? 22}/${sftp.path ?? DEFAULT_PATH}`;
+  if (s3) return `s3:${s3.url}${s3.region ? ` (${s3.region})` : ''}`;
+  return rest ? `rest:${rest.url}` : (folder ?? '');
+}
+
+/** `value` reads a field of `LocationFields` by its name. */
+export function readPlace(kind: PlaceKind, value: (name: string) => string, disks: BackupDisk[]): Place {
+  const text = (name: string) => value(name).trim();
+  const path = (name: string) => text(name).replace(/(.)\/+$/, '$1');
+  const credentials: Credentials | undefined = value('password')
+    ? { username: text('username'), password: value('password') }
+    : undefined;
+  const url = path('url');
+  const host = url.match(/\/\/([^/]+)/)?.[1] ?? url;
+  switch (kind) {
+    case 'disk': {
+      const uuid = text('uuid');
+      const disk = disks.find((disk) => disk.uuid === uuid);
+      return {
+        title: disk?.label || disk?.model || texts.kinds.disk,
+        location: { disk: { uuid, path: path('path') } },
+      };
+    }
+    case 'folder':
+      return { title: path('path'), location: { folder: path('path') } };
+    case 'sftp': {
+      const port = Number(text('port')) || undefined;
+      const sftp = { host: text('host'), port, user: text('username'), path: path('path') };
+      return { title: sftp.host, location: { sftp }, credentials };
+    }
+    case 's3':
+      return { title: host, location: { s3: { url, region: text('region') || undefined } }, credentials };
+    case 'rest':
+      return { title: host, location: { rest: { url } }, credentials };
+  }
+}
+
+/** `usb`, or `usb-2` if that is taken. */
+export function freeName(wanted: string, taken: string[]): string {
+  let name = wanted;
+  for (let count = 2; taken.includes(name); count++) name = `${wanted}-${count}`;
+  return name;
+}

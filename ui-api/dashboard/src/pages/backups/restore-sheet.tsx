@@ -1,0 +1,119 @@
+/** Says what a restore replaces and what stays, and starts it. */
+import { useNavigate } from '@tanstack/react-router';
+import { type FormEvent, useState } from 'react';
+import { type SavedBackup, startRestore } from '../../api/backup-targets';
+import { RequestError } from '../../api/errors';
+import type { BackupTarget, Restore } from '../../api/resources';
+import { list } from '../../components/issue-words';
+import { useAction } from '../../components/use-action';
+import { capitalise } from '../../lib/field-name';
+import { fullDate } from '../../lib/format';
+import { paths } from '../../paths';
+import { t } from '../../texts/texts';
+import { Button } from '../../ui/button';
+import { Choice, Field, Tick } from '../../ui/field';
+import { Sheet } from '../../ui/sheet';
+import { Failure } from '../../ui/states';
+import { VERBATIM } from '../sign-in/credential-form';
+import { freeName } from './location';
+import { restoreSubject } from './status';
+import { useItems } from './use-items';
+
+const texts = t.backups.restore;
+const APP_WAYS = ['inPlace', 'beside', 'test'] as const;
+type Way = keyof typeof texts.consequences;
+
+interface RestoreSheetProps {
+  target: BackupTarget;
+  backup: SavedBackup;
+  item: string;
+  /** Only these paths of the item. */
+  files?: string[];
+  onClose: () => void;
+}
+
+function firstWay(item: string, files?: string[]): Way {
+  if (files) return 'files';
+  return item === 'home' ? 'home' : item.startsWith('app/') ? 'inPlace' : 'folder';
+}
+
+export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSheetProps) {
+  const { items, nameOf } = useItems();
+  const [way, setWay] = useState(firstWay(item, files));
+  const [copyName, setCopyName] = useState(freeName(`${item}-copy`, items).split('/').at(-1) ?? '');
+  const [replaces, setReplaces] = useState(false);
+  const writesFiles = way === 'inPlace' || way === 'files' || way === 'folder';
+  const spec: Restore['spec'] = {
+    target: target.metadata.name,
+    backup: backup.name,
+    item,
+    paths: files,
+    as: way === 'beside' ? copyName.trim() : undefined,
+    test: way === 'test' || undefined,
+    changedFiles: writesFiles && replaces ? 'Replace' : 'Keep',
+  };
+  const navigate = useNavigate();
+  const { run, error, unavailable, isAsked } = useAction(
+    () => startRestore(spec),
+    () => void navigate({ to: paths.backups }),
+  );
+  const submit = (event: FormEvent) => {
+    event.preventDefault();
+    if (!isAsked) run();
+  };
+  const subject = restoreSubject({ ...spec, as: undefined }, nameOf);
+  const action = texts.actions[way] ?? texts.action(subject);
+  const nameProblem = error instanceof RequestError && error.causes.find(({ field }) => field === 'spec.as')?.message;
+  const isRisky = way === 'inPlace' || spec.changedFiles === 'Replace';
+  return (
+    <Sheet isOpen onClose={onClose} title={texts.title(subject)} subtitle={texts.from(fullDate(new Date(backup.time)))}>
+      <form className="backup-form" onSubmit={submit}>
+        {firstWay(item, files) === 'inPlace' && (
+          <Choice<Way>
+            label={texts.how}
+            options={APP_WAYS.map((value) => ({ value, label: texts.ways[value] }))}
+            value={way}
+            onChange={setWay}
+          />
+        )}
+        {files && <b>{list(files)}</b>}
+        <ul className="effects">
+          {texts.consequences[way].map((sentence) => (
+            <li key={sentence}>{sentence}</li>
+          ))}
+        </ul>
+        {way === 'beside' && (
+          <Field
+            {...VERBATIM}
+            label={texts.copyName}
+            hint={texts.copyNameHint}
+            problem={nameProblem ? capitalise(nameProblem) : undefined}
+            value={copyName}
+            onChange={({ target }) => setCopyName(target.value)}
+          />
+        )}
+        {writesFiles && (
+          <Tick
+            label={texts.replace}
+            hint={replaces ? texts.replaceHint : texts.keepHint}
+            checked={replaces}
+            onChange={setReplaces}
+          />
+        )}
+        {error && !nameProblem && <Failure title={t.backups.failed} error={error} />}
+        <div className="acts">
+          <Button
+            type="submit"
+            look={isRisky ? 'risk' : 'main'}
+            unavailable={unavailable || (isAsked && t.shell.asked(action))}
+          >
+            {action}
+          </Button>
+          <Button look="plain" onClick={onClose}>
+            {t.shell.keepIt}
+          </Button>
+        </div>
+      </form>
+    </Sheet>
+  );
+}

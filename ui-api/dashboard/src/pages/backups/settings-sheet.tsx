@@ -1,0 +1,178 @@
+/** When a target gets backups, what they hold and how long they stay. */
+import { type FormEvent, useId, useState } from 'react';
+import { patchTarget, removeTarget } from '../../api/backup-targets';
+import type { BackupTarget } from '../../api/resources';
+import { useAction } from '../../components/use-action';
+import { t } from '../../texts/texts';
+import { Button } from '../../ui/button';
+import { Choice, Field, Tick } from '../../ui/field';
+import { Sheet } from '../../ui/sheet';
+import { Failure } from '../../ui/states';
+import { targetName } from './status';
+import { useItems } from './use-items';
+
+const texts = t.backups.settings;
+/** The server's defaults. */
+const DEFAULTS = { at: '03:30', keep: { daily: 7, weekly: 4, monthly: 12 }, testEveryDays: 7 };
+const PERIODS = ['daily', 'weekly', 'monthly'] as const;
+
+interface SettingsProps {
+  target: BackupTarget;
+  onClose: () => void;
+}
+
+export function SettingsSheet({ target, onClose }: SettingsProps) {
+  const { spec } = target;
+  const form = useId();
+  const [isRemoving, setRemoving] = useState(false);
+  const [changes, setChanges] = useState<Partial<BackupTarget['spec']>>({});
+  const { exclude, appendOnly, suspend, restoreTest } = { ...spec, ...changes };
+  const change = (more: typeof changes) => setChanges({ ...changes, ...more });
+  const save = useAction((data: FormData) => {
+    const number = (name: string) => (data.has(name) ? Number(data.get(name)) : null);
+    const schedule = { at: data.get('at'), everyHours: number('everyHours') };
+    const keep = Object.fromEntries(PERIODS.map((period) => [period, number(period)]));
+    return patchTarget(target, { spec: { ...changes, schedule, keep } });
+  }, onClose);
+  const submit = (event: FormEvent<HTMLFormElement>) => {
+    event.preventDefault();
+    save.run(new FormData(event.currentTarget));
+  };
+  if (isRemoving) return <RemoveSheet {...{ target, onClose }} />;
+  const foot = (
+    <>
+      <Button look="plain" onClick={() => setRemoving(true)}>
+        {texts.remove}
+      </Button>
+      <Button look="main" type="submit" form={form} unavailable={save.unavailable}>
+        {t.shell.save}
+      </Button>
+    </>
+  );
+  const testDays = spec.restoreTest?.everyDays || DEFAULTS.testEveryDays;
+  return (
+    <Sheet isOpen onClose={onClose} title={texts.title(targetName(target))} foot={foot}>
+      <form id={form} className="backup-form" onSubmit={submit}>
+        <ScheduleFields schedule={spec.schedule} />
+        <fieldset>
+          <legend>{texts.keep}</legend>
+          <p className="small soft">{texts.keepHint}</p>
+          <div className="periods">
+            {PERIODS.map((period) => (
+              <Field
+                key={period}
+                name={period}
+                type="number"
+                required
+                min={period === 'daily' ? 1 : 0}
+                max={10_000}
+                label={texts.periods[period]}
+                defaultValue={spec.keep?.[period] ?? DEFAULTS.keep[period]}
+              />
+            ))}
+          </div>
+        </fieldset>
+        <IncludedItems saved={spec.exclude ?? []} exclude={exclude ?? []} onChange={(exclude) => change({ exclude })} />
+        <Tick
+          label={texts.tests}
+          hint={texts.testsHint}
+          checked={restoreTest?.everyDays !== 0}
+          onChange={(isOn) => change({ restoreTest: { everyDays: isOn ? testDays : 0 } })}
+        />
+        <Tick
+          label={texts.appendOnly}
+          hint={texts.appendOnlyHint}
+          checked={!!appendOnly}
+          onChange={(appendOnly) => change({ appendOnly })}
+        />
+        <Tick
+          label={texts.suspend}
+          hint={texts.suspendHint}
+          checked={!!suspend}
+          onChange={(suspend) => change({ suspend })}
+        />
+        {save.error && <Failure title={t.backups.failed} error={save.error} />}
+      </form>
+    </Sheet>
+  );
+}
+
+function ScheduleFields({ schedule }: Pick<BackupTarget['spec'], 'schedule'>) {
+  const [rhythm, setRhythm] = useState<'daily' | 'hourly'>(schedule?.everyHours ? 'hourly' : 'daily');
+  const options = (['daily', 'hourly'] as const).map((value) => ({ value, label: texts.schedules[value] }));
+  return (
+    <>
+      <Choice label={texts.schedule} options={options} value={rhythm} onChange={setRhythm} />
+      {rhythm === 'daily' ? (
+        <Field
+          key="at"
+          name="at"
+          type="time"
+          required
+          label={texts.at}
+          hint={texts.atHint}
+          defaultValue={schedule?.at ?? DEFAULTS.at}
+        />
+      ) : (
+        <Field
+          name="everyHours"
+          type="number"
+          required
+          min={1}
+          max={744}
+          label={texts.hours}
+          defaultValue={schedule?.everyHours ?? 6}
+        />
+      )}
+    </>
+  );
+}
+
+interface IncludedItemsProps {
+  /** Listed too, although they may no longer exist. */
+  saved: string[];
+  exclude: string[];
+  onChange: (exclude: string[]) => void;
+}
+
+function IncludedItems({ saved, exclude, onChange }: IncludedItemsProps) {
+  const { items, nameOf } = useItems();
+  return (
+    <fieldset>
+      <legend>{texts.included}</legend>
+      <p className="small soft">{texts.includedHint}</p>
+      <div className="included">
+        {[...new Set([...items, ...saved])].map((item) => (
+          <Tick
+            key={item}
+            label={nameOf(item)}
+            checked={!exclude.includes(item)}
+            onChange={(isOn) => onChange(isOn ? exclude.filter((other) => other !== item) : [...exclude, item])}
+          />
+        ))}
+      </div>
+    </fieldset>
+  );
+}
+
+function RemoveSheet({ target, onClose }: SettingsProps) {
+  const remove = useAction(() => removeTarget(target), onClose);
+  return (
+    <Sheet isOpen onClose={onClose} title={texts.removeTitle(targetName(target))}>
+      {remove.error && <Failure title={t.backups.failed} error={remove.error} />}
+      <ul className="effects">
+        <li>{texts.removed}</li>
+        <li>{texts.stays}</li>
+        <li>{texts.undo}</li>
+      </ul>
+      <div className="acts">
+        <Button look="risk" unavailable={remove.unavailable} onClick={() => remove.run()}>
+          {texts.remove}
+        </Button>
+        <Button look="plain" onClick={onClose}>
+          {t.shell.keepIt}
+        </Button>
+      </div>
+    </Sheet>
+  );
+}

@@ -1,0 +1,105 @@
+/** The backups on a target by date, each with its apps and folders. `?item=` shows those of one item. */
+import { useQuery } from '@tanstack/react-query';
+import { useLocation } from '@tanstack/react-router';
+import { useState } from 'react';
+import { loadSavedBackups, type SavedBackup, type SavedItem } from '../../api/backup-targets';
+import type { BackupTarget } from '../../api/resources';
+import { SheetButton } from '../../components/sheet-button';
+import { bytes, fullDate } from '../../lib/format';
+import { paths } from '../../paths';
+import { t } from '../../texts/texts';
+import { Empty, Failure, Loading } from '../../ui/states';
+import { FilesSheet } from './files-sheet';
+import { RestoreSheet } from './restore-sheet';
+import { targetName } from './status';
+import { TargetPage } from './target-page';
+import { useItems } from './use-items';
+
+const texts = t.backups.timeline;
+
+export default function TimelinePage() {
+  return <TargetPage title={texts.title}>{(target) => <Timeline target={target} />}</TargetPage>;
+}
+
+function Timeline({ target }: { target: BackupTarget }) {
+  const only = new URLSearchParams(useLocation().searchStr).get('item');
+  const { nameOf } = useItems();
+  const { data, error, refetch } = useQuery({
+    queryKey: ['saved-backups', target.metadata.uid],
+    queryFn: () => loadSavedBackups(target),
+    // Each request opens the repository, and may wake a disk.
+    retry: false,
+    refetchOnWindowFocus: false,
+    gcTime: 0,
+  });
+  const backups = data
+    ?.map((backup) => ({ ...backup, items: backup.items.filter(({ item }) => !only || item === only) }))
+    .filter(({ items }) => items.length > 0);
+  return (
+    <>
+      <h1>{only ? texts.sentenceFor(nameOf(only)) : texts.sentence}</h1>
+      <p className="soft lead">
+        {texts.lead(targetName(target))} {only && <a href={paths.restore(target.metadata.name)}>{texts.everything}</a>}
+      </p>
+      {error && <Failure title={t.shell.loadFailed(texts.what)} error={error} onRetry={() => void refetch()} />}
+      {!error && !backups && <Loading lines={6} />}
+      {backups?.length === 0 && <Empty title={texts.empty} />}
+      {backups?.map((backup, index) => (
+        <Day key={backup.name} {...{ target, backup }} startsOpen={index === 0} />
+      ))}
+    </>
+  );
+}
+
+interface DayProps {
+  target: BackupTarget;
+  backup: SavedBackup;
+}
+
+function Day({ target, backup, startsOpen }: DayProps & { startsOpen: boolean }) {
+  const [isOpen, setOpen] = useState(startsOpen);
+  const size = bytes(backup.items.reduce((sum, item) => sum + item.bytes, 0));
+  const items = backup.items.toSorted((a, b) => a.item.localeCompare(b.item));
+  return (
+    <details className="saved-backup" open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+      <summary>
+        <b>{fullDate(new Date(backup.time))}</b>{' '}
+        <span className="small soft">{backup.isOwn ? size : `${size}, ${texts.foreign}`}</span>
+      </summary>
+      {isOpen && (
+        <ul>
+          {items.map((saved) => (
+            <ItemRow key={saved.item} {...{ target, backup, saved }} />
+          ))}
+        </ul>
+      )}
+    </details>
+  );
+}
+
+function ItemRow({ saved, ...source }: DayProps & { saved: SavedItem }) {
+  const name = useItems().nameOf(saved.item);
+  const isHome = saved.item === 'home';
+  return (
+    <li>
+      <div>
+        {name}
+        <p className="small soft">
+          {isHome ? bytes(saved.bytes) : `${texts.files(saved.files)}, ${bytes(saved.bytes)}`}
+        </p>
+      </div>
+      <div className="acts">
+        {!isHome && (
+          <SheetButton look="plain" sheet={(onClose) => <FilesSheet {...source} {...{ saved, onClose }} />}>
+            {texts.browse}
+            <span className="sr">: {name}</span>
+          </SheetButton>
+        )}
+        <SheetButton sheet={(onClose) => <RestoreSheet {...source} item={saved.item} onClose={onClose} />}>
+          {isHome ? texts.restoreAll : texts.restore}
+          {!isHome && <span className="sr"> {name}</span>}
+        </SheetButton>
+      </div>
+    </li>
+  );
+}

@@ -1,0 +1,165 @@
+//! The first run on a new machine: restores a home for a visitor who has the setup code and the key of its backups.
+//!
+//! It only creates a BackupTarget and a Restore, as an admin could. The code works until people have their passwords back.
+
+use std::sync::Arc;
+
+use axum::Json;
+use axum::extract::State;
+use hearth_api::List;
+use hearth_api::backups::{BackupDisk, SavedBackup, SetupCode, SetupProgress, SetupRestore, SetupTarget};
+use hearth_backends::{BackendError, Repositories};
+use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
+use hearth_kinds::backup::RunPhase;
+use hearth_kinds::{BackupTarget, BackupTargetSpec, Restore, RestoreSpec, SYSTEM};
+use hearth_meta::Summary;
+use hearth_wire::ApiError;
+use serde_json::json;
+
+use super::{Form, SignInState, Visitor, internal, invalid, setup, unavailable};
+use crate::auth::sessions;
+use crate::backups::{self, OpenTarget, api_error};
+
+/// The name of the BackupTarget and of its Secret.
+const TARGET: &str = "restored";
+
+fn admit(state: &SignInState, visitor: &Visitor, code: &str) -> Result<Arc<dyn Repositories>, ApiError> {
+    visitor.check_origin()?;
+    setup::check_code(state, code)?;
+    state.repositories.clone().ok_or_else(|| unavailable("this server has no machine"))
+}
+
+fn options() -> WriteOptions {
+    WriteOptions { actor: "setup".into(), source: "dashboard".into(), dry_run: false }
+}
+
+/// `POST /hearth/v1/setup/disks`
+pub(crate) async fn list_disks(
+    State(state): State<SignInState>,
+    Form(visitor, form): Form<SetupCode>,
+) -> Result<Json<List<BackupDisk>>, ApiError> {
+    backups::list_disks(&*admit(&state, &visitor, &form.code)?).await.map(Json)
+}
+
+/// `POST /hearth/v1/setup/backups`
+pub(crate) async fn list_backups(
+    State(state): State<SignInState>,
+    Form(visitor, form): Form<SetupTarget>,
+) -> Result<Json<List<SavedBackup>>, ApiError> {
+    let repositories = admit(&state, &visitor, &form.code)?;
+    let _lock = state.credential_lock.lock().await;
+    form.location.place().map_err(|problem| invalid("location", &problem.to_string()))?;
+    if find_restore(&state.store)
+        .is_some_and(|restore| restore.status.is_none_or(|status| !status.run.is_finished()))
+    {
+        return Err(api_error(BackendError::Conflict(
+            "a home is being restored; wait until that has ended".into(),
+        )));
+    }
+    replace_target(&state.store, &form).await?;
+    let target = OpenTarget::find(&state.store, repositories, TARGET)?;
+    let explain = |error| match error {
+        BackendError::Failed(message) => invalid("location", &message),
+        other => api_error(other),
+    };
+    if !target.enter_key(&form.key).await.map_err(explain)? {
+        return Err(invalid("key", "this key does not open the backups"));
+    }
+    let has_home = |backup: &SavedBackup| backup.items.iter().any(|item| item.item == "home");
+    Ok(Json(target.list_backups().await.map_err(explain)?.into_iter().filter(has_home).collect()))
+}
+
+/// A target keeps the repository that it has opened once, so each attempt gets a new one.
+async fn replace_target(store: &Store, form: &SetupTarget) -> Result<(), ApiError> {
+    let credentials = [("username", &form.username), ("password", &form.password)];
+    let credentials = credentials.into_iter().filter_map(|(key, value)| {
+        Some((key.to_owned(), json!(value.as_ref().filter(|it| !it.is_empty())?)))
+    });
+    let secret = json!({
+        "apiVersion": "v1", "kind": "Secret", "metadata": { "name": TARGET, "namespace": SYSTEM },
+        "stringData": serde_json::Map::from_iter(credentials),
+    });
+    let spec = BackupTargetSpec {
+        location: form.location.clone(),
+        credentials: Some(TARGET.into()),
+        existing: true,
+        suspend: true,
+        ..BackupTargetSpec::default()
+    };
+    for object in [Object::from_typed(&secret), Object::from_typed(&BackupTarget::new(TARGET, spec))] {
+        remove(store, &object.key()).await?;
+        store.create(object, &options()).await.map_err(write_error)?;
+    }
+    Ok(())
+}
+
+async fn remove(store: &Store, key: &Key) -> Result<(), ApiError> {
+    let Some(object) = store.get(key) else { return Ok(()) };
+    let mut commits = store.watch_commits();
+    sessions::remove_object(store, &object, &options()).await?;
+    let removed = async { while store.get(key).is_some() && commits.changed().await.is_ok() {} };
+    let removed = store.clock().timeout(std::time::Duration::from_secs(30), removed).await;
+    removed.ok_or_else(|| unavailable("the earlier attempt has not ended yet; try again"))
+}
+
+/// `POST /hearth/v1/setup/restore`. Sending it twice starts one restore.
+pub(crate) async fn start(
+    State(state): State<SignInState>,
+    Form(visitor, form): Form<SetupRestore>,
+) -> Result<Json<SetupProgress>, ApiError> {
+    admit(&state, &visitor, &form.code)?;
+    let _lock = state.credential_lock.lock().await;
+    let key = Key::of::<Restore>("", TARGET);
+    if find_restore(&state.store)
+        .and_then(|restore| restore.status)
+        .is_some_and(|status| status.run.is_finished())
+    {
+        remove(&state.store, &key).await?;
+    }
+    if state.store.get(&key).is_none() {
+        let spec = RestoreSpec {
+            target: TARGET.into(),
+            backup: Some(form.backup),
+            item: "home".into(),
+            ..RestoreSpec::default()
+        };
+        state
+            .store
+            .create(Object::from_typed(&Restore::new(TARGET, spec)), &options())
+            .await
+            .map_err(write_error)?;
+    }
+    progress(&state.store)
+}
+
+/// `POST /hearth/v1/setup/restore/progress`
+pub(crate) async fn show_progress(
+    State(state): State<SignInState>,
+    Form(visitor, form): Form<SetupCode>,
+) -> Result<Json<SetupProgress>, ApiError> {
+    admit(&state, &visitor, &form.code)?;
+    progress(&state.store)
+}
+
+fn find_restore(store: &Store) -> Option<Restore> {
+    store.get(&Key::of::<Restore>("", TARGET))?.typed().ok()
+}
+
+fn progress(store: &Store) -> Result<Json<SetupProgress>, ApiError> {
+    let restore = find_restore(store)
+        .ok_or_else(|| api_error(BackendError::NotFound("no home is being restored".into())))?;
+    let status = restore.status.unwrap_or_default();
+    let needs_person = status.common.summary == Some(Summary::NeedsYou);
+    Ok(Json(SetupProgress {
+        phase: if needs_person { RunPhase::Failed } else { status.run.phase },
+        message: status.common.message,
+    }))
+}
+
+fn write_error(error: WriteError) -> ApiError {
+    if matches!(error, WriteError::Invalid(_)) {
+        invalid("location", &error.to_string())
+    } else {
+        internal(error)
+    }
+}

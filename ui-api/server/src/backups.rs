@@ -1,0 +1,124 @@
+//! What the dashboard, the command line and the first-run screen ask of a BackupTarget.
+
+use std::collections::BTreeMap;
+use std::sync::Arc;
+
+use axum::http::StatusCode;
+use hearth_api::List;
+use hearth_api::backups::{BackupDisk, SavedBackup, SavedBackupItem, SavedDirectory, SavedEntry};
+use hearth_backends::repositories::{Connection, Disk, MAX_ENTRIES, SavedFile, SavedItem, Target};
+use hearth_backends::{BackendError, Repositories};
+use hearth_controllers::backups::{find_target, request_reconcile};
+use hearth_engine::{Key, Store};
+use hearth_kinds::BackupTarget;
+use hearth_meta::Time;
+use hearth_wire::ApiError;
+use tokio::sync::Semaphore;
+
+/// Each request starts restic, which needs a core and up to some hundred megabytes.
+static READERS: Semaphore = Semaphore::const_new(2);
+const MAX_KEY_BYTES: usize = 1024;
+
+pub(crate) struct OpenTarget {
+    store: Store,
+    repositories: Arc<dyn Repositories>,
+    name: String,
+    target: Target,
+}
+
+pub(crate) async fn list_disks(repositories: &dyn Repositories) -> Result<List<BackupDisk>, ApiError> {
+    let disk = |Disk { uuid, label, model, file_system, bytes, is_removable, mount_point }| BackupDisk {
+        uuid,
+        label,
+        model,
+        file_system,
+        bytes,
+        is_removable,
+        mount_point,
+    };
+    Ok(repositories.list_disks().await.map_err(api_error)?.into_iter().map(disk).collect())
+}
+
+impl OpenTarget {
+    pub(crate) fn find(
+        store: &Store,
+        repositories: Arc<dyn Repositories>,
+        name: &str,
+    ) -> Result<Self, ApiError> {
+        let (_, target) = find_target(store, name).map_err(|it| api_error(BackendError::NotFound(it)))?;
+        Ok(Self { store: store.clone(), repositories, name: name.to_owned(), target })
+    }
+
+    /// Newest first.
+    pub(crate) async fn list_backups(&self) -> Result<Vec<SavedBackup>, BackendError> {
+        let _turn = READERS.acquire().await;
+        Ok(group(self.repositories.list(&self.target).await?, self.store.lineage()))
+    }
+
+    pub(crate) async fn browse(&self, snapshot: &str, path: &str) -> Result<SavedDirectory, BackendError> {
+        let _turn = READERS.acquire().await;
+        let files = self.repositories.browse(&self.target, snapshot, path.trim_matches('/')).await?;
+        let entry = |SavedFile { name, is_directory, bytes, modified_at }| SavedEntry {
+            name,
+            is_directory,
+            bytes,
+            modified_at: modified_at.0.to_string(),
+        };
+        Ok(SavedDirectory {
+            is_truncated: files.len() > MAX_ENTRIES,
+            entries: files.into_iter().take(MAX_ENTRIES).map(entry).collect(),
+        })
+    }
+
+    pub(crate) async fn show_key(&self, password: Option<&str>) -> Result<String, BackendError> {
+        self.repositories.show_key(&self.target.uid, password).await
+    }
+
+    /// Returns whether it opens the repository. Having it then also counts as its confirmation.
+    pub(crate) async fn enter_key(&self, key: &str) -> Result<bool, BackendError> {
+        let key = key.trim_end_matches(['\r', '\n']);
+        if key.is_empty() || key.len() > MAX_KEY_BYTES || key.contains('\0') {
+            return Ok(false);
+        }
+        Ok(self.repositories.connect(&self.target, Some(key)).await? == Connection::Open
+            && self.confirm_key(key).await?)
+    }
+
+    pub(crate) async fn confirm_key(&self, text: &str) -> Result<bool, BackendError> {
+        let is_proved =
+            self.repositories.confirm_key(&self.target.uid, text, &Time(self.store.clock().now())).await?;
+        if is_proved
+            && let Err(error) = request_reconcile(&self.store, &Key::of::<BackupTarget>("", &self.name)).await
+        {
+            tracing::debug!(%error, "the status shows the confirmation after the next resync");
+        }
+        Ok(is_proved)
+    }
+}
+
+/// `items` is sorted by time. An item that was saved twice after a crash is listed once.
+fn group(items: Vec<SavedItem>, lineage: &str) -> Vec<SavedBackup> {
+    let mut backups = BTreeMap::new();
+    for SavedItem { label, snapshot, time, bytes, files } in items {
+        let (is_own, name) = (label.home == lineage, label.backup);
+        let new = SavedBackup { name: name.clone(), time: time.0.to_string(), is_own, items: Vec::new() };
+        let (_, backup) = backups.entry((label.home, name)).or_insert((time.0, new));
+        backup.items.retain(|earlier| earlier.item != label.item);
+        backup.items.push(SavedBackupItem { item: label.item, snapshot, bytes, files });
+    }
+    let mut backups = Vec::from_iter(backups.into_values());
+    backups.sort_by_key(|(time, _)| std::cmp::Reverse(*time));
+    backups.into_iter().map(|(_, backup)| backup).collect()
+}
+
+pub(crate) fn api_error(error: BackendError) -> ApiError {
+    let (status, reason) = match error {
+        BackendError::NotFound(_) => (StatusCode::NOT_FOUND, "NotFound"),
+        BackendError::Rejected(_) => (StatusCode::BAD_REQUEST, "BadRequest"),
+        BackendError::ApprovalRequired(_) | BackendError::Conflict(_) | BackendError::Failed(_) => {
+            (StatusCode::CONFLICT, "Conflict")
+        }
+        BackendError::Unavailable(_) => (StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable"),
+    };
+    ApiError::new(status, reason, error.message())
+}

@@ -1,0 +1,97 @@
+//! What a BackupTarget holds, and its key. Only admins have the right to these paths.
+
+use axum::Json;
+use axum::body::Bytes;
+use axum::extract::{Path, Query};
+use axum::http::StatusCode;
+use axum::response::Response;
+use hearth_api::List;
+use hearth_api::backups::{BackupDisk, BackupKey, KeyRequest, SavedBackup, SavedDirectory};
+use hearth_backends::BackendError;
+use hearth_wire::ApiError;
+use serde::Deserialize;
+
+use super::state::{Authorized, ServerAccess};
+use crate::auth::sign_in::{invalid, uncached};
+use crate::backups::{self, OpenTarget, api_error};
+
+fn open(access: &ServerAccess, name: &str) -> Result<OpenTarget, ApiError> {
+    let machine = access.state().machine.as_ref().ok_or_else(ApiError::path_not_found)?;
+    OpenTarget::find(access.store(), machine.backends.repositories.clone(), name)
+}
+
+/// The parser's message may quote the key.
+fn read_key(body: &Bytes) -> Result<String, ApiError> {
+    let body =
+        Json::<BackupKey>::from_bytes(body).map_err(|_| ApiError::bad_request("expected the field key"))?;
+    Ok(body.0.key)
+}
+
+/// `GET /hearth/v1/disks`
+pub(super) async fn list_disks(Authorized(access): Authorized) -> Result<Json<List<BackupDisk>>, ApiError> {
+    let machine = access.state().machine.as_ref().ok_or_else(ApiError::path_not_found)?;
+    backups::list_disks(&*machine.backends.repositories).await.map(Json)
+}
+
+/// `GET /hearth/v1/backup-targets/{name}/backups`
+pub(super) async fn list_backups(
+    Authorized(access): Authorized,
+    Path(name): Path<String>,
+) -> Result<Json<List<SavedBackup>>, ApiError> {
+    Ok(Json(List { items: open(&access, &name)?.list_backups().await.map_err(api_error)? }))
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(super) struct Directory {
+    snapshot: String,
+    path: String,
+}
+
+/// `GET /hearth/v1/backup-targets/{name}/files`
+pub(super) async fn list_files(
+    Authorized(access): Authorized,
+    Path(name): Path<String>,
+    Query(Directory { snapshot, path }): Query<Directory>,
+) -> Result<Json<SavedDirectory>, ApiError> {
+    open(&access, &name)?.browse(&snapshot, &path).await.map(Json).map_err(api_error)
+}
+
+/// `POST /hearth/v1/backup-targets/{name}/key`
+pub(super) async fn enter_key(
+    Authorized(access): Authorized,
+    Path(name): Path<String>,
+    body: Bytes,
+) -> Result<StatusCode, ApiError> {
+    let opens = open(&access, &name)?.enter_key(&read_key(&body)?).await.map_err(api_error)?;
+    opens
+        .then_some(StatusCode::NO_CONTENT)
+        .ok_or_else(|| invalid("key", "this key does not open the backups"))
+}
+
+/// `POST /hearth/v1/backup-targets/{name}/key/confirm`
+pub(super) async fn confirm_key(
+    Authorized(access): Authorized,
+    Path(name): Path<String>,
+    body: Bytes,
+) -> Result<StatusCode, ApiError> {
+    let is_proved = open(&access, &name)?.confirm_key(&read_key(&body)?).await.map_err(api_error)?;
+    is_proved
+        .then_some(StatusCode::NO_CONTENT)
+        .ok_or_else(|| invalid("key", "these are not the last two groups of the key"))
+}
+
+/// `POST /hearth/v1/backup-targets/{name}/key/show`
+pub(super) async fn show_key(
+    Authorized(access): Authorized,
+    Path(name): Path<String>,
+    body: Bytes,
+) -> Result<Response, ApiError> {
+    let password = Json::<KeyRequest>::from_bytes(&body).ok().and_then(|request| request.0.password);
+    let key = open(&access, &name)?.show_key(password.as_deref()).await.map_err(|error| match error {
+        BackendError::Rejected(message) => invalid("password", &message),
+        other => api_error(other),
+    })?;
+    tracing::warn!(actor = access.caller().audit_name(), name, "showed the key of a backup target");
+    Ok(uncached(serde_json::json!(BackupKey { key })))
+}
