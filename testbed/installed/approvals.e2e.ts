@@ -4,7 +4,7 @@ import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, passwordOf, setUp } from '../../ui-api/dashboard/e2e/household';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
 import type { Box } from './box';
-import { apply, containersOf, withBoxes } from './home';
+import { apply, containersOf, expectStatus, withBoxes } from './home';
 
 const KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f';
 
@@ -85,9 +85,4 @@ async function expectServerCannotApprove(server: Box): Promise<void> {
   // On the server's socket, not even user ID 0 counts as root.
   const request = `--json '{"name":"mallory","password":"of the server"}' http://agent/v1/approvals/approver`;
   expect(await server.run(`curl -sS --unix-socket /run/hearth/agent.sock ${request}`)).toContain('only root');
-}
-
-function expectStatus(server: Box, object: string, status: string): Promise<void> {
-  const read = `hearth get ${object} -o 'jsonpath={.status.summary} {.status.reason}'`;
-  return eventually(async () => expect(await server.run(read)).toContain(status));
 }

@@ -148,6 +148,12 @@ export function applyApp(server: Box, name: string, service: object = {}): Promi
   return apply(server, 'App', name, { slug: name, mainService: 'web', compose: JSON.stringify({ services: { web } }) });
 }
 
+/** Waits until the object has this summary, and this reason if one follows. */
+export function expectStatus(server: Box, object: string, status: string): Promise<void> {
+  const read = `hearth get ${object} -o 'jsonpath={.status.summary} {.status.reason}'`;
+  return eventually(async () => expect(await server.run(read)).toContain(status));
+}
+
 /** For shell scripts: the IDs of the running containers of an app. */
 export const containersOf = (app: string) => `$(docker ps --quiet --filter name=${app})`;
 

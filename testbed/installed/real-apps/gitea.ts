@@ -38,14 +38,17 @@ export async function openGitea({ laptop, directory, id, password }: Visit): Pro
       await atLaptop(`git init --quiet --initial-branch main ${name}; cd ${name}; echo ${name} >note; git add note
         git -c user.name=Anna -c user.email=anna@example.com commit --quiet --message Note; git push '${url}' main`);
     },
-    /** Clones every repository that the database knows, so that both must agree. */
+    /** Clones every repository that the database knows, so that both must agree. An empty one has an empty note. */
     async list() {
       const notes = [];
-      for (const { name } of await api('user/repos')) {
-        const url = `ssh://git@gitea.local:2222/admin/${name}.git`;
-        notes.push(await atLaptop(`rm -rf copy; git clone --quiet ${url} copy; cat copy/note`));
+      for (let page = 1; ; page++) {
+        const repositories = await api(`user/repos?page=${page}`);
+        if (repositories.length === 0) return notes;
+        for (const { name } of repositories) {
+          const url = `ssh://git@gitea.local:2222/admin/${name}.git`;
+          notes.push(await atLaptop(`rm -rf copy; git clone --quiet ${url} copy; touch copy/note; cat copy/note`));
+        }
       }
-      return notes;
     },
   };
 }

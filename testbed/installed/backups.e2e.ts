@@ -1,0 +1,257 @@
+/** The server is lost, and a new one restores the home from the disk with its backups. */
+import { expect, newDevice, test } from '../../ui-api/dashboard/e2e/browser';
+import {
+  DASHBOARD,
+  eventually,
+  invite,
+  LETTER,
+  passwordOf,
+  press,
+  setUp,
+  signIn,
+  smbclient,
+  useShares,
+} from '../../ui-api/dashboard/e2e/household';
+import type { Page } from '../../ui-api/dashboard/e2e/playwright';
+import { docker, HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
+import { DISK_UUID, installHearth, setUpBackups, withBackupDisk } from './backups';
+import type { Box } from './box';
+import { apply, type Boxes, containersOf, expectStatus, timed } from './home';
+import { openGitea } from './real-apps/gitea';
+import { inMedia, provideImage, type Session, setUpHome } from './real-apps/home';
+import { install } from './real-apps/story';
+
+const { HEARTH_TEST_IMAGE_PREFIX, HEARTH_TEST_REAL_APPS } = process.env;
+
+const QUICK = { tag: ['@real', '@box'] };
+const LONG = { tag: ['@real', '@box', '@long'] };
+const PHP_IMAGE = `${HEARTH_TEST_IMAGE_PREFIX}/php:1`;
+const POSTGRES_IMAGE = `${HEARTH_TEST_IMAGE_PREFIX}/postgres:1`;
+const GET_AUTHORITY = `curl --fail --no-progress-meter --max-time 5 ${DASHBOARD}/hearth/v1/authority.crt`;
+const GET_NOTES = 'curl --fail --no-progress-meter --max-time 5 http://notes.local/';
+const SSH_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f';
+
+test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
+test.describe.configure({ timeout: 15 * 60_000 });
+
+test('a new server restores the home from its first-run screen', QUICK, ({ launchOptions }) =>
+  withBackupDisk(launchOptions, 'docker-28', async (boxes) => {
+    const { server, laptop } = boxes;
+    await timed('a home with people, files and a database', () => fillHome(boxes));
+    const authority = await laptop.run(GET_AUTHORITY);
+    const key = await timed('the first backup', () => setUpBackups(server));
+
+    const code = await timed('a new server', () => boxes.replaceServer().then(() => installWithImages(boxes)));
+    const anna = await openDashboard(boxes);
+    await timed('people return', () => restoreInBrowser(anna, code, key));
+    await timed('files and apps return', () => expectRestoreToSucceed(server));
+
+    await timed('everything is as before', async () => {
+      // A sign-in to the dashboard could set the password of the shares anew, so they come first.
+      for (const share of ['ben', 'photos']) {
+        const read = `${smbclient('ben', share)} -c 'get letter.txt -'`;
+        await eventually(async () => expect(await laptop.run(read)).toContain(LETTER));
+      }
+      await eventually(async () => expect(await laptop.run(GET_AUTHORITY)).toBe(authority));
+      await eventually(async () => expect(await laptop.run(GET_NOTES)).toContain('rows: bread,milk; file: milk'));
+      const ben = await openDashboard(boxes);
+      await signIn(ben, 'Ben');
+      await expect(ben.getByRole('navigation', { name: 'Main' })).toBeVisible();
+      await signIn(anna, 'Anna');
+      await approveFolder(server, anna);
+    });
+  }),
+);
+
+test('Gitea is backed up while it is written to, and returns with one command', LONG, ({ launchOptions }) => {
+  test.skip(!HEARTH_TEST_REAL_APPS, 'needs the images of `testbed/test --box` or `--long`');
+  return withBackupDisk(launchOptions, 'debian-13', async (boxes) => {
+    const { server, laptop } = boxes;
+    await setUpHome(boxes, boxes.deb);
+    await laptop.run(`echo '${LETTER}' >letter.txt`);
+    await inMedia(laptop, 'put letter.txt');
+    await grantPrivileges(server);
+    const key = await timed('the first backup', () => setUpBackups(server));
+    await expectKeyHiddenFromServer(server, key);
+    const gitea = await timed('Gitea is installed', async () => {
+      await install(boxes, { name: 'gitea', source: 'compose file', open: openGitea });
+      return openGitea({ ...boxes, id: 'gitea' });
+    });
+    const committed = await timed('a backup while Anna pushes', () => backUpWhileWriting(server, gitea));
+
+    await timed('a new server', async () => {
+      await boxes.replaceServer();
+      await installHearth(boxes);
+      await provideImage(server, 'gitea', 1, 'gitea/gitea:1.25.4-rootless');
+      await provideImage(server, 'postgres', 1, 'postgres:17');
+    });
+    await timed('the restore', () => restoreWithCommand(server, key));
+    await timed('every commit is there', async () => {
+      await eventually(async () => expect(await inMedia(laptop, 'get letter.txt -')).toContain(LETTER));
+      await eventually(() => gitea.version());
+      expect(await gitea.list()).toEqual(expect.arrayContaining(committed));
+      await expectRepositoriesToMatchDatabase(server);
+      await gitea.add('on-the-new-server');
+    });
+    await expectPrivilegesToWait(server);
+    await timed('a backup survives the death of the agent', () => killAgentDuringBackup(server, gitea));
+    await timed('restic alone restores a file', () => restoreWithRestic(server, key));
+  });
+});
+
+async function openDashboard({ browser }: Boxes): Promise<Page> {
+  const page = await (await newDevice(browser, DASHBOARD)).newPage();
+  await page.goto(DASHBOARD);
+  return page;
+}
+
+/** A box reaches no registry, so it gets its images beforehand. Returns the setup code. */
+async function installWithImages(boxes: Boxes): Promise<string> {
+  const load = (image: string) => docker('pull', image).then(() => boxes.server.load(image));
+  const [code] = await Promise.all([installHearth(boxes), load(PHP_IMAGE), load(POSTGRES_IMAGE)]);
+  return code;
+}
+
+async function fillHome(boxes: Boxes): Promise<void> {
+  const { server, laptop } = boxes;
+  const code = await installWithImages(boxes);
+  const services = {
+    web: {
+      image: PHP_IMAGE,
+      expose: [80],
+      environment: { DATABASE_URL: 'postgres://postgres:secret@db' },
+      volumes: ['./html:/var/www/html'],
+    },
+    db: {
+      image: POSTGRES_IMAGE,
+      environment: { POSTGRES_PASSWORD: 'secret' },
+      volumes: ['./db:/var/lib/postgresql/data'],
+    },
+  };
+  await apply(server, 'App', 'notes', { slug: 'notes', mainService: 'web', compose: JSON.stringify({ services }) });
+  await invite(boxes, await setUp(boxes, DASHBOARD, code), 'Ben', ['Photos']);
+  await useShares(boxes);
+  for (const note of ['bread', 'milk']) await eventually(() => laptop.run(`${GET_NOTES}?add=${note}`));
+}
+
+async function restoreInBrowser(page: Page, code: string, key: string): Promise<void> {
+  await press(page, 'Restore from a backup');
+  // The form for a new home has a field of the same name.
+  await expect(page.getByRole('button', { name: 'Continue' })).toBeVisible();
+  await page.getByLabel('Setup code').fill(code);
+  await press(page, 'Continue');
+  await expect(page.getByLabel('Disk', { exact: true })).toContainText('Backups');
+  await page.getByLabel('Key of the backups').fill(key);
+  await press(page, 'Find my backups');
+  await press(page, 'Restore my home');
+  await expect(page.getByText('Sign in with your old password')).toBeVisible();
+}
+
+async function expectRestoreToSucceed(server: Box): Promise<void> {
+  const read = () => server.run("hearth get restore/restored -o 'jsonpath={.status.phase} {.status.message}'");
+  await eventually(async () => expect(await read()).toMatch(/^(Succeeded|Failed)/));
+  expect(await read()).toBe('Succeeded');
+}
+
+/** Only the folder with a path of its own fails, because no approval returns. */
+async function restoreWithCommand(server: Box, key: string): Promise<void> {
+  const output = await server.run(`echo ${key} | hearth backup restore home --disk ${DISK_UUID} || true`);
+  expect(output).toContain('app/gitea: done');
+  expect.soft(output.match(/^\S+: failed.*/gm)).toEqual([expect.stringMatching(/^folder\/films.*must approve/)]);
+}
+
+async function declareFilms(server: Box): Promise<void> {
+  await server.run('mkdir -p /mnt/films');
+  await apply(server, 'Folder', 'films', { path: '/mnt/films' });
+  await expectStatus(server, 'folder/films', 'NeedsYou ApprovalRequired');
+}
+
+async function approveFolder(server: Box, anna: Page): Promise<void> {
+  await declareFilms(server);
+  await press(anna, 'Approve');
+  await anna.getByRole('dialog').getByLabel('Admin password').fill(passwordOf('anna'));
+  await anna.keyboard.press('Enter');
+  await expectStatus(server, 'folder/films', 'Ready');
+}
+
+async function grantPrivileges(server: Box): Promise<void> {
+  await declareFilms(server);
+  await server.run('echo a film >/mnt/films/film; hearth agent approve folder/films --yes');
+  await apply(server, 'User', 'cleo', { role: 'Admin', allow: ['SSH'], sshKeys: [SSH_KEY] });
+  await expectStatus(server, 'user/cleo', 'NeedsYou ApprovalRequired');
+  await server.run("echo yes | script --quiet --return --command 'hearth agent approve user/cleo' /dev/null");
+  await expectStatus(server, 'user/cleo', 'Ready');
+  await expectStatus(server, 'folder/films', 'Ready');
+}
+
+async function expectPrivilegesToWait(server: Box): Promise<void> {
+  await expectStatus(server, 'user/cleo', 'NeedsYou ApprovalRequired');
+  await expectStatus(server, 'folder/films', 'NeedsYou ApprovalRequired');
+  await server.run('test ! -s /etc/hearth/ssh-keys/cleo; test ! -e /mnt/films/film');
+  await server.run('mkdir -p /mnt/films; hearth agent approve folder/films --yes');
+  await expectStatus(server, 'folder/films', 'Ready');
+  expect(await server.run('hearth backup restore folder/films >/dev/null 2>&1; cat /mnt/films/film')).toBe('a film');
+}
+
+async function expectKeyHiddenFromServer(server: Box, key: string): Promise<void> {
+  const file = await server.run(`grep --recursive --files-with-matches --devices skip ${key} /var/lib/hearth`);
+  expect(file).toMatch(/^\/var\/lib\/hearth\/agent\/backups\/[^/\n]+\/key$/);
+  await expect(server.run(`runuser -u hearth -- cat ${file}`)).rejects.toThrow('Permission denied');
+}
+
+/** Returns the notes that were pushed before the backup began. */
+async function backUpWhileWriting(server: Box, gitea: Session): Promise<string[]> {
+  const pushed: string[] = [];
+  let isWriting = true;
+  const write = async () => {
+    for (let count = 0; isWriting; count++) {
+      // Gitea refuses while it is stopped.
+      await gitea.add(`note-${count}`).then(
+        () => pushed.push(`note-${count}`),
+        () => {},
+      );
+    }
+  };
+  const writer = write();
+  try {
+    await eventually(async () => expect(pushed.length).toBeGreaterThan(2));
+    const committed = [...pushed];
+    expect(await server.run('hearth backup now')).toMatch(/app\/gitea: done.*stopped for/);
+    const count = pushed.length;
+    await eventually(async () => expect(pushed.length).toBeGreaterThan(count));
+    return committed;
+  } finally {
+    isWriting = false;
+    await writer;
+  }
+}
+
+async function expectRepositoriesToMatchDatabase(server: Box): Promise<void> {
+  const rows = await server.run(
+    `docker exec ${containersOf('gitea-db')} psql -At -U gitea forge -c "SELECT name || '.git' FROM repository"`,
+  );
+  const check =
+    'cd $(find /var/lib/gitea -path "*repositories/admin"); ls; for r in *; do git -C $r fsck 2>/dev/null; done';
+  const directories = await server.run(`docker exec ${containersOf('gitea-server')} sh -ec '${check}'`);
+  expect(directories.split('\n').sort()).toEqual(rows.split('\n').sort());
+}
+
+/** The agent dies while Gitea is stopped. */
+async function killAgentDuringBackup(server: Box, gitea: Session): Promise<void> {
+  const backup = (await server.run('hearth backup now app/gitea --no-wait')).match(/backup\/[\w-]+/)?.[0] ?? '';
+  await server.run(`timeout 120 sh -c 'while [ -n "${containersOf('gitea-server')}" ]; do :; done'
+    systemctl kill --signal KILL hearth-agent`);
+  await expectStatus(server, backup, 'Ready');
+  await eventually(() => gitea.version());
+  await gitea.add('after-the-crash');
+}
+
+async function restoreWithRestic(server: Box, key: string): Promise<void> {
+  const restic = `RESTIC_PASSWORD=${key} /usr/lib/hearth/restic --repo /mnt/usb/hearth`;
+  await server.run(`mkdir /mnt/usb; mount UUID=${DISK_UUID} /mnt/usb`);
+  expect(await server.run(`${restic} snapshots`)).toContain('item=app/gitea');
+  await server.run(`${restic} restore latest --tag item=folder/media --include /data/letter.txt --target /root/out`);
+  expect(await server.run('cat /root/out/data/letter.txt')).toBe(LETTER);
+  const description = await server.run(`${restic} dump latest --tag item=app/gitea /hearth/backup.json`);
+  expect(description).toContain('postgres:17');
+}
