@@ -23,7 +23,6 @@ import { install } from './real-apps/story';
 
 const { HEARTH_TEST_IMAGE_PREFIX, HEARTH_TEST_REAL_APPS } = process.env;
 
-const QUICK = { tag: ['@real', '@box'] };
 const LONG = { tag: ['@real', '@box', '@long'] };
 const PHP_IMAGE = `${HEARTH_TEST_IMAGE_PREFIX}/php:1`;
 const POSTGRES_IMAGE = `${HEARTH_TEST_IMAGE_PREFIX}/postgres:1`;
@@ -34,7 +33,7 @@ const SSH_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERI
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 test.describe.configure({ timeout: 15 * 60_000 });
 
-test('a new server restores the home from its first-run screen', QUICK, ({ launchOptions }) =>
+test('a new server restores the home from its first-run screen', LONG, ({ launchOptions }) =>
   withBackupDisk(launchOptions, 'docker-28', async (boxes) => {
     const { server, laptop } = boxes;
     await timed('a home with people, files and a database', () => fillHome(boxes));

@@ -60,7 +60,11 @@ impl Approvals {
             return Ok(());
         }
         // On a new machine nobody could approve the restore of a home, and the server could as well name an approver.
-        if self.record.read().awaits_first_approver && missing.iter().all(Grant::is_for_backups) {
+        // Only one place is needed for that. Further ones come from the backup.
+        let record = self.record.read();
+        let is_place = |grant: &Grant| matches!(grant.privilege, Privilege::BackupLocation(_));
+        let is_further_place = missing.iter().any(is_place) && record.approved.iter().any(is_place);
+        if record.awaits_first_approver && missing.iter().all(Grant::is_for_backups) && !is_further_place {
             return self.record.update(|record| record.approved.extend(missing));
         }
         let sentences: Vec<_> = missing.iter().map(Grant::sentence).collect();

@@ -111,6 +111,8 @@ pub struct SavedItem {
     pub time: Time,
     pub bytes: u64,
     pub files: u64,
+    /// Whether it lacks files that could not be read.
+    pub is_incomplete: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -18,6 +18,8 @@ use crate::volumes::DataDir;
 
 /// The largest description. It has to fit into one message to the agent.
 pub const MAX_DESCRIPTION_BYTES: usize = 24 << 20;
+/// How the text of [`Transfer::TargetFailed`] begins if removing old backups may help.
+pub const TARGET_FULL: &str = "The target is full; free space there, or keep fewer backups";
 
 #[backend(Disk)]
 pub trait Transfers: Send + Sync {
@@ -41,7 +43,7 @@ pub enum Lane {
 /// It may hold secrets, so it cannot be printed.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub enum Work {
-    /// Checks that the target has its repository, and removes the locks of processes that died.
+    /// Checks that the target has its repository.
     Open { target: Target },
     /// Brings the local copy of an app's State up to date. That is quick if little has changed since the last time.
     Copy { instance: String, paths: Vec<String>, seal: Option<Seal> },
@@ -157,6 +159,8 @@ pub enum Destination {
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
 pub enum Selection {
     All,
+    /// Only those that are absent.
+    Missing,
     /// These relative paths, with all that is below them. At least one must exist in the backup.
     Paths(Vec<String>),
 }

@@ -62,12 +62,12 @@ pub(super) fn apps_of_run(run: &Object, store: &Store) -> Vec<Key> {
     begun.filter_map(|uid| store.by_uid(uid)).map(|app| app.key()).collect()
 }
 
-/// The holder, once it is its turn. An update goes first, and a backup also waits for jobs, which may be migrations.
+/// The holder, once it is its turn. A backup waits for jobs, which may be migrations.
 pub(super) fn active(observed: &AppObservation) -> Option<&ObjectRef> {
     let is_running_job =
         |container: &Container| container.spec.r#type == ContainerType::Job && is_running(container);
     let has_running_job = || observed.children.containers.iter().any(|container| is_running_job(container));
-    let holder = observed.holder.as_ref().filter(|_| observed.updates.journal.transaction.is_none())?;
+    let holder = observed.holder.as_ref()?;
     (is_restore(holder) || !has_running_job()).then_some(holder)
 }
 
@@ -98,7 +98,7 @@ pub(super) fn stopped_for(observed: &AppObservation) -> Option<String> {
     active(observed).filter(is_stopped).map(name_of)
 }
 
-fn is_restore(holder: &ObjectRef) -> bool {
+pub(super) fn is_restore(holder: &ObjectRef) -> bool {
     holder.kind == "Restore"
 }
 

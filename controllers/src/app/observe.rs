@@ -52,7 +52,7 @@ pub struct AppObservation {
     /// The hosts of other apps that this one may call.
     pub(super) granted_hosts: Vec<String>,
     pub(super) updates: UpdateObservation,
-    /// The Backup or Restore that needs the app stopped.
+    /// The Backup or Restore that needs the app stopped, unless an update goes first.
     pub(super) holder: Option<ObjectRef>,
     /// The UID of the Backup that waits for the hook `beforeBackup`.
     pub(super) preparing_for: Option<String>,
@@ -144,7 +144,8 @@ impl AppController {
         let children = Children::read(objects, &self.typed)?;
         let mut observed = evaluate(desired, declared, saved.clone(), children, &self.settings);
         observed.granted_hosts = granted_hosts(&self.store, desired.namespace(), &desired.object);
-        observed.holder = holder;
+        observed.holder =
+            holder.filter(|it| super::update::yields(super::hold::is_restore(it), desired, &observed));
         observed.preparing_for = super::hold::find_preparing(&self.store, desired);
         // Orphaned children keep using the files.
         observed.has_files &= !is_orphaning;

@@ -67,8 +67,8 @@ pub(super) fn desired_hash(desired: &Desired<App>, observed: &AppObservation) ->
     });
     match (&observed.updates.journal.transaction, hold::active(observed)) {
         // What a transaction or a backup does to the children is no drift.
-        (Some(transaction), _) => spec_hash(&(&desired.object.spec, rendered, transaction)),
-        (None, Some(holder)) => spec_hash(&(&desired.object.spec, rendered, holder)),
+        (Some(transaction), None) => spec_hash(&(&desired.object.spec, rendered, transaction)),
+        (_, Some(holder)) => spec_hash(&(&desired.object.spec, rendered, holder)),
         (None, None) => spec_hash(&(&desired.object.spec, rendered)),
     }
 }

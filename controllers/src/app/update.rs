@@ -66,6 +66,16 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
     Some(Plan { holds_slot, ..decide(next) })
 }
 
+/// Whether a backup or a restore may stop the app. It may while an update has changed nothing yet, which can last for
+/// days, and a restore is the way out of one that has lost its snapshot.
+pub(super) fn yields(is_restore: bool, desired: &Desired<App>, observed: &AppObservation) -> bool {
+    observed.updates.journal.transaction.as_ref().is_none_or(|transaction| match transaction.stage {
+        Stage::Pulling => true,
+        Stage::Reverting => is_restore && stages::has_lost_snapshot(transaction, desired, observed),
+        _ => false,
+    })
+}
+
 fn occasion(journal: &Journal) -> String {
     format!("change {}", journal.transactions)
 }

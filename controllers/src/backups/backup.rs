@@ -15,7 +15,7 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use hearth_backends::folders::FolderState;
 use hearth_backends::repositories::{ItemLabel, Target};
-use hearth_backends::transfers::{Lane, Report, Seal, Source, Transfer, Work};
+use hearth_backends::transfers::{Lane, Report, Seal, Source, TARGET_FULL, Transfer, Work};
 use hearth_engine::controller::{Desired, Wait};
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::app::DataClass;
@@ -234,14 +234,17 @@ impl BackupProcedure {
         phase
             .complete(Work::RemoveCopies { except: included.map(|app| app.uid().to_owned()).collect() })
             .await?;
+        let is_full = phase.run.failure.as_ref().is_some_and(|failure| failure.starts_with(TARGET_FULL));
         // A restore takes no lock, so nothing may be removed meanwhile.
         if !settings.spec.append_only
-            && !phase.run.target_failed
+            && (is_full || !phase.run.target_failed)
             && !unfinished::<Restore>(store).any(|it| has_begun(&it))
         {
-            let succeeded = phase.run.items.iter().filter(|item| item.phase == ItemPhase::Succeeded);
-            let (home, items) =
-                (store.lineage().to_owned(), succeeded.map(|item| item.item.clone()).collect());
+            // The incomplete snapshots of a failing item must not push out its complete ones.
+            let is_due =
+                |item: &&ItemStatus| item.phase == ItemPhase::Succeeded || is_full && item.snapshot.is_none();
+            let due = phase.run.items.iter().filter(is_due);
+            let (home, items) = (store.lineage().to_owned(), due.map(|item| item.item.clone()).collect());
             phase.complete(Work::Prune { target, home, items, keep: settings.spec.keep }).await?;
         }
         phase.run.phase = RunPhase::Succeeded;

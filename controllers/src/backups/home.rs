@@ -71,6 +71,10 @@ pub(super) async fn restore(
             .all(|user| description.objects.iter().any(|it| it.uid() == user.uid()));
     let mut objects =
         Vec::from_iter(description.objects.iter().filter(|it| belongs_to_home(it)).map(portable));
+    // Its disk may not be mounted yet, and its mount point must stay empty.
+    for target in objects.iter_mut().filter(|it| it.is::<BackupTarget>() && it.spec().is_object()) {
+        target.body["spec"]["existing"] = true.into();
+    }
     // A new User would create its own Folder and Share.
     objects.sort_by_key(|object| (!object.is::<Namespace>(), !object.is::<Secret>(), object.is::<User>()));
     let own_target = super::find_target(store, &request.spec.target)?.0;
@@ -104,7 +108,10 @@ pub(super) async fn restore(
         absent.map(|user| format!("{}: it has no account, and so gets no password", user.key())),
     );
     phase.item.left_out.extend(absent);
-    phase.complete(Work::RestorePasswords { from, restore: request.uid().to_owned() }).await?;
+    match phase.complete(Work::RestorePasswords { from, restore: request.uid().to_owned() }).await {
+        Err(Halt::Failed(problem)) => phase.item.left_out.push(format!("a password: {problem}")),
+        other => drop(other?),
+    }
     // This ends the first run, so it comes after the passwords.
     if is_new {
         home.files.restore(&description.files())?;

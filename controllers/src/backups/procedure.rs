@@ -31,6 +31,8 @@ use crate::ready::ready_condition;
 const STEP_TIMEOUT: Duration = Duration::from_mins(30);
 /// How long an app may take to stop, including an update or a job that it completes first.
 const STOP_DEADLINE: SignedDuration = SignedDuration::from_mins(30);
+/// How long a phase is repeated while a backend is unavailable. A dead disk must not keep the other items from their turn.
+const RETRY_DEADLINE: SignedDuration = SignedDuration::from_mins(15);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 #[async_trait]
@@ -171,8 +173,8 @@ pub(super) fn wait_for_stop(store: &Store, run: &Run, holder: &ObjectRef, now: T
 pub(super) fn wait_for_target(store: &Store, name: &str) -> Option<Wait> {
     let target = store.get(&Key::of::<BackupTarget>("", name))?;
     let (status, message) = (target.status(), format!("Waiting for the test of {}", target.key()));
-    let is_new = status["repositoryId"].is_null()
-        && (status["summary"].is_null() || status["summary"] == "Progressing");
+    let has_failed = ["NeedsYou", "Failed", "Paused"].iter().any(|summary| status["summary"] == *summary);
+    let is_new = status["repositoryId"].is_null() && !has_failed;
     is_new.then(|| Wait::new(Reason::DependencyNotReady, message))
 }
 
@@ -184,6 +186,8 @@ pub(super) struct ProcedureController<P> {
     procedure: P,
     /// The state of a run before and after the work that was done last, by its UID.
     results: Mutex<BTreeMap<String, (Run, Run)>>,
+    /// Since when the present phase of a run has been failing, by its UID.
+    failing_since: Mutex<BTreeMap<String, Timestamp>>,
 }
 
 pub(super) struct RunObservation {
@@ -204,7 +208,7 @@ pub(super) enum RunStep {
 
 impl<P: Procedure> ProcedureController<P> {
     pub(super) fn new(procedure: P) -> Self {
-        Self { procedure, results: Mutex::default() }
+        Self { procedure, results: Mutex::default(), failing_since: Mutex::default() }
     }
 
     async fn work(
@@ -242,7 +246,13 @@ impl<P: Procedure> ProcedureController<P> {
                     Err(Halt::TargetFailed("It was cancelled".into()))
                 }
             },
-            _ => self.procedure.advance(&desired.object, &mut phase).await,
+            _ => match self.procedure.advance(&desired.object, &mut phase).await {
+                Err(Halt::Retry(error)) if self.gives_up(&error, desired, &phase) => Err(match current {
+                    Some(_) => Halt::Failed(error.message),
+                    None => Halt::TargetFailed(error.message),
+                }),
+                result => result,
+            },
         };
         let now = Time(phase.now());
         let next = conclude(phase.run, current.map(|(index, _)| (index, phase.item)), result, now)?;
@@ -253,6 +263,17 @@ impl<P: Procedure> ProcedureController<P> {
         Ok(())
     }
 
+    /// An exchange is never given up, since half of it belongs to neither version.
+    fn gives_up(&self, error: &StepError, desired: &Desired<P::Kind>, phase: &Phase<'_>) -> bool {
+        let (mut all, now) = (self.failing_since.lock().unwrap_or_else(PoisonError::into_inner), phase.now());
+        let since = all.entry(desired.uid().to_owned()).or_insert(now);
+        // An attempt that has worked for that long has made progress.
+        if error.reason != Reason::BackendUnavailable || now.duration_since(desired.now) > RETRY_DEADLINE {
+            *since = now;
+        }
+        phase.item.phase != ItemPhase::Replacing && now.duration_since(*since) > RETRY_DEADLINE
+    }
+
     async fn record(&self, run: &Run, desired: &Desired<P::Kind>) -> Result<(), StepError> {
         let common =
             desired.object.status().map(|status| hearth_meta::HasCommonStatus::common(status).clone());
@@ -261,6 +282,7 @@ impl<P: Procedure> ProcedureController<P> {
         let written = store.update_status(&key, desired.uid(), status).await;
         written.map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))?;
         self.results.lock().unwrap_or_else(PoisonError::into_inner).remove(desired.uid());
+        self.failing_since.lock().unwrap_or_else(PoisonError::into_inner).remove(desired.uid());
         Ok(())
     }
 }

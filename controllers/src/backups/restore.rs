@@ -152,12 +152,14 @@ impl RestoreProcedure {
             ItemPhase::Pending => Work::Describe { from: from.clone() },
             _ => Work::DescribeAgain { snapshot: from.snapshot.clone() },
         };
-        let description =
-            match Description::parse(&phase.complete(work).await?.description.unwrap_or_default()) {
-                // Without the home, it is unknown which other items belong to it.
-                Err(problem) if phase.item.item == "home" => return Err(Halt::TargetFailed(problem)),
-                parsed => parsed?,
-            };
+        let text = phase.complete(work).await.map(|report| report.description.unwrap_or_default());
+        let description = match text.and_then(|text| Ok(Description::parse(&text)?)) {
+            // Without the home, it is unknown which other items belong to it.
+            Err(Halt::Failed(problem)) if phase.item.item == "home" => {
+                return Err(Halt::TargetFailed(problem));
+            }
+            parsed => parsed?,
+        };
         match phase.item.item.parse()? {
             Item::Home => {
                 self.narrow_items(&description.items, &mut phase.run);
@@ -214,10 +216,12 @@ fn choose(spec: &RestoreSpec, saved: &[SavedItem], lineage: &str) -> Result<Vec<
             None => format!("No backup has {item}; `hearth backup show` lists them"),
         }
     })?;
+    let is_whole = spec.paths.is_empty() && spec.r#as.is_none() && !spec.test;
     let status = |it: &SavedItem| ItemStatus {
         item: it.label.item.clone(),
         snapshot: Some(it.snapshot.clone()),
         bytes: it.bytes.try_into().ok(),
+        left_out: Vec::from_iter(describe_gap(it, saved).filter(|_| is_whole)),
         ..ItemStatus::default()
     };
     if spec.test {
@@ -230,11 +234,25 @@ fn choose(spec: &RestoreSpec, saved: &[SavedItem], lineage: &str) -> Result<Vec<
     Ok(items_of_home(chosen, saved).into_values().map(status).collect())
 }
 
-/// The newest snapshot of each item up to the end of the chosen backup. One that failed in that backup, or that it did
-/// not reach, so comes from an earlier one. The home says later which of them it still had.
+/// An incomplete snapshot is still restored, since the last complete one may be months older.
+fn describe_gap(item: &SavedItem, saved: &[SavedItem]) -> Option<String> {
+    let is_complete = |it: &&SavedItem| {
+        !it.is_incomplete
+            && (&it.label.home, &it.label.item) == (&item.label.home, &item.label.item)
+            && it.time < item.time
+    };
+    let advice =
+        saved.iter().rfind(is_complete).map(|it| format!("; the backup {} is complete", it.label.backup));
+    item.is_incomplete
+        .then(|| format!("those that could not be read during the backup{}", advice.unwrap_or_default()))
+}
+
+/// The newest snapshot of each item before the next backup of the home. One that failed in the chosen backup, or that it
+/// did not reach, so comes from an earlier one. The home says later which of them it still had.
 fn items_of_home<'a>(chosen: &SavedItem, saved: &'a [SavedItem]) -> BTreeMap<Item, &'a SavedItem> {
     let of_home = || saved.iter().filter(|it| it.label.home == chosen.label.home);
-    let end = of_home().filter(|it| it.label.backup == chosen.label.backup).map(|it| it.time.0).max();
-    let until_end = of_home().filter(|it| Some(it.time.0) <= end);
+    let next = of_home().find(|it| it.label.item == chosen.label.item && it.time > chosen.time);
+    let until_end = of_home()
+        .filter(|it| next.is_none_or(|next| it.time < next.time) || it.label.backup == chosen.label.backup);
     until_end.filter_map(|it| Some((it.label.item.parse().ok()?, it))).collect()
 }

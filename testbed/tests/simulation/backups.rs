@@ -48,7 +48,7 @@ fn status(simulation: &Running, kind: &str, name: &str) -> Value {
 }
 
 fn wait_until(simulation: &mut Running, what: &str, is_done: impl Fn(&Running) -> bool) {
-    for seconds in [1, 1, 2, 4, 8, 16, 30, 60, 120, 240, 480, 960] {
+    for seconds in [1, 1, 2, 4, 8, 16, 30, 60, 120, 240, 480, 960, 1] {
         if is_done(simulation) {
             return;
         }
@@ -250,7 +250,7 @@ fn long_cancelled_restore_leaves_one_version_running() {
 }
 
 #[test]
-fn copy_has_old_state_but_no_grants_and_no_files() {
+fn long_copy_has_old_state_but_no_grants_and_no_files() {
     let mut simulation = changed_home(48);
     let running = all_containers(&simulation.machine);
     succeed(&mut simulation, &restore("beside", json!({ "item": "app/ledger", "as": "old" })));

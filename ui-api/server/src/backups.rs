@@ -99,7 +99,7 @@ impl OpenTarget {
 /// `items` is sorted by time. An item that was saved twice after a crash is listed once.
 fn group(items: Vec<SavedItem>, lineage: &str) -> Vec<SavedBackup> {
     let mut backups = BTreeMap::new();
-    for SavedItem { label, snapshot, time, bytes, files } in items {
+    for SavedItem { label, snapshot, time, bytes, files, .. } in items {
         let (is_own, name) = (label.home == lineage, label.backup);
         let new = SavedBackup { name: name.clone(), time: time.0.to_string(), is_own, items: Vec::new() };
         let (_, backup) = backups.entry((label.home, name)).or_insert((time.0, new));

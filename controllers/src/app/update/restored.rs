@@ -17,16 +17,30 @@ use crate::app::observe::Files;
 use crate::app::record::{RECORD, record};
 use crate::completed_jobs::COMPLETED_JOBS_FILE;
 
-/// For an App that exists. As after a rollback its spec stays, and another release in it is held back.
+/// For an App that exists. As after a rollback its spec stays, and what is newer than the backup is held back.
 pub(crate) fn in_place(mut live: Files, saved: &Files) -> Result<Files, String> {
     let (mut journal, mut sources) = (Journal::parse(&live)?, Sources::read(&live));
     let Some(restored) = Journal::parse(saved)?.current else { return Ok(live) };
     sources.extend(Sources::read(saved));
-    let held = journal.hold.take().and_then(|hold| Some((hold.source?, hold.version)));
-    let declared = held.or_else(|| journal.current.take().map(|version| (version.source.clone(), version)));
-    journal.hold = declared
-        .filter(|(_, version)| version.is_other_release(&restored))
-        .map(|(source, version)| Hold { version, source: Some(source), is_undone: true, failures: 0 });
+    // What the spec declares, with the newest digests that are known of it.
+    let updating =
+        journal.transaction.take().map(|transaction| (transaction.declared.source, transaction.to));
+    let running = journal.current.take().map(|version| (version.source.clone(), version));
+    let held = journal
+        .hold
+        .take()
+        .zip(running.clone())
+        .map(|(hold, (source, _))| (hold.source.unwrap_or(source), hold.version));
+    journal.hold = updating.or(held).or(running).and_then(|(source, version)| {
+        let source = version.is_other_release(&restored).then_some(source);
+        let has_newer_digests = version.is_pinned() && !version.has_same_images(&restored);
+        (source.is_some() || has_newer_digests).then_some(Hold {
+            version,
+            source,
+            is_undone: true,
+            failures: 0,
+        })
+    });
     journal.revisions.extend(restored.revision.clone().map(|name| (name, restored.clone())));
     journal.current = Some(restored);
     journal.write(&sources, &mut live);

@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use hearth_backends::volumes::DataDirState;
+use hearth_backends::volumes::{DataDirState, ListedDataDir};
 use hearth_engine::controller::{Desired, Wait};
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::app::{DataClass, HookEvent, HookResult};
@@ -51,6 +51,17 @@ impl AppContents {
                 )
                 .into()),
             }
+        }
+        // A restored app has its data before it has its Volumes.
+        let is_loose =
+            |it: &ListedDataDir| it.data_dir.instance == app.uid() && store.by_uid(&it.marker).is_none();
+        for loose in home.backends.volumes.list().await?.into_iter().filter(is_loose) {
+            if app.summary() != Some(Summary::Ready) {
+                return Err(
+                    format!("It has not taken over its data directory {} yet", loose.data_dir.path).into()
+                );
+            }
+            left_out.push(format!("{}: the app does not use it", loose.data_dir.path));
         }
         data.sort_by(|one, other| one.path.cmp(&other.path));
         let files = home.backends.instance_files.load_files(app.uid()).await?.unwrap_or_default();

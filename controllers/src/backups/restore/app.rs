@@ -10,7 +10,7 @@
 use std::collections::BTreeMap;
 
 use hearth_backends::snapshots::{SnapshotId, SnapshotState};
-use hearth_backends::transfers::{Destination, Saved, Selection, Work};
+use hearth_backends::transfers::{Destination, Saved, Work};
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_engine::controller::{StepError, content_hash};
 use hearth_engine::{Key, Object, WriteOptions};
@@ -75,13 +75,7 @@ pub(super) async fn prepare(
                 return Err(format!("{} exists; choose another name", app.key()).into());
             }
             Some(live) => live.uid().to_owned(),
-            // A conflict of its address or its ports is found before the download.
-            None => home
-                .store
-                .restore(app, &WriteOptions { dry_run: true, ..write_options() })
-                .await?
-                .uid()
-                .to_owned(),
+            None => check_new(home, app, &description).await?,
         };
         let (id, paths) = (snapshot_id(restore, &instance), description.paths(DataClass::State));
         phase.complete(Work::Download { from, id, paths }).await?;
@@ -97,7 +91,7 @@ pub(super) async fn prepare(
         let selection = if copy::is_copy(restore) {
             files::select(&app.spec.needed_files, path)
         } else {
-            Some(Selection::All)
+            Some(files::everything(restore))
         };
         if let Some(selection) = selection {
             files::restore_into(Destination::DataDir(data_dir), selection, (restore, from.clone()), phase)
@@ -108,6 +102,26 @@ pub(super) async fn prepare(
     phase.item.left_out.retain(|_| !copy::is_copy(restore));
     phase.item.phase = ItemPhase::Replacing;
     Ok(())
+}
+
+/// Finds a conflict of its address or its ports before the download, and returns its UID.
+async fn check_new(home: &Home, app: Object, description: &Description) -> Result<String, Halt> {
+    let app = home.store.restore(app, &WriteOptions { dry_run: true, ..write_options() }).await?;
+    for path in description.paths(DataClass::State) {
+        // That State may be newer, and without an App no Snapshot could bring it back.
+        if matches!(
+            home.backends.volumes.inspect(&DataDir { instance: app.uid().to_owned(), path }).await?,
+            DataDirState::Present(_)
+        ) {
+            let Key { namespace, name, .. } = app.key();
+            let command = format!("hearth recover adopt app/{namespace}/{name}");
+            return Err(format!(
+                "Its data was kept when it was removed; bring it back with `{command}`, and then restore it"
+            )
+            .into());
+        }
+    }
+    Ok(app.uid().to_owned())
 }
 
 /// The marker that a data directory must have. A directory that has lost it gets it back.
@@ -197,6 +211,11 @@ async fn exchange(
         phase.item.message = Some(format!(
             "The State that it replaced is kept for 7 days, as the snapshot {}",
             snapshot.name()
+        ));
+    } else if live.is_some() {
+        phase.item.message = Some(format!(
+            "The State that it replaced is kept for 7 days, in instances/{instance}/snapshots/{}",
+            id.uid
         ));
     }
     backends.instance_files.save_files(instance, &files).await?;

@@ -51,6 +51,11 @@ pub(super) async fn ensure_folder(
     }
 }
 
+/// A restore of the home may be repeated after people have worked with their files again.
+pub(super) fn everything(restore: &Restore) -> Selection {
+    if restore.spec.is_whole_home() { Selection::Missing } else { Selection::All }
+}
+
 pub(super) async fn restore_folder(
     folder: FolderRef,
     restore: &Restore,
@@ -58,7 +63,7 @@ pub(super) async fn restore_folder(
     phase: &mut Phase<'_>,
 ) -> Result<(), Halt> {
     let paths = restore.spec.paths.clone();
-    let selection = if paths.is_empty() { Selection::All } else { Selection::Paths(paths) };
+    let selection = if paths.is_empty() { everything(restore) } else { Selection::Paths(paths) };
     restore_into(Destination::Folder(folder), selection, (restore, from), phase).await
 }
 

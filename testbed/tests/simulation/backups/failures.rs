@@ -7,11 +7,11 @@ use serde_json::{Value, json};
 
 use super::{
     backup, changed_home, complete, directory, home, read_state, restore, restore_ledger, status, succeed,
-    wait_until, wait_until_ready,
+    wait_until, wait_until_ready, write_notes,
 };
 use crate::manifests::{secret, shop};
 use crate::simulation::Simulation;
-use crate::updates::ledger::{NEW, OLD};
+use crate::updates::ledger::{self, NEW, OLD};
 
 fn item(run: &Value, name: &str) -> Value {
     run["items"].as_array().unwrap().iter().find(|item| item["item"] == name).unwrap().clone()
@@ -73,7 +73,7 @@ fn app_starts_again_if_target_fails_while_it_is_stopped() {
 }
 
 #[test]
-fn app_that_was_installed_again_gets_its_old_password() {
+fn long_app_that_was_installed_again_gets_its_old_password() {
     let mut simulation = Simulation::new(54);
     simulation.start();
     for object in [secret("sesame"), shop("shop", "1"), super::target()] {
@@ -99,4 +99,47 @@ fn app_that_was_installed_again_gets_its_old_password() {
     assert_eq!(simulation.machine.read_data(&directory(&simulation, "shop", "rows"))["row"], "milk");
     let secrets = simulation.store().all().into_iter().filter(|it| it.kind == "Secret");
     assert_eq!(Vec::from_iter(secrets.map(|it| it.body["data"]["word"].clone())), ["c2VzYW1l", "b3RoZXI="]);
+}
+
+#[test]
+fn long_dead_disk_fails_only_its_item() {
+    let mut simulation = home(Simulation::new(55));
+    simulation.faults = Box::new(|operation| match operation {
+        Operation::Call(Op::RunTransfer, work) if work == "seal" => {
+            Fault::Error(BackendError::Unavailable("no disk".into()))
+        }
+        _ => Fault::None,
+    });
+    let run = complete(&mut simulation, &backup("first"));
+    assert_eq!([&item(&run, "app/ledger")["phase"], &item(&run, "home")["phase"]], ["Failed", "Succeeded"]);
+    wait_until_ready(&mut simulation, "ledger");
+}
+
+#[test]
+fn long_update_that_cannot_pull_blocks_neither() {
+    let mut simulation = home(Simulation::new(56));
+    simulation.faults = Box::new(|operation| match operation {
+        Operation::Call(Op::PullImage, _) => Fault::Error(BackendError::Failed("no network".into())),
+        _ => Fault::None,
+    });
+    simulation.apply(&ledger::manifest(NEW));
+    wait_until(&mut simulation, "the update", |it| ledger::last_update(it)["phase"] == "Pulling");
+    succeed(&mut simulation, &backup("first"));
+    write_notes(&simulation, "changed");
+    succeed(&mut simulation, &restore_ledger());
+    wait_until_ready(&mut simulation, "ledger");
+    assert_eq!(read_state(&simulation, "ledger"), ("saved".into(), OLD));
+}
+
+#[test]
+fn long_kept_data_of_removed_app_is_not_replaced() {
+    let mut simulation = home(Simulation::new(57));
+    succeed(&mut simulation, &backup("first"));
+    write_notes(&simulation, "changed");
+    let rows = directory(&simulation, "ledger", "rows");
+    simulation.delete("App", "ledger");
+    wait_until(&mut simulation, "the removal", |it| status(it, "App", "ledger").is_null());
+    let message = item(&complete(&mut simulation, &restore_ledger()), "app/ledger")["message"].to_string();
+    assert!(message.contains("hearth recover adopt app/household/ledger"), "{message}");
+    assert_eq!(simulation.machine.read_data(&rows)[super::NOTE], "changed");
 }

@@ -41,7 +41,7 @@ fn is_hook(name: &str) -> bool {
 }
 
 #[test]
-fn each_hook_runs_once_at_its_occasion() {
+fn long_each_hook_runs_once_at_its_occasion() {
     let mut simulation = home_with_hooks(71);
     succeed(&mut simulation, &backup("first"));
     assert_eq!(wait_for_hook(&mut simulation, "beforeBackup"), 1);

@@ -7,7 +7,7 @@ use serde_json::json;
 
 use super::{
     Running, backup, cluster_object, home, kill_during, read_state, restore, status, succeed, target,
-    wait_until, wait_until_ready,
+    wait_until, wait_until_ready, write_notes,
 };
 use crate::manifests::{object, page};
 use crate::simulation::Simulation;
@@ -41,7 +41,13 @@ fn new_machine(seed: u64) -> Simulation {
     lost.block_on(lost.machine.set_password(&anna(&lost), PASSWORD)).unwrap();
     succeed(&mut lost, &backup("first"));
     lost.delete("App", "removed");
+    write_notes(&lost, "earlier");
     succeed(&mut lost, &backup("second"));
+    write_notes(&lost, "saved");
+    succeed(
+        &mut lost,
+        &cluster_object("Backup", "third", &json!({ "target": "nas", "items": ["app/ledger"] })),
+    );
 
     let mut new = Simulation::split(seed + 1000);
     new.use_other_uids();

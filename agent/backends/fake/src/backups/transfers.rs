@@ -119,6 +119,7 @@ fn upload(
         time: state.now.wall.clone(),
         bytes,
         files,
+        is_incomplete: false,
     };
     state.backups.open(target)?.items.push(StoredItem { saved, description, directories, passwords });
     Ok(Transfer::Done(Report {
@@ -169,6 +170,7 @@ fn restore_files(
     let Some(Node::Directory { files, .. }) = state.disk.find_mut(data_dir) else {
         return Err(BackendError::NotFound(format!("data directory {:?} does not exist", data_dir.path)));
     };
+    saved.retain(|name, _| *selection != Selection::Missing || !files.contains_key(name));
     for (name, text) in saved {
         if let Some((changed, mark)) =
             files.insert(name.clone(), text.clone()).filter(|old| *old != text).zip(keep_changed_as)

@@ -1,5 +1,6 @@
 //! Reads what a repository holds. It takes no lock, so it also works on a full or read-only target.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use hearth_backends::BackendError;
@@ -9,7 +10,7 @@ use serde::Deserialize;
 
 use super::diagnosis::Failure;
 use super::restic::{Call, Line, Restic};
-use super::upload::{BACKUP_TAG, HOST_PREFIX, ITEM_TAG};
+use super::upload::{BACKUP_TAG, HOST_PREFIX, INCOMPLETE_TAG, ITEM_TAG};
 
 /// The first call on a machine downloads the index of the repository.
 const READ_TIME: Duration = Duration::from_mins(10);
@@ -62,6 +63,9 @@ pub(super) fn list(restic: &Restic<'_>) -> Result<Vec<SavedItem>, Failure> {
     let output = restic.output(&Call::new(&["snapshots", "--no-lock"]).within(READ_TIME))?;
     let snapshots: Vec<Snapshot> = serde_json::from_slice(&output)
         .map_err(|error| Failure::Other(format!("cannot read the list of backups: {error}")))?;
+    let tags = snapshots.iter().flat_map(|snapshot| snapshot.tags.iter().flatten());
+    let incomplete =
+        BTreeSet::from_iter(tags.filter_map(|tag| tag.strip_prefix(INCOMPLETE_TAG)).map(str::to_owned));
     let item = |snapshot: Snapshot| {
         let tag = |prefix| {
             snapshot.tags.iter().flatten().find_map(|tag| tag.strip_prefix(prefix)).map(str::to_owned)
@@ -71,6 +75,7 @@ pub(super) fn list(restic: &Restic<'_>) -> Result<Vec<SavedItem>, Failure> {
         let files = snapshot.summary.total_files_processed.saturating_sub(1);
         Some(SavedItem {
             label: ItemLabel { home, backup: tag(BACKUP_TAG)?, item: tag(ITEM_TAG)? },
+            is_incomplete: incomplete.contains(&snapshot.id),
             snapshot: snapshot.id,
             time: snapshot.time,
             bytes: if files == 0 { 0 } else { snapshot.summary.total_bytes_processed },

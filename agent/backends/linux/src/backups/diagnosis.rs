@@ -3,10 +3,12 @@
 use std::io;
 
 use hearth_backends::BackendError;
-use hearth_backends::transfers::Transfer;
+use hearth_backends::transfers::{TARGET_FULL, Transfer};
 
 /// Messages come from servers and from file names.
 const MAX_MESSAGE_LENGTH: usize = 300;
+/// restic creates the bucket together with the repository.
+const NO_BUCKET: &str = "bucket does not exist";
 
 #[derive(Debug, PartialEq)]
 pub(super) enum Failure {
@@ -30,7 +32,7 @@ struct Cause {
 const CAUSES: &[Cause] = &[
     Cause {
         signs: &["no space left", "insufficient storage", "(507)", "quota"],
-        meaning: "The target is full; free space there, or keep fewer backups",
+        meaning: TARGET_FULL,
         is_final: true,
     },
     Cause {
@@ -94,7 +96,7 @@ fn find_cause(message: &str) -> Option<&'static Cause> {
 
 /// Whether restic would retry this in vain.
 pub(super) fn is_final(message: &str) -> bool {
-    find_cause(message).is_some_and(|cause| cause.is_final)
+    message.contains(NO_BUCKET) || find_cause(message).is_some_and(|cause| cause.is_final)
 }
 
 /// `messages` are restic's last words, oldest first. An earlier one often has the cause, such as that of ssh.
@@ -102,9 +104,7 @@ pub(super) fn diagnose(messages: &[String]) -> Failure {
     let known = messages.iter().rev().find_map(|message| Some((find_cause(message)?, message)));
     match known {
         Some((cause, message)) => Failure::Target(format!("{} ({})", cause.meaning, shorten(message))),
-        None if messages.iter().any(|message| message.contains("bucket does not exist")) => {
-            Failure::NoRepository
-        }
+        None if messages.iter().any(|message| message.contains(NO_BUCKET)) => Failure::NoRepository,
         None => {
             Failure::Other(shorten(messages.last().map_or("restic ended without a message", String::as_str)))
         }

@@ -145,6 +145,7 @@ impl Machine {
             source: &source,
             live: &live,
             keep_changed_as,
+            only_missing: *selection == Selection::Missing,
             can_move: walk::is_same_mount(root.fd(), live.fd())?,
             max_bytes: MAX_BATCH_BYTES.min(free_bytes(&root)? / 4),
             paths: Vec::new(),
@@ -185,6 +186,7 @@ struct Batch<'a> {
     source: &'a str,
     live: &'a Directory,
     keep_changed_as: Option<&'a str>,
+    only_missing: bool,
     /// Whether fetched files get to their place by a rename. A missing directory then needs no further space.
     can_move: bool,
     max_bytes: u64,
@@ -228,7 +230,8 @@ impl Batch<'_> {
         // restic calls every directory and link restored, and knows nothing of earlier batches.
         let exists =
             || find(path).is_some_and(|found| file.size == 0 || found.is_file() && found.len() == file.size);
-        if file.action != "updated" && (file.action != "restored" || exists()) {
+        let differs = file.action == "updated" || file.action == "restored" && !exists();
+        if !differs || self.only_missing && find(path).is_some() {
             return Ok(());
         }
         let is_missing = |above: &&Path| self.can_move && above.starts_with(top) && find(above).is_none();

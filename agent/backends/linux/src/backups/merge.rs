@@ -74,17 +74,27 @@ impl Merge<'_> {
         let merge_below = |merge: &mut Self, live: &File| {
             merge.directory(walk::open_dir(from, name.to_bytes())?.as_fd(), live.as_fd(), depth + 1)
         };
-        match live {
-            Some(live) if is_directory(&live) && is_directory(&stat) => {
-                return merge_below(self, &walk::open_dir(into, name.to_bytes())?);
-            }
-            Some(live) if is_directory(&live) || is_directory(&stat) || self.keeps(&live, &stat) => {
-                self.set_aside(into, name)?
-            }
-            _ => {}
+        if is_directory(&stat) && live.as_ref().is_some_and(is_directory) {
+            return merge_below(self, &walk::open_dir(into, name.to_bytes())?);
         }
-        match rustix::fs::renameat(from, name, into, name) {
-            Err(Errno::XDEV) if is_directory(&stat) => {
+        let is_copied = !walk::is_same_mount(from, into)?;
+        // A pipe holds no data, and setting its owner would open whatever an app has put in its place.
+        if is_copied && file_type(&stat) == FileType::Fifo {
+            return Ok(());
+        }
+        if is_copied && !is_directory(&stat) {
+            self.copy(from, into, name, &stat)?;
+        }
+        // Even with the same time, a file may have been edited, as programs that tag photos do.
+        if live
+            .is_some_and(|live| self.keep_changed_as.is_some() || is_directory(&live) || is_directory(&stat))
+        {
+            self.set_aside(into, name)?;
+        }
+        match (is_copied, is_directory(&stat)) {
+            (false, _) => Ok(rustix::fs::renameat(from, name, into, name)?),
+            (true, false) => Ok(rustix::fs::renameat(into, UNFINISHED, into, name)?),
+            (true, true) => {
                 let node = walk::read_top(walk::open_dir(from, name.to_bytes())?.as_fd())?;
                 let live = tree::create_dir(into, name.to_bytes())?;
                 // Also at first, since a restore that is repeated leaves existing directories as they are.
@@ -92,27 +102,14 @@ impl Merge<'_> {
                 merge_below(self, &live)?;
                 entry::set_exact_metadata(&live, &node)
             }
-            Err(Errno::XDEV) => self.copy(from, into, name, &stat),
-            moved => Ok(moved?),
         }
     }
 
-    /// A pipe holds no data, and setting its owner would open whatever an app has put in its place.
     fn copy(&self, from: BorrowedFd<'_>, into: BorrowedFd<'_>, name: &CStr, stat: &Statx) -> io::Result<()> {
-        if file_type(stat) == FileType::Fifo {
-            return Ok(());
-        }
         walk::unless_deleted(rustix::fs::unlinkat(into, UNFINISHED, AtFlags::empty()).map_err(Into::into))?;
         let copied = entry::copy((from, name, stat), (into, UNFINISHED.to_bytes()), self.job);
         let synced = copied.and_then(|file| file.map_or(Ok(()), |file| file.sync_all()));
-        synced.inspect_err(|_| _ = rustix::fs::unlinkat(into, UNFINISHED, AtFlags::empty()))?;
-        Ok(rustix::fs::renameat(into, UNFINISHED, into, name)?)
-    }
-
-    /// A file that differs although its time is the same was damaged, not changed.
-    fn keeps(&self, live: &Statx, restored: &Statx) -> bool {
-        let time = |stat: &Statx| (stat.stx_mtime.tv_sec, stat.stx_mtime.tv_nsec);
-        self.keep_changed_as.is_some() && time(live) != time(restored)
+        synced.inspect_err(|_| _ = rustix::fs::unlinkat(into, UNFINISHED, AtFlags::empty()))
     }
 
     fn set_aside(&mut self, directory: BorrowedFd<'_>, name: &CStr) -> io::Result<()> {

@@ -22,6 +22,8 @@ pub(super) const PASSWORDS: &str = "hearth/accounts.json";
 pub(super) const HOST_PREFIX: &str = "hearth-";
 pub(super) const BACKUP_TAG: &str = "backup=";
 pub(super) const ITEM_TAG: &str = "item=";
+/// With the ID of a snapshot that lacks files, on a small snapshot that exists only to say so.
+pub(super) const INCOMPLETE_TAG: &str = "incomplete=";
 
 const MAX_UNREADABLE: usize = 20;
 /// A disk or a network that hangs must not keep an app stopped.
@@ -78,7 +80,12 @@ impl Machine {
         })?;
         match (&report.snapshot, ending) {
             (Some(_), Ending::Complete) => Ok(Transfer::Done(report)),
-            (Some(_), Ending::Incomplete) if !report.unreadable.is_empty() => Ok(Transfer::Done(report)),
+            (Some(id), Ending::Incomplete) if !report.unreadable.is_empty() => {
+                // A tag cannot be added to a snapshot on a target that refuses deletions.
+                let mark = Call::new(&["backup", &host, &format!("--tag={INCOMPLETE_TAG}{id}"), DESCRIPTION]);
+                restic.run(&Call { directory: Some(&top), ..mark }.within(UPLOAD_PATIENCE), |_| Ok(()))?;
+                Ok(Transfer::Done(report))
+            }
             _ => Err(Failure::Other("restic saved no complete snapshot".into())),
         }
     }

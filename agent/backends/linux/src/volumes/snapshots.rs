@@ -46,7 +46,11 @@ const SNAPSHOTS_DIR: &str = "snapshots";
 impl Snapshots for LinuxVolumes {
     async fn measure(&self, instance: &str, paths: &[String]) -> Result<Estimate, BackendError> {
         let (instance, paths) = (instance.to_owned(), paths.to_vec());
-        self.run_blocking(move |disk| Ok(disk.plan_copy(&instance, &paths)?.estimate)).await
+        self.run_blocking(move |disk| {
+            let estimate = disk.plan_copy(&instance, &paths)?.estimate;
+            Ok(Estimate { free_bytes: estimate.free_bytes + disk.prepared_bytes(&instance)?, ..estimate })
+        })
+        .await
     }
 
     async fn prepare(&self, instance: &str, paths: &[String]) -> Result<Creation, BackendError> {

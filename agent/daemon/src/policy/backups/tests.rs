@@ -156,6 +156,8 @@ async fn home_needs_an_approval_unless_the_machine_is_new() {
             [restore("move").await, restore("test").await, restore("nas").await],
             [expected, "refused", "refused"]
         );
+        let further = declare(&agent, "BackupTarget", "further", json!({ "folder": "/mnt/other" })).await;
+        assert!(agent.approvals.check(&further).is_err());
         agent.approvals.set_approver("anna", PASSWORD).await.unwrap();
         declare(&agent, "Restore", "later", json!({ "target": "nas", "item": "home" })).await;
         assert_eq!(restore("later").await, "needs approval");

@@ -8,6 +8,7 @@ use std::time::Duration;
 use hearth_cli::exit::Exit;
 use serde_json::{Value, json};
 
+use super::object;
 use crate::test_server::{Process, SeededRandom, TestServer, app, on_real};
 
 const KILLS: usize = 50;
@@ -75,10 +76,6 @@ fn long_real_backups_and_restores_survive_random_kills() {
         server.start().await;
         server.wait_until_ready("notes").await;
     });
-}
-
-fn object(kind: &str, name: &str, spec: &Value) -> Value {
-    json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": { "name": name }, "spec": spec })
 }
 
 impl Killer<'_> {

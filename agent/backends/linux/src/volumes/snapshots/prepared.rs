@@ -40,6 +40,12 @@ impl Disk {
         Ok(Creation::Complete)
     }
 
+    /// The space that a prepared copy has taken already. One that cannot be measured counts as none.
+    pub(super) fn prepared_bytes(&self, instance: &str) -> Result<u64, BackendError> {
+        let copy = self.find_dir(&[instance, SNAPSHOTS_DIR, PREPARED])?;
+        Ok(copy.and_then(|copy| walk::survey(copy.fd()).ok()).map_or(0, |(size, _)| size.disk_bytes))
+    }
+
     /// Returns false if there is no prepared copy, or no room to complete it.
     pub(super) fn take_prepared(
         &self,

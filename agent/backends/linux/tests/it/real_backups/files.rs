@@ -28,10 +28,10 @@ async fn restores_what_is_missing_or_differs_and_loses_nothing() {
          mkdir ../../../outside; ln -s ../../../outside 2025"
     ));
     let report = fixture.complete(restore_photos(&from, &[])).await;
-    assert_eq!((report.unreadable, report.kept_files), (vec![], 2));
+    assert_eq!((report.unreadable, report.kept_files), (vec![], 3));
     fixture.shell(&format!(
         r#"cd {PHOTOS}; [ "$(cat 2026/edited.before.jpg 2026/new.jpg)" = $'edit\nnew' ]; [ -L 2025.before ]
-           rm 2026/edited.before.jpg 2026/new.jpg 2025.before; touch -r ../../../expected/2026 2026; rmdir ../../../outside
+           rm 2026/{{edited,rotten}}.before.jpg 2026/new.jpg 2025.before; touch -r ../../../expected/2026 2026; rmdir ../../../outside
            diff <(describe .) <(describe ../../../expected); python3 -c 'import os; os.getxattr("2025/summer/c.jpg", "user.rating")'"#
     ));
 }
@@ -104,4 +104,33 @@ async fn long_refuses_folder_that_holds_its_backups() {
         .open(super::target(&serde_json::json!({ "folder": fixture.path(PHOTOS).join("backups") })))
         .await;
     assert!(fixture.fail(upload_photos(&target)).await.contains("contains the backups themselves"));
+}
+
+#[tokio::test]
+async fn long_restores_only_missing_files_on_request() {
+    let Some(fixture) = Fixture::new() else { return };
+    fixture.fill_photos("mkdir a; for name in a/edited a/deleted; do echo saved > $name; done").await;
+    let from = fixture.save_photos(&fixture.open_folder().await).await;
+    fixture.shell(&format!("cd {PHOTOS}; echo edit > a/edited; rm a/deleted"));
+    let (into, selection) = (Destination::Folder(super::photos()), Selection::Missing);
+    fixture.complete(Work::RestoreFiles { from, into, selection, keep_changed_as: None }).await;
+    assert_eq!(fixture.shell(&format!("cat {PHOTOS}/a/*")), "saved\nedit");
+}
+
+#[tokio::test]
+async fn long_snapshot_with_unreadable_files_is_marked() {
+    let Some(fixture) = Fixture::new() else { return };
+    let target = fixture.open_folder().await;
+    fixture.fill_photos("echo saved > good").await;
+    fixture.save_photos(&target).await;
+    // A disk with a damaged inode.
+    fixture.shell(&format!(
+        "truncate -s 8M image; mkfs.ext4 -q image; mount -o loop,errors=continue image {PHOTOS}; cd {PHOTOS}
+         echo saved > good; echo lost > bad; cd - > /dev/null; umount {PHOTOS}
+         debugfs -w -R 'clri bad' image 2> /dev/null; mount -o loop,errors=continue image {PHOTOS}"
+    ));
+    let report = fixture.complete(upload_photos(&target)).await;
+    assert!(report.unreadable[0].starts_with("bad: "), "{:?}", report.unreadable);
+    let listed = fixture.backends.repositories.list(&target).await.unwrap();
+    assert_eq!(Vec::from_iter(listed.iter().map(|it| it.is_incomplete)), [false, true]);
 }
