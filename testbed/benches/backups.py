@@ -82,7 +82,7 @@ class Home:
 
 @contextmanager
 def new_home(args: argparse.Namespace) -> Iterator[Home]:
-    home = Home(args, Path(tempfile.mkdtemp(dir="/var/tmp")))
+    home = Home(args, Path(tempfile.mkdtemp(dir="/srv")))
     try:
         home.hearth.serve()
         home.install(1)
@@ -97,6 +97,8 @@ def measure_speed(home: Home) -> None:
     restic: list[str | Path] = ["restic", "--quiet", "--repo", home.folder / "plain", "--cache-dir", home.folder / "cache"]
     small_files(home.photos, int(home.args.gigabytes * 1e9))
     run(*restic, "init")
+    # The disk of a virtual machine has a cache of its own, which would favour whoever reads second.
+    timed(lambda: run("sh", "-c", 'find "$0" -type f -exec cat {} + > /dev/null', home.photos))
 
     def back_up_plainly() -> None:
         run(*restic, "backup", home.photos)

@@ -1,15 +1,15 @@
 # shellcheck shell=bash
 # Prepares Docker, the sample images and a release build for the benchmarks that use the real machine.
 
-machine=$(dirname "${BASH_SOURCE[0]}")/../machine
-source "$machine/output.sh"
-source "$machine/packages.sh"
-source "$machine/tools.sh"
-source "$machine/docker.sh"
-source "$machine/registry.sh"
-source "$machine/images.sh"
+here=$(dirname "${BASH_SOURCE[0]}")
+source "$here/../machine/output.sh"
+source "$here/../machine/packages.sh"
+source "$here/../machine/tools.sh"
+source "$here/../machine/docker.sh"
+source "$here/../machine/registry.sh"
+source "$here/../machine/images.sh"
 BUILD_PROFILE=release
-source "$machine/hearth.sh"
+source "$here/../machine/hearth.sh"
 
 [ "$(id -u)" = 0 ] || fail "this needs root: 'sudo $0'"
 ensure_basics

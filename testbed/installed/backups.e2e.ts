@@ -16,7 +16,7 @@ import type { Page } from '../../ui-api/dashboard/e2e/playwright';
 import { docker, HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
 import { DISK_UUID, installHearth, setUpBackups, withBackupDisk } from './backups';
 import type { Box } from './box';
-import { apply, type Boxes, containersOf, expectStatus, timed } from './home';
+import { apply, type Boxes, containersOf, expectStatus, timed, withBoxes } from './home';
 import { openGitea } from './real-apps/gitea';
 import { inMedia, provideImage, type Session, setUpHome } from './real-apps/home';
 import { install } from './real-apps/story';
@@ -97,6 +97,24 @@ test('Gitea is backed up while it is written to, and returns with one command', 
     await timed('restic alone restores a file', () => restoreWithRestic(server, key));
   });
 });
+
+test('root restores a saved store with one command', LONG, ({ launchOptions }) =>
+  withBoxes(launchOptions, ['--platform', 'docker-28'], async (boxes) => {
+    const { server } = boxes;
+    await installHearth(boxes);
+    await server.run('hearth backup create /root/home.tar');
+    await apply(server, 'Folder', 'later', {});
+    await expectStatus(server, 'folder/later', 'Ready');
+    await expect(server.run('hearth restore /etc/hostname --yes')).rejects.toThrow('error');
+    await eventually(() => server.run('hearth get folder/later'));
+
+    expect(await server.run('hearth restore /root/home.tar --yes')).toContain('runs with the restored store');
+    expect(await server.run('hearth get folders')).not.toContain('later');
+    await apply(server, 'Folder', 'afterwards', {});
+    await expectStatus(server, 'folder/afterwards', 'Ready');
+    expect(await server.run('ls /var/tmp')).not.toContain('hearth-restore');
+  }),
+);
 
 async function openDashboard({ browser }: Boxes): Promise<Page> {
   const page = await (await newDevice(browser, DASHBOARD)).newPage();

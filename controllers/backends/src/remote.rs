@@ -32,6 +32,7 @@ pub trait Transport: Debug + Send + Sync {
 /// Everything that the server can ask of the agent's backends.
 #[derive(Serialize, Deserialize)]
 #[serde(untagged)]
+#[expect(clippy::large_enum_variant, reason = "a message exists only during its call")]
 pub enum Message {
     Derived(Request),
     ByHand(AgentRequest),

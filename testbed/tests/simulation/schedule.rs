@@ -71,7 +71,6 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::ReadUsage, "only users read resource usage"),
     (Op::Subscribe, "instead, streams are disconnected and events are lost or delayed"),
     (Op::RestoreSnapshot, "called only when an update fails or is undone; `updates` tests that"),
-    (Op::PrepareSnapshot, "the update goes on whatever it returns; `updates` tests an outage of the disk"),
     (Op::AdoptDataDir, "called only when a user decides whose data it is"),
     (Op::ListInstances, "called only when the server starts, and for users"),
 ];

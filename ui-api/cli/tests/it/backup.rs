@@ -68,7 +68,7 @@ async fn backup_is_restored_on_new_machine() {
         "{output:?}"
     );
     assert!(output.stderr.contains("contains every secret"), "{output:?}");
-    assert!(output.stderr.contains("\"instances\" and \"folders\""), "{output:?}");
+    assert!(output.stderr.contains("hearth backup add"), "{output:?}");
     let mode = std::fs::metadata(&file).unwrap().permissions().mode() & 0o777;
     assert_eq!(mode, 0o600);
     assert_eq!(file_names(server.folder.path()), ["data", "home.tar"], "temporary files are deleted");

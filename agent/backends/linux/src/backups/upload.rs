@@ -29,6 +29,9 @@ const MAX_UNREADABLE: usize = 20;
 /// A disk or a network that hangs must not keep an app stopped.
 const UPLOAD_PATIENCE: Duration = Duration::from_mins(10);
 
+/// With their paths in the item.
+type Directories = Vec<(Directory, String)>;
+
 impl Machine {
     pub(super) fn upload(
         &self,
@@ -90,12 +93,12 @@ impl Machine {
         }
     }
 
-    /// The description, and the directories with their paths. `None` if the sealed copy is lost.
+    /// The description and the directories. `None` if the sealed copy is lost.
     fn open_source(
         &self,
         source: &Source,
         backup: &str,
-    ) -> Result<Option<(String, Vec<(Directory, String)>)>, BackendError> {
+    ) -> Result<Option<(String, Directories)>, BackendError> {
         let disk = &self.volumes.disk;
         let open_live = |instance: &str, paths: &[String]| -> Result<Vec<_>, BackendError> {
             paths.iter().map(|path| Ok((disk.open_marked(instance, path)?, path.clone()))).collect()

@@ -1,5 +1,6 @@
 //! `hearth backup add`: creates a BackupTarget, and waits until Hearth has tested it.
 
+use std::sync::Once;
 use std::time::Duration;
 
 use clap::Args;
@@ -194,7 +195,7 @@ pub(super) enum Tested {
 
 /// On a terminal it also waits for an approval.
 pub(super) async fn wait_until_tested(name: &str, client: &Client, out: &Output) -> Result<Tested, Failure> {
-    let mut shown = None;
+    let notice = Once::new();
     for _ in 0..TEST_TIME.div_duration_f32(POLL_INTERVAL) as u32 {
         let target: BackupTarget =
             parse_answer(&client.get(&format!("{KINDS_PATH}/backuptargets/{name}")).await?)?;
@@ -204,9 +205,7 @@ pub(super) async fn wait_until_tested(name: &str, client: &Client, out: &Output)
             _ if status.repository_id.is_some() => return Ok(Tested::Open),
             (Some(Reason::BackupKeyRequired), _) => return Ok(Tested::NeedsKey),
             (Some(Reason::ApprovalRequired), _) if prompt::is_interactive(out) => {
-                if shown.replace(message.clone()).is_none() {
-                    out.message(&format!("{message}; waiting for that"));
-                }
+                notice.call_once(|| out.message(&format!("{message}; waiting for that")));
             }
             (Some(Reason::ApprovalRequired), _) => {
                 return Err(Failure::new(Exit::Unhealthy, message).hint("then run the same command again"));

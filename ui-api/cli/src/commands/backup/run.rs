@@ -131,7 +131,10 @@ async fn start(
     out.note(&format!(
         "started {kind}/{name}; it goes on without this command, and `hearth delete {kind}/{name}` cancels it"
     ));
-    while !no_wait {
+    if no_wait {
+        return Ok(Exit::Done);
+    }
+    loop {
         let status = client.get(&format!("{KINDS_PATH}/{kind}s/{name}")).await?["status"].take();
         let (run, common) = if status.is_null() {
             Default::default()
@@ -153,7 +156,6 @@ async fn start(
         }
         tokio::time::sleep(POLL_INTERVAL).await;
     }
-    Ok(Exit::Done)
 }
 
 fn describe(item: &ItemStatus) -> String {

@@ -17,7 +17,6 @@ use crate::output::{Output, prompt};
 const START_ATTEMPTS: u32 = 60;
 
 pub(super) async fn run(args: &Restore, server_dir: &Path, out: &Output) -> Outcome {
-    super::is_sqlite_file(&args.file)?;
     if !args.yes {
         let effect = format!(
             "this replaces the store with {}, in which tokens that were revoked since are valid",
@@ -29,13 +28,17 @@ pub(super) async fn run(args: &Restore, server_dir: &Path, out: &Output) -> Outc
         Failure::new(Exit::Rejected, format!("cannot read {}: {error}", args.file.display()))
     };
     let owner = server_dir.metadata().map_err(failed)?;
-    let copy = ReadableCopy::create(&args.file, owner.uid()).map_err(failed)?;
+    // An automatic copy may be a link to anything, so only the server's account opens it.
+    let original = std::path::absolute(&args.file).map_err(failed)?;
+    let copy = (!original.starts_with(server_dir)).then(|| ReadableCopy::create(&original, owner.uid()));
+    let copy = copy.transpose().map_err(failed)?;
+    let file = copy.as_ref().map_or(&original, |copy| &copy.file);
     let settings =
         Config::resolve(ServeOptions::default()).map_err(|problems| Failure::usage(problems.join("; ")))?;
     let (container, hearth) =
         (format!("{}-server", settings.name_prefix), std::env::current_exe().map_err(failed)?);
     let (hearth, file, server_dir) =
-        (hearth.to_string_lossy(), copy.file.to_string_lossy(), server_dir.to_string_lossy());
+        (hearth.to_string_lossy(), file.to_string_lossy(), server_dir.to_string_lossy());
     let step = |command: &[&str]| run_step(command).map_err(|message| Failure::new(Exit::Rejected, message));
     let account = [format!("--reuid={}", owner.uid()), format!("--regid={}", owner.gid())];
     let as_server = ["setpriv", &account[0], &account[1], "--clear-groups", "--no-new-privs", &hearth];
@@ -46,7 +49,7 @@ pub(super) async fn run(args: &Restore, server_dir: &Path, out: &Output) -> Outc
     step(&["docker", "start", &container])?;
     out.line(restored?.trim());
     for _ in 0..START_ATTEMPTS {
-        if step(&[&hearth, "recover", "status"]).is_ok() {
+        if step(&[&hearth, "token", "list"]).is_ok() {
             break;
         }
         tokio::time::sleep(Duration::from_secs(1)).await;

@@ -811,7 +811,10 @@ export interface components {
                  *     later.
                  */
                 exclude?: string[];
-                /** @description Whether the location must hold backups already. Otherwise a repository is created if there is none. */
+                /**
+                 * @description Whether the location must hold backups already. Otherwise a repository is created if there is none, and the
+                 *     first backup does not wait for the schedule.
+                 */
                 existing?: boolean;
                 /** @description Absolute path of a directory of this machine, such as `/mnt/nas/hearth`. The directory above it must exist. */
                 folder?: string | null;

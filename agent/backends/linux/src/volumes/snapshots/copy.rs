@@ -109,6 +109,10 @@ impl Disk {
             stamp.save(&copy)
         })();
         match copied {
+            // A first copy takes long, so the app should not be stopped for all that it has changed meanwhile.
+            Ok(()) if before.is_none() && seal.is_none() => {
+                self.update_copy((parent, name), instance, paths, None, job)
+            }
             Ok(()) => Ok(CopyResult::Current),
             Err(error) if error.kind() == ErrorKind::StorageFull => {
                 parent.delete(name).map(|()| CopyResult::NoRoom)

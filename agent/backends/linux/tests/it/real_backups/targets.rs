@@ -203,7 +203,7 @@ async fn long_sftp_server_takes_a_key_or_a_password() {
         r#"ssh-keygen -q -t ed25519 -N '' -f host; chmod 755 .; mkdir -m 777 sftp
            printf '%s\n' "ListenAddress 127.0.0.1:$PORT" "HostKey $PWD/host" "AuthorizedKeysFile $PWD/authorized" 'PidFile none' \
                'StrictModes no' 'UsePAM no' 'Subsystem sftp internal-sftp' > sshd_config
-           exec {}/../../../testbed/machine/private-host sh -c "useradd nas; echo 'nas:it is \$ecret' | chpasswd; exec /usr/sbin/sshd -D -f $PWD/sshd_config""#,
+           exec {}/../../../testbed/machine/private-host sh -c "useradd nas; echo 'nas:it is \$HOME' | chpasswd; exec /usr/sbin/sshd -D -f $PWD/sshd_config""#,
         env!("CARGO_MANIFEST_DIR")
     );
     let (_server, port) = Server::start(&fixture, &script);
@@ -220,7 +220,7 @@ async fn long_sftp_server_takes_a_key_or_a_password() {
 
     let second = Target { uid: "second".into(), ..at("sftp/password") };
     assert_refused(&fixture, &signed_in(second.clone(), "", "wrong"), "refuses the credentials").await;
-    fixture.open(signed_in(second, "", "it is $ecret")).await;
+    fixture.open(signed_in(second, "", "it is $HOME")).await;
     fixture.shell("sed -i \"s|ssh-ed25519 .*|$(cut -d' ' -f1,2 authorized)|\" state/target/known_hosts");
     assert_failure(&fixture, Work::Open { target }, "another host key").await;
 }
