@@ -140,13 +140,13 @@ fn group(letters: &[u8]) -> String {
 
 /// Groups of a key as they were printed, however a person has typed them; `None` if the text is something else.
 pub fn tidy_key(typed: &str) -> Option<String> {
-    let letters = typed.bytes().filter(|byte| !b"- \t\r\n".contains(byte)).map(|byte| {
-        match byte.to_ascii_uppercase() {
+    // Editors and phones turn hyphens into dashes, and add invisible characters.
+    let letters =
+        typed.bytes().filter(u8::is_ascii_alphanumeric).map(|byte| match byte.to_ascii_uppercase() {
             b'O' => b'0',
             b'I' | b'L' => b'1',
             other => other,
-        }
-    });
+        });
     let letters = Vec::from_iter(letters);
     let is_key = [2 * GROUP_LENGTH, KEY_LENGTH].contains(&letters.len())
         && letters.iter().all(|letter| KEY_ALPHABET.contains(letter));
@@ -166,7 +166,13 @@ mod tests {
     fn key_is_proved_by_its_end_however_it_is_typed() {
         let key = format_key(std::array::from_fn(|index| 31 - index as u8));
         assert_eq!(key, "ZYXW-VTSR-QPNM-KJHG-FEDC-BA98-7654-3210");
-        for text in [&key, "7654-3210", " 7654 32lo\n", &key.to_lowercase().replace('-', "")] {
+        for text in [
+            &key,
+            "7654-3210",
+            " 7654 32lo\n",
+            "\u{feff}7654\u{2013}3210",
+            &key.to_lowercase().replace('-', ""),
+        ] {
             assert!(proves_key(text, &key), "{text}");
         }
         for text in ["", "-", "3210", "ZYXW-VTSR", "BA98-7654-3210"] {

@@ -9,8 +9,9 @@
 //! - [`catalog`] reads a repository, [`upload`] adds to it, and [`download`] and [`merge`] restore from it.
 //! - [`lanes`] runs that work in the background.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
 use hearth_backends::repositories::{Connection, Disk, RepositoryState, SavedFile, SavedItem, Target};
@@ -52,13 +53,16 @@ struct Machine {
     volumes: LinuxVolumes,
     folders: LinuxFolders,
     views: Views,
+    /// The local repositories whose ID was last found to be right, by the UIDs of their targets.
+    verified: Mutex<BTreeMap<String, target::RepositoryStamp>>,
 }
 
 impl LinuxBackups {
     /// `state_dir` gets the keys, so only root may read it. `name_prefix` keeps the mounts of two servers apart.
     pub fn new(state_dir: PathBuf, name_prefix: &str, volumes: LinuxVolumes, folders: LinuxFolders) -> Self {
         let views = Views::new(Path::new("/run/hearth-backups").join(name_prefix));
-        Self { machine: Arc::new(Machine { state_dir, volumes, folders, views }), lanes: Lanes::default() }
+        let machine = Machine { state_dir, volumes, folders, views, verified: Mutex::default() };
+        Self { machine: Arc::new(machine), lanes: Lanes::default() }
     }
 
     async fn call<T: Send + 'static>(

@@ -70,18 +70,33 @@ impl Machine {
 
     /// Opens a repository that was connected before.
     pub(super) fn open<'a>(&'a self, target: &Target, job: &'a Job) -> Result<Restic<'a>, Failure> {
+        self.open_with_path(target, job).map(|(restic, _)| restic)
+    }
+
+    fn open_with_path<'a>(
+        &'a self,
+        target: &Target,
+        job: &'a Job,
+    ) -> Result<(Restic<'a>, Option<PathBuf>), Failure> {
         let files = TargetFiles::new(&self.state_dir, &target.uid)?;
         let key = files.load_proven_key().map_err(|error| Failure::Target(error.message().to_owned()))?;
-        let (mut restic, _) = self.reach(target, &files, false, job)?;
+        let (mut restic, local_path) = self.reach(target, &files, false, job)?;
         restic.environment.push(("RESTIC_PASSWORD", key.into()));
-        Ok(restic)
+        Ok((restic, local_path))
     }
 
     pub(super) fn open_for_writing(&self, target: &Target, job: &Job) -> Result<(), Failure> {
         let open = || {
-            let restic = self.open(target, job)?;
-            let known_id = TargetFiles::new(&self.state_dir, &target.uid)?.load_state()?.id;
-            check_id(&read_id(&restic)?, known_id.as_deref())
+            let (restic, local_path) = self.open_with_path(target, job)?;
+            let verified = || self.verified.lock().unwrap_or_else(PoisonError::into_inner);
+            // Each start of restic derives the key for most of a second.
+            let stamp = local_path.as_deref().and_then(find_stamp);
+            if stamp.is_none() || verified().get(&target.uid) != stamp.as_ref() {
+                let known_id = TargetFiles::new(&self.state_dir, &target.uid)?.load_state()?.id;
+                check_id(&read_id(&restic)?, known_id.as_deref())?;
+                verified().extend(stamp.map(|stamp| (target.uid.clone(), stamp)));
+            }
+            Ok::<(), Failure>(())
         };
         open().map_err(|failure| Failure::Target(failure.into_message()))
     }
@@ -155,6 +170,17 @@ impl Machine {
             Failure::Target(format!("The disk {uuid} cannot be mounted ({})", error.message()))
         })
     }
+}
+
+/// Changes with the ID and with the keys of a local repository.
+pub(super) type RepositoryStamp = [(u64, u64, i64, i64); 2];
+
+fn find_stamp(repository: &Path) -> Option<RepositoryStamp> {
+    let stamp = |name: &str| {
+        let file = repository.join(name).symlink_metadata().ok()?;
+        Some((file.dev(), file.ino(), file.ctime(), file.ctime_nsec()))
+    };
+    Some([stamp("config")?, stamp("keys")?])
 }
 
 fn read_id(restic: &Restic<'_>) -> Result<String, Failure> {
