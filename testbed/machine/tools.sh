@@ -27,6 +27,7 @@ tool_sources() {
     docker-compose) echo "https://github.com/docker/compose/$releases/v2.40.3/docker-compose-linux-$machine docker-compose=2.40.1" ;;
     kubectl) echo "https://dl.k8s.io/release/v1.37.1/bin/linux/$architecture/kubectl kubernetes-client=1.34.3" ;;
     node) echo "https://nodejs.org/dist/v24.19.0/node-v24.19.0-linux-${architecture/amd64/x64}.tar.gz nodejs=24.16" ;;
+    ntfy) echo "https://github.com/binwiederhier/ntfy/$releases/v2.21.0/ntfy_2.21.0_linux_$architecture.tar.gz ntfy=2.21.0" ;;
     rclone) echo "https://github.com/rclone/rclone/$releases/v1.73.3/rclone-v1.73.3-linux-$architecture.zip rclone=1.73.3" ;;
     restic) echo "https://github.com/restic/restic/$releases/v$RESTIC_VERSION/restic_${RESTIC_VERSION}_linux_$architecture.bz2 $DEBIAN_TESTING" ;;
     restic-rest-server) echo "$DEBIAN_TESTING" ;;

@@ -91,6 +91,7 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
             hearth_avahi::interface_addresses,
         )),
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
+        sensors: Arc::new(hearth_linux::LinuxSensors::default()),
         host_config: Arc::new(hearth_linux::LinuxHostConfig),
         // Images, events and the proxy are the server's concern.
         ..Backends::of(Remote::default())

@@ -82,6 +82,7 @@ backends! {
     shares: Shares, SharesRequest;
     accounts: Accounts, AccountsRequest;
     host: Host, HostRequest;
+    sensors: Sensors, SensorsRequest;
     host_config: HostConfig, HostConfigRequest;
     perimeter: Perimeter, PerimeterRequest;
     repositories: Repositories, RepositoriesRequest;

@@ -36,6 +36,7 @@ pub mod snapshots;
 pub mod folders;
 pub mod shares;
 pub mod host;
+pub mod sensors;
 pub mod host_config;
 mod data_dirs;
 mod files;

@@ -142,6 +142,7 @@ impl<'a> Stage<'a> {
         }
         let object = self.admit(object, None, kind, problems)?;
         self.check_disk_space(options)?;
+        self.check_gate((&object, None), kind, options)?;
         self.save(None, object, Some("create"), options)
     }
 
@@ -195,6 +196,7 @@ impl<'a> Stage<'a> {
         if is_unchanged(&new, old) {
             return Ok(old.clone());
         }
+        self.check_gate((&new, Some(old)), kind, options)?;
         let spec_changed = !has_same_spec(&new, old, kind);
         if spec_changed {
             match self.check_disk_space(options) {

@@ -4,6 +4,7 @@ use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use hearth_meta::name::{check_dns_label, check_slug};
+use hearth_meta::resource::Gate;
 use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem, Summary};
 use kube::CustomResource;
 use schemars::JsonSchema;
@@ -13,6 +14,7 @@ use serde_json::Value;
 use crate::Settings;
 use crate::access::{Access, keep_access};
 use crate::fields::{Limits, SecretKeyRef, check_unique};
+use crate::health_issue::gates;
 use crate::kind::{Kind, Placement, Rights};
 pub use crate::permissions::Permissions;
 use crate::permissions::{earlier_format, rules as grants};
@@ -305,6 +307,7 @@ pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
 impl Kind for App {
     const RIGHTS: Rights = Rights::Write;
     const PLACEMENT: Placement = Placement::Server;
+    const GATE: Option<Gate> = Some(gates::check_app);
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
         validate(new, old)

@@ -1,11 +1,13 @@
 //! `Folder`: a directory of people's files that apps can be granted. Hearth never deletes the files.
 
 use hearth_meta::name::check_dns_label;
+use hearth_meta::resource::Gate;
 use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::health_issue::gates;
 use crate::kind::{Kind, Placement, Rights};
 
 /// A Folder that every household has.
@@ -97,6 +99,7 @@ impl Kind for Folder {
     const RIGHTS: Rights = Rights::Read;
     /// An agent that lost its store must not replace a missing directory by an empty one.
     const PLACEMENT: Placement = Placement::Agent { status_fields: &["path", "disk"] };
+    const GATE: Option<Gate> = Some(gates::check_folder);
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
         let name = new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err());

@@ -1,5 +1,6 @@
 //! `Kind`: all that the rest of Hearth needs to know about a kind, declared in the kind's own file.
 
+use hearth_meta::resource::Gate;
 use hearth_meta::{KindInfo, Problem, Resource};
 use kube::CustomResourceExt;
 
@@ -16,6 +17,8 @@ pub(crate) trait Kind: Resource + CustomResourceExt {
     const NOT_EXPORTED: Option<&'static str> = None;
     /// Whether a controller cleans up after a deleted object. The finalizer is named after the kind.
     const HAS_FINALIZER: bool = true;
+    /// What refuses a valid change because of other objects, such as a HealthIssue.
+    const GATE: Option<Gate> = None;
 
     /// The rules that the schema cannot express. `old` is the stored object of an update.
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem>;

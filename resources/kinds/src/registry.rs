@@ -55,6 +55,8 @@ pub static KINDS: &[Entry] = &[
     Entry::of::<crate::backup_target::BackupTarget>(),
     Entry::of::<crate::backup::Backup>(),
     Entry::of::<crate::restore::Restore>(),
+    Entry::of::<crate::health_issue::HealthIssue>(),
+    Entry::of::<crate::notification_channel::NotificationChannel>(),
 ];
 
 /// What a kind declares about itself.
@@ -176,6 +178,7 @@ fn info<K: Kind>(settings: &Settings) -> KindInfo {
         short_names: K::shortnames(),
         finalizers: Vec::from_iter(K::HAS_FINALIZER.then(|| finalizer(names.1))),
         validate: validate::<K>,
+        gate: K::GATE,
         has_status: true,
         columns: columns.collect(),
         schema: schema.and_then(|schema| serde_json::to_value(schema).ok()),

@@ -3,12 +3,14 @@
 //! The name of the User is also that of their account, their Namespace and the Share of their own Folder.
 
 use hearth_meta::name::check_dns_label;
+use hearth_meta::resource::Gate;
 use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::folder::STANDARD_FOLDERS;
+use crate::health_issue::gates;
 use crate::kind::{Kind, Placement, Rights};
 use crate::{DriftPolicy, Role, share};
 
@@ -196,6 +198,7 @@ fn check_each(field: &str, items: &[String], check: fn(&str) -> Result<(), Strin
 impl Kind for User {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Declared { status_fields: &["uid"] };
+    const GATE: Option<Gate> = Some(gates::check_user);
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
         let name = check_name(new.metadata.name.as_deref().unwrap_or_default()).err();

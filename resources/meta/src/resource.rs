@@ -114,6 +114,12 @@ pub struct SlowValidation {
     pub validate: fn(input: &Value) -> Vec<Problem>,
 }
 
+/// Lists the stored objects of a kind.
+pub type ListObjects<'a> = &'a dyn Fn(&str) -> Vec<Value>;
+
+/// Says why a person may not make a valid change at present, given other objects. `old` is the stored object of an update.
+pub type Gate = fn(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String>;
+
 /// Everything that the store, the API and the CLI need to know about a kind.
 #[derive(Clone)]
 pub struct KindInfo {
@@ -148,6 +154,7 @@ pub struct KindInfo {
     /// Validation that the schema cannot express, after defaults are set. `old` is the stored object of an update.
     pub validate: fn(new: &Value, old: Option<&Value>) -> Vec<Problem>,
     pub slow_validation: Option<SlowValidation>,
+    pub gate: Option<Gate>,
     /// What the user should know about an accepted object, such as fields without effect. Clients show it after each write.
     pub warnings: fn(&Value) -> Vec<String>,
     /// The unique names that the object claims; `None` if the kind has no claims.
@@ -183,6 +190,7 @@ impl KindInfo {
             default: |_, _| {},
             validate: |_, _| Vec::new(),
             slow_validation: None,
+            gate: None,
             warnings: |_| Vec::new(),
             claims: None,
             allocate: Arc::new(|_: &mut Value, _: &dyn Fn(&Claim) -> ClaimHolder| Vec::new()),

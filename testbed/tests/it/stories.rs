@@ -18,6 +18,7 @@ mod deletion;
 mod many_apps;
 mod pulls;
 mod new_versions;
+mod health;
 mod home_network;
 mod splash_pages;
 mod idle;

@@ -300,6 +300,14 @@ impl TestServer {
         *self.running.lock().await = Some((runtime, served));
     }
 
+    /// Starts the tasks for health, notifications and usage, which other stories do without.
+    pub(crate) async fn start_observers(&self) {
+        let mut running = self.running.lock().await;
+        let (runtime, served) = running.as_mut().unwrap();
+        let _context = runtime.enter();
+        served.start_observers();
+    }
+
     /// Starts the server, which must fail, and returns the error.
     pub(crate) async fn start_error(&self) -> String {
         let (config, clock, backends) =

@@ -1,5 +1,6 @@
 //! `GET /hearth/v1/doctor`: the checks of the server and the machine.
 
+use hearth_meta::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -42,11 +43,38 @@ pub struct Check {
     /// What to do about it; empty if nothing is wrong.
     #[serde(default, skip_serializing_if = "String::is_empty")]
     pub next: String,
+    /// Which disk, drive or pool was checked, if there can be several.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    pub subject: String,
+    /// The Apps and Folders on that disk.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub affects: Vec<ObjectRef>,
+    /// The check has no result, so an issue that it has found before goes on.
+    #[serde(default, rename = "isUnknown", skip_serializing_if = "std::ops::Not::not")]
+    pub is_unknown: bool,
 }
 
 impl Check {
     pub fn ok(name: &str, message: impl Into<String>) -> Self {
-        Self { name: name.into(), status: CheckStatus::Ok, message: message.into(), next: String::new() }
+        Self {
+            name: name.into(),
+            status: CheckStatus::Ok,
+            message: message.into(),
+            next: String::new(),
+            subject: String::new(),
+            affects: Vec::new(),
+            is_unknown: false,
+        }
+    }
+
+    #[must_use]
+    pub fn about(self, subject: &str) -> Self {
+        Self { subject: subject.into(), ..self }
+    }
+
+    #[must_use]
+    pub fn unknown(self) -> Self {
+        Self { is_unknown: true, ..self }
     }
 
     pub fn warning(name: &str, message: impl Into<String>, next: impl Into<String>) -> Self {

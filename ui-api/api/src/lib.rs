@@ -10,6 +10,7 @@ pub mod backups;
 pub mod changes;
 pub mod doctor;
 pub mod install;
+pub mod notifications;
 pub mod overview;
 pub mod people;
 pub mod recover;

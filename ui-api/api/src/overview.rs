@@ -4,6 +4,7 @@
 
 use std::collections::BTreeMap;
 
+use hearth_kinds::health_issue::{self, Blocked};
 use hearth_meta::{ObjectRef, Summary};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -46,7 +47,7 @@ impl Overview {
 #[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 pub struct Sentence {
     pub code: String,
-    /// The number of issues, or else of running operations, or else of available updates.
+    /// The number of issues that are not snoozed, or else of running operations, or else of available updates.
     pub count: usize,
     pub text: String,
 }
@@ -60,6 +61,9 @@ pub struct Issue {
     pub severity: Severity,
     pub reason: Diagnosis,
     pub params: Params,
+    /// What is wrong, in one English sentence.
+    #[serde(default)]
+    pub title: String,
     /// What is wrong, in exact terms.
     pub message: String,
     /// What to do on the command line.
@@ -70,6 +74,28 @@ pub struct Issue {
     pub affected: Vec<Subject>,
     /// The most helpful first; only those that the caller may use.
     pub fixes: Vec<Fix>,
+    /// Its HealthIssue, which a root cause gets once it has lasted. Only for callers who may read that.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub record: Option<IssueRecord>,
+}
+
+impl Issue {
+    pub fn is_snoozed(&self) -> bool {
+        self.record.as_ref().is_some_and(|record| record.snoozed_until.is_some())
+    }
+}
+
+/// The fields are those of a HealthIssue.
+#[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct IssueRecord {
+    pub name: String,
+    #[schemars(with = "String")]
+    pub severity: health_issue::Severity,
+    pub since: Option<String>,
+    /// Only while that lies ahead.
+    pub snoozed_until: Option<String>,
+    pub blocks: Vec<Blocked>,
 }
 
 /// The worst first.

@@ -5,7 +5,9 @@ use schemars::generate::SchemaSettings;
 use schemars::{Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value};
 
-use crate::{backups, changes, doctor, install, overview, people, recover, shares, update, usage};
+use crate::{
+    backups, changes, doctor, install, notifications, overview, people, recover, shares, update, usage,
+};
 
 /// The schemas of requests and of responses, each by the name of its type. A type that others contain needs no line.
 pub fn schemas() -> Value {
@@ -30,6 +32,7 @@ pub fn schemas() -> Value {
     responses.subschema_for::<changes::Preview>();
     responses.subschema_for::<doctor::Report>();
     responses.subschema_for::<install::InstallPlan>();
+    responses.subschema_for::<notifications::TestResult>();
     responses.subschema_for::<overview::Overview>();
     responses.subschema_for::<people::Account>();
     responses.subschema_for::<people::Identity>();
@@ -43,7 +46,9 @@ pub fn schemas() -> Value {
     responses.subschema_for::<shares::SharedWithMe>();
     responses.subschema_for::<update::RollbackPlan>();
     responses.subschema_for::<update::UpdatePlan>();
+    responses.subschema_for::<usage::AppUsage>();
     responses.subschema_for::<usage::ContainerUsage>();
+    responses.subschema_for::<usage::MachineUsage>();
     responses.subschema_for::<usage::DiskUsage>();
 
     let parts = [("requests", requests), ("responses", responses)];

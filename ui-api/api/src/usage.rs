@@ -1,4 +1,6 @@
-//! `GET /hearth/v1/disk` and `GET /hearth/v1/usage`: what uses the disk, the memory and the processor.
+//! `GET /hearth/v1/disk` and `GET /hearth/v1/usage`: what uses the disk, the memory and the processor, now and in the past.
+
+use std::collections::BTreeMap;
 
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -26,6 +28,12 @@ pub struct DiskUsage {
     pub items: Vec<Item>,
     /// What no item explains: the system, Docker's images, Hearth itself and other programs.
     pub other_bytes: u64,
+    /// The sum of the items of each namespace, and so of each person.
+    #[serde(default)]
+    pub bytes_by_namespace: BTreeMap<String, u64>,
+    /// The sum of the items that no app and no person uses: snapshots, copies, and the data of removed apps.
+    #[serde(default)]
+    pub freeable_bytes: u64,
 }
 
 #[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -68,4 +76,84 @@ pub struct ContainerUsage {
     /// Why the two figures could not be read.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub unknown: Option<String>,
+}
+
+/// How far a history reaches back from now.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Period {
+    #[default]
+    Hour,
+    Day,
+    /// 30 days.
+    Month,
+}
+
+/// What is measured, with its unit.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub enum Metric {
+    /// 1 is one processor that is always busy.
+    Processors,
+    MemoryBytes,
+    ReadBytesPerSecond,
+    WrittenBytesPerSecond,
+    ReceivedBytesPerSecond,
+    SentBytesPerSecond,
+    /// Of a disk.
+    UsedBytes,
+}
+
+/// Averages over equal steps of time, the oldest first. The last step is the present one.
+#[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct History {
+    /// The beginning of the first step.
+    pub start: String,
+    pub step_seconds: u32,
+    /// A step in which nothing was measured is null. What was never measured is absent.
+    pub series: BTreeMap<Metric, Vec<Option<f32>>>,
+}
+
+/// `GET /hearth/v1/usage/machine?period=PERIOD`
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct MachineUsage {
+    /// Absent until the first measurement, like the memory.
+    pub processors: Option<u32>,
+    pub memory: Option<Capacity>,
+    /// The disks with data of apps and Folders, that of the data directory first.
+    pub disks: Vec<DiskLevel>,
+    pub history: History,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct DiskLevel {
+    pub mount_point: String,
+    pub capacity: Capacity,
+    /// How long its space lasts; absent unless it has filled steadily, and is full within a year.
+    pub days_left: Option<f32>,
+}
+
+/// An item of `GET /hearth/v1/usage/apps?period=PERIOD&namespace=NAMESPACE&name=NAME`.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct AppUsage {
+    pub namespace: String,
+    pub name: String,
+    /// Over the steps of the period that were measured.
+    pub averages: BTreeMap<Metric, f32>,
+    /// Only if the request names the app.
+    pub history: Option<History>,
+}
+
+impl History {
+    pub fn averages(&self) -> BTreeMap<Metric, f32> {
+        let average = |(metric, values): (&Metric, &Vec<Option<f32>>)| {
+            let known = || values.iter().flatten();
+            (known().count() > 0).then(|| (*metric, known().sum::<f32>() / known().count() as f32))
+        };
+        self.series.iter().filter_map(average).collect()
+    }
 }

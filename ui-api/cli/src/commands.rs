@@ -34,11 +34,13 @@ mod events;
 mod explain;
 mod export;
 mod get;
+mod health;
 mod history;
 mod import;
 mod install;
 mod login;
 mod logs;
+mod notify;
 mod package;
 mod pause;
 mod person;
@@ -195,6 +197,8 @@ enum Remote {
     Logs(logs::Logs),
     Tree(tree::Tree),
     Status(status::Status),
+    Health(health::Health),
+    Notify(notify::Notify),
     Top(top::Top),
     Disk(disk::Disk),
     History(history::History),
@@ -323,6 +327,8 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Events(args) => events::run(args, client, out).await,
         Remote::Logs(args) => logs::run(args, client, out).await,
         Remote::Status(args) => status::run(args, client, out).await,
+        Remote::Health(args) => health::run(args, client, out).await,
+        Remote::Notify(args) => notify::run(args, client, out).await,
         Remote::Top(args) => top::run(args, client, out).await,
         Remote::Disk(args) => disk::run(args, client, out).await,
         Remote::Tree(args) => tree::run(args, client, out).await,

@@ -11,7 +11,7 @@ use hearth_server::resource::UnknownKind;
 pub enum Exit {
     /// Success; for `diff`, no difference.
     Done = 0,
-    /// `diff`, `doctor` or `test` found a difference or problem.
+    /// `diff`, `doctor`, `health` or `test` found a difference or problem.
     Differs = 1,
     /// Invalid arguments.
     Usage = 2,
@@ -41,7 +41,7 @@ impl Exit {
     /// All codes with their meanings, for the help.
     pub const TABLE: [(Self, &'static str); 13] = [
         (Self::Done, "success; diff: no difference"),
-        (Self::Differs, "diff, doctor, test: differences or problems found"),
+        (Self::Differs, "diff, doctor, health, test: differences or problems found"),
         (Self::Usage, "invalid arguments"),
         (Self::Rejected, "rejected: invalid file, or refused by the server"),
         (Self::NotFound, "not found"),

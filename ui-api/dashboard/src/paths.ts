@@ -4,7 +4,7 @@ import type { Metadata } from './api/resources';
 import { isMember } from './api/role';
 
 type Name = Pick<Metadata, 'name' | 'namespace'>;
-export type AppTab = 'overview' | 'status' | 'logs' | 'updates' | 'changes' | 'configuration';
+export type AppTab = 'overview' | 'status' | 'logs' | 'usage' | 'updates' | 'changes' | 'configuration';
 
 const encode = encodeURIComponent;
 
@@ -20,6 +20,8 @@ export const paths = {
   activity: '/activity',
   open: '/open',
   health: '/health',
+  usage: '/usage',
+  notifications: '/notifications',
   account: '/account',
   advanced: '/advanced',
   machine: '/advanced/machine',
@@ -41,7 +43,7 @@ export const paths = {
     `/advanced/${plural}/${encode(namespace)}/${encode(name)}`,
 };
 
-const FOR_ADMINS = [paths.health, paths.advanced, paths.people, paths.backups];
+const FOR_ADMINS = [paths.health, paths.usage, paths.advanced, paths.people, paths.backups];
 
 export function canVisit(path: string): boolean {
   return !isMember() || !FOR_ADMINS.some((place) => path.startsWith(place));

@@ -35,6 +35,10 @@ const appPages = app.addChildren([
   tab('/', OverviewTab),
   tab('status', StatusTab),
   tab('logs', LogsTab),
+  tab(
+    'usage',
+    lazyRouteComponent(() => import('./kinds/app/usage-tab')),
+  ),
   tab('updates', UpdatesTab),
   tab('changes', ChangesTab),
   tab(
@@ -59,6 +63,8 @@ const pages = [
   page(paths.activity, () => import('./pages/activity/activity')),
   page(paths.open, () => import('./pages/open/open')),
   page(paths.health, () => import('./pages/health/health')),
+  page(paths.usage, () => import('./pages/usage/usage')),
+  page(paths.notifications, () => import('./pages/notifications/notifications')),
   page(paths.account, () => import('./pages/account/account')),
   page(paths.advanced, () => import('./pages/advanced/advanced')),
   page(paths.machine, () => import('./pages/advanced/machine/machine')),

@@ -46,6 +46,7 @@ mod packages;
 mod logs;
 mod manifests;
 mod monitoring;
+mod notifications;
 mod orphans;
 mod overview;
 mod recover;
@@ -54,6 +55,7 @@ mod resync;
 mod support;
 mod new_token;
 mod usage;
+mod usage_history;
 mod kubernetes_views;
 
 pub(crate) use dashboard::missing_dashboard;
@@ -69,8 +71,11 @@ use crate::auth::sign_in::links::DashboardAddress;
 use crate::auth::tokens::Tokens;
 use crate::certificates::{CertificateAuthority, ServerCertificate, home_names, lan_names, local_names};
 use crate::diagnose::doctor::ClockReading;
+use crate::health::Issues;
 use crate::machine::MachineAccess;
 use crate::manifests::{MANAGER, ManifestsFolder};
+use crate::notifications::Notifier;
+use crate::usage::UsageHistory;
 use listen::{ConnectionSettings, Listener, Socket, WRITE_TIMEOUT};
 use state::{ServerAuthorizer, ServerState};
 
@@ -93,6 +98,10 @@ pub struct ServerOptions {
     pub manifests: Option<ManifestsFolder>,
     /// Access to the machine, for recovery, usage and diagnosis.
     pub machine: Option<MachineAccess>,
+    pub issues: Issues,
+    pub usage: UsageHistory,
+    /// `None` if the server has no machine.
+    pub notifier: Option<Notifier>,
     /// `None` if no proxy leads to the dashboard.
     pub proxy: Option<ProxyAccess>,
     /// A connection is closed if its client reads nothing for this long.
@@ -121,6 +130,9 @@ impl ServerOptions {
             engine: None,
             manifests: None,
             machine: None,
+            issues: Issues::default(),
+            usage: UsageHistory::default(),
+            notifier: None,
             proxy: None,
             write_timeout: WRITE_TIMEOUT,
         }
@@ -192,6 +204,9 @@ impl Server {
             manifests,
             machine,
             catalog: Catalog::new(&data_dir),
+            issues: options.issues,
+            usage: options.usage,
+            notifier: options.notifier,
             backup: Arc::default(),
             meter: kubernetes_views::metrics::UsageMeter::default(),
             node: kubernetes_views::nodes::NodeHealth::default(),

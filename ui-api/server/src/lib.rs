@@ -5,8 +5,9 @@
 //! - [`start`] opens the store, starts the controllers and the API, and stops them in order.
 //! - [`crate::http`] accepts connections and has the routes. It passes requests for resources to `hearth_wire`; Hearth's
 //!   own endpoints are under `/hearth/v1`.
+//! - `notifications` tells people about the issues that [`health`] keeps.
 //! - `auth` identifies callers and has their permissions.
-//! - [`diagnose`] finds what needs a person, and why.
+//! - [`diagnose`] finds what needs a person, and why. [`usage`] keeps the history of what the machine and its apps use.
 //! - [`apps`] has the catalogue, and plans installations and updates.
 //! - [`recover`] backs up, repairs and replaces a store. [`manifests`] applies the files of a folder.
 //! - `backups` reads what a backup target holds, and its key.
@@ -16,8 +17,11 @@
 
 pub mod start;
 pub mod http;
+mod notifications;
+pub mod health;
 mod auth;
 pub mod diagnose;
+pub mod usage;
 pub mod apps;
 pub mod recover;
 mod backups;
@@ -41,6 +45,7 @@ pub mod object_diff;
 mod paths;
 pub mod private_file;
 pub mod resource;
+mod used_disks;
 pub mod validation;
 
 pub use hearth_linux::name_lookup;

@@ -89,6 +89,7 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         shares: Arc::new(hearth_linux::Samba),
         host,
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
+        sensors: Arc::new(hearth_linux::LinuxSensors::default()),
         host_config: Arc::new(hearth_linux::LinuxHostConfig),
         perimeter: Arc::new(hearth_linux::LinuxPerimeter::new(
             &config.name_prefix,

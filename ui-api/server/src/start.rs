@@ -25,6 +25,7 @@ use crate::system::{home_network, standard_folders};
 
 mod disk;
 mod home_files;
+mod observers;
 pub mod wiring;
 
 /// Runs `hearth serve`.
@@ -93,6 +94,7 @@ pub struct RunningServer {
     pub server: Server,
     pub store: Store,
     controllers: wiring::Controllers,
+    observers: observers::Observers,
     copies: CopyTask,
 }
 
@@ -126,7 +128,8 @@ impl RunningServer {
     pub async fn start(config: &Config) -> anyhow::Result<Self> {
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
         let backends = machine::connect_backends(config, &clock)?;
-        let running = Self::start_with(config, clock, backends).await?;
+        let mut running = Self::start_with(config, clock, backends).await?;
+        running.start_observers();
         machine::start_share_upkeep(config);
         tokio::spawn(home_network::keep_existing(running.store.clone()));
         // Until it is accepted, a store that may be wrong deletes no data.
@@ -139,7 +142,7 @@ impl RunningServer {
         Ok(running)
     }
 
-    /// Starts with the given clock and backends.
+    /// Starts with the given clock and backends, and without the [observers](Self::start_observers).
     ///
     /// # Errors
     /// If the store cannot be opened, or the address is in use.
@@ -164,20 +167,25 @@ impl RunningServer {
         }
         let catalog = Arc::new(Catalog::new(&config.data_dir).with_agent(machine::remote_backends(config)));
         let controllers = wiring::start_controllers(&store, backends, agent, catalog, config).await?;
+        let machine = controllers.machine(config).await;
+        let observers = observers::Observers::new(&store, machine.clone(), config);
         let options = ServerOptions {
             listen: config.listen,
             lan_listen: config.lan_listen,
             containers: controllers.containers(),
             engine: Some(controllers.engine()),
             manifests: controllers.manifests(),
-            machine: Some(controllers.machine(config).await),
+            machine: Some(machine),
+            issues: observers.issues.clone(),
+            usage: observers.usage.clone(),
+            notifier: Some(observers.notifier.clone()),
             proxy: wiring::proxy_access(config),
             ..ServerOptions::new(store.clone(), config.data_dir.clone())
         };
         match Server::start(options).await {
             Ok(server) => {
                 let copies = CopyTask::start(&store);
-                Ok(Self { server, store, controllers, copies })
+                Ok(Self { server, store, controllers, observers, copies })
             }
             Err(error) => {
                 controllers.stop().await;
@@ -187,13 +195,19 @@ impl RunningServer {
         }
     }
 
+    /// Starts to record usage, to find health issues, and to send notifications.
+    pub fn start_observers(&mut self) {
+        self.observers.start(&self.store, &self.controllers);
+    }
+
     pub fn engine(&self) -> Engine {
         self.controllers.engine()
     }
 
     /// Stops the API first and the store last, so that no request meets stopped parts.
-    pub async fn stop(self) {
+    pub async fn stop(mut self) {
         self.server.stop().await;
+        self.observers.stop().await;
         self.controllers.stop().await;
         self.copies.stop().await;
         self.store.close().await;

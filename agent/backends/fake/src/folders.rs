@@ -18,7 +18,7 @@ pub(crate) struct SharedFolders {
     directories: BTreeSet<String>,
     links: BTreeSet<String>,
     /// Mount points of further disks.
-    disks: BTreeSet<String>,
+    pub(crate) disks: BTreeSet<String>,
     protected: BTreeSet<String>,
     /// Mount points of disks with exFAT.
     fat_disks: BTreeSet<String>,

@@ -49,6 +49,7 @@ mod volumes;
 mod snapshots;
 mod file_systems;
 mod folders;
+mod sensors;
 mod shares;
 mod host;
 mod host_config;

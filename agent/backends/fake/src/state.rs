@@ -18,6 +18,7 @@ use crate::manual_changes::Behaviour;
 use crate::names::LocalNetwork;
 use crate::networks::Network;
 use crate::proxy::ProxyState;
+use crate::sensors::Readings;
 use crate::shares::Samba;
 use crate::volumes::Disk;
 
@@ -39,6 +40,7 @@ pub(crate) struct State {
     pub(crate) accounts: AccountTable,
     pub(crate) backups: BackupState,
     pub(crate) host: HostState,
+    pub(crate) readings: Readings,
     pub(crate) filter_rules: Vec<String>,
     pub(crate) system: System,
     /// How containers behave, by container name or image reference.

@@ -3,13 +3,16 @@
 //! `/proc/PID/root` shows the files of a container as its process sees them. So the device and inode of each mount can be
 //! compared with what exists at its path on the host.
 
+use std::collections::BTreeMap;
 use std::os::fd::OwnedFd;
+use std::sync::{Mutex, PoisonError};
+use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use hearth_backends::containers::{BindMount, ObservedContainer};
 use hearth_backends::file_systems::Space;
 use hearth_backends::{BackendError, FileSystems};
-use rustix::fs::{Mode, OFlags, ResolveFlags};
+use rustix::fs::{Mode, OFlags, ResolveFlags, StatVfs};
 use rustix::io::Errno;
 
 #[derive(Clone, Copy, Debug, Default)]
@@ -20,7 +23,7 @@ impl FileSystems for LinuxFileSystems {
     async fn space(&self, host_path: &str) -> Result<Space, BackendError> {
         let path = host_path.to_owned();
         run_blocking(move || {
-            let found = rustix::fs::statvfs(&path)
+            let found = statvfs_unless_hanging(&path)
                 .map_err(|errno| unavailable("read the free space of", &path, errno))?;
             // Without free inodes no file can be created. File systems without a limit report 0 of 0.
             let has_inodes = found.f_files == 0 || found.f_favail > 0;
@@ -43,6 +46,18 @@ impl FileSystems for LinuxFileSystems {
         })
         .await
     }
+}
+
+/// A dead network share never answers. Each further question about it would take another thread for ever.
+fn statvfs_unless_hanging(path: &str) -> Result<StatVfs, Errno> {
+    static ASKED_AT: Mutex<BTreeMap<String, Instant>> = Mutex::new(BTreeMap::new());
+    let asked_at = || ASKED_AT.lock().unwrap_or_else(PoisonError::into_inner);
+    if asked_at().entry(path.to_owned()).or_insert_with(Instant::now).elapsed() > Duration::from_secs(30) {
+        return Err(Errno::TIMEDOUT);
+    }
+    let found = rustix::fs::statvfs(path);
+    asked_at().remove(path);
+    found
 }
 
 /// Opens the root directory of a container's process.

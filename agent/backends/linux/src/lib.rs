@@ -7,6 +7,7 @@
 //! - [`accounts`]: people's accounts, passwords and SSH keys.
 //! - [`shares`]: folders on the network, through Samba.
 //! - [`host`]: ports in use, the firewall, and devices.
+//! - [`sensors`]: the health of drives and pools, memory pressure, and what the machine and its containers use.
 //! - [`host_config`]: drop-ins under `/etc`, systemd units and Debian packages.
 //! - [`name_lookup`]: host names in a static executable.
 //! - [`perimeter`]: the networks of the machine, and the packet filter for ports that answer only at home.
@@ -29,6 +30,7 @@ pub mod name_lookup;
 pub mod perimeter;
 pub mod ports;
 mod program;
+pub mod sensors;
 pub mod shares;
 pub mod transient;
 mod tree;
@@ -43,5 +45,6 @@ pub use host_config::LinuxHostConfig;
 pub use installed_caddy::InstalledCaddy;
 pub use perimeter::LinuxPerimeter;
 pub use program::{check_executes, run_step};
+pub use sensors::LinuxSensors;
 pub use shares::Samba;
 pub use volumes::LinuxVolumes;

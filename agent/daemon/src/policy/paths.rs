@@ -16,13 +16,14 @@ pub(crate) fn check_devices(pattern: &str) -> Result<(), BackendError> {
     check_below(pattern, Path::new("/dev"))
 }
 
-/// Admits data directories, the mounts of folders, and the approved paths of Folders.
+/// Admits the root, data directories, folders and their mounts, and the approved paths of Folders.
 pub(crate) fn check_storage(agent: &Agent, path: &str) -> Result<(), BackendError> {
-    if agent.approvals.is_approved(&Privilege::HostPath(path.to_owned()), |_| true) {
+    if path == "/" || agent.approvals.is_approved(&Privilege::HostPath(path.to_owned()), |_| true) {
         return Ok(());
     }
     check_below(path, &agent.config.folder_mounts())
         .or_else(|_| check_below(path, &agent.config.instances_dir()))
+        .or_else(|_| check_below(path, &agent.config.data_dir.join("folders")))
 }
 
 fn check_below(path: &str, directory: &Path) -> Result<(), BackendError> {

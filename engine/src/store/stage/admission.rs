@@ -166,6 +166,19 @@ impl Stage<'_> {
         problem.clone().map_or(Ok(()), |problem| Err(WriteError::InsufficientStorage(problem)))
     }
 
+    /// Like the disk's space, a gate holds back only users.
+    pub(super) fn check_gate(
+        &self,
+        (new, old): (&Object, Option<&Object>),
+        kind: &KindInfo,
+        options: &WriteOptions,
+    ) -> Result<(), WriteError> {
+        let Some(gate) = kind.gate.filter(|_| options.is_user_request()) else { return Ok(()) };
+        let list = |kind: &str| self.state.of_kind(kind, None).map(|object| object.to_value()).collect();
+        let refusal = gate(&new.to_value(), old.map(Object::to_value).as_ref(), &list);
+        refusal.map_or(Ok(()), |message| Err(WriteError::Invalid(vec![Problem::new("", message)])))
+    }
+
     pub(super) fn holder(&self, claim: &Claim) -> Option<String> {
         let claim = (claim.space, claim.name.clone());
         match self.claims.get(&claim) {

@@ -79,6 +79,7 @@ why_tests! {
     why_reports_backup_failed: BackupFailed by backup_lacks_data;
     why_reports_backup_overdue: BackupOverdue by backup_hangs_for_days;
     why_reports_restore_failed: RestoreFailed by restore_finds_no_backup;
+    why_reports_delivery_failed: DeliveryFailed by heartbeat_is_refused;
     why_reports_invalid_spec: InvalidSpec by package_is_invalid;
     why_reports_image_not_present: ImageNotPresent by image_is_never_pulled;
 }
@@ -546,6 +547,14 @@ async fn backup_hangs_for_days(server: &TestServer) -> RootCause {
     server.advance_clock(Duration::from_secs(49 * 3600));
     server.cli(&["reconcile", "backuptarget/nas"]).await;
     target
+}
+
+async fn heartbeat_is_refused(server: &TestServer) -> RootCause {
+    server.start_observers().await;
+    let url = format!("http://127.0.0.1:{}", crate::test_server::free_port());
+    server.try_cli(&["notify", "add", "alive", "--heartbeat", &url]).await;
+    server.advance_clock(Duration::from_secs(10));
+    ("notificationchannel/alive", "notificationchannel/alive")
 }
 
 async fn restore_finds_no_backup(server: &TestServer) -> RootCause {

@@ -27,6 +27,8 @@ pub enum Diagnosis {
     UpdateRolledBack,
     /// A new version of an app was not started.
     UpdateBlocked,
+    /// A check of the machine has found it. The parameter `check` has its name.
+    CheckFailed,
     #[serde(untagged)]
     Status(Reason),
 }
@@ -44,6 +46,7 @@ impl Diagnosis {
             | Self::NamespacePaused
             | Self::ReachUndecided
             | Self::PortsUnguarded
+            | Self::CheckFailed
             | Self::UpgradeFailed => true,
             Self::Status(reason) => {
                 matches!(reason, Reason::ObserveOnly | Reason::DiskFull) || self.is_about_agent()

@@ -45,6 +45,14 @@ pub(crate) async fn run(args: Disk, client: &Client, out: &Output) -> Outcome {
     }
     table.push(vec![size(usage.other_bytes), "-".into(), "other".into(), "system, images and Hearth".into()]);
     table.lines(out).iter().for_each(|line| out.line(line));
+    if usage.bytes_by_namespace.len() > 1 {
+        let sums =
+            usage.bytes_by_namespace.iter().map(|(namespace, bytes)| format!("{namespace} {}", size(*bytes)));
+        out.line(&format!("\nBy person: {}", Vec::from_iter(sums).join(", ")));
+    }
+    if usage.freeable_bytes > 0 {
+        out.note(&format!("{} are in snapshots, copies and removed apps", size(usage.freeable_bytes)));
+    }
     let mut explained = Vec::new();
     for item in usage.items.iter().filter(|item| item.namespace.is_some()) {
         if !explained.contains(&item.kind) {
@@ -69,7 +77,7 @@ fn words(item: &Item) -> (&'static str, &'static str) {
     }
 }
 
-fn size(bytes: u64) -> String {
+pub(super) fn size(bytes: u64) -> String {
     progress::bytes(i64::try_from(bytes).unwrap_or(i64::MAX))
 }
 

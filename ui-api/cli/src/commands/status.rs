@@ -50,8 +50,8 @@ pub(super) async fn run(_: Status, client: &Client, out: &Output) -> Outcome {
         }
         Err(error) => return Err(error.into()),
     };
-    // These two checks only repeat the objects below.
-    checks.retain(|check| !["objects", "controllers"].contains(&check.name.as_str()));
+    // These checks only repeat the objects and the root causes below.
+    checks.retain(|check| !["objects", "controllers", "issue"].contains(&check.name.as_str()));
     out.line(&headline(&unhealthy, &checks, out));
     if !unhealthy.is_empty() {
         out.line("");

@@ -1,4 +1,4 @@
-//! `hearth top`: the current CPU and memory usage of containers.
+//! `hearth top`: the current CPU and memory usage of containers, and with `--last` the [`history`] of usage.
 
 use std::collections::HashMap;
 use std::time::Duration;
@@ -14,13 +14,17 @@ use crate::output::table::Table;
 use crate::resource::{encode, parse_one};
 use crate::wait::progress::bytes;
 
+mod history;
+
 const USAGE_PATH: &str = "/hearth/v1/usage";
 /// CPU usage is computed from two samples.
 const SAMPLE_INTERVAL: Duration = Duration::from_secs(1);
 
-/// Show the CPU and memory usage of containers, highest first.
+/// Show the CPU and memory usage of containers, highest first, or what apps and the machine have used.
 #[derive(Debug, Args)]
-#[command(after_help = "Examples:\n  hearth top\n  hearth top app/photos\n  hearth top -A --sort memory")]
+#[command(
+    after_help = "Examples:\n  hearth top\n  hearth top app/photos\n  hearth top -A --sort memory\n  hearth top -A --last day\n  hearth top app/photos --last month"
+)]
 pub(super) struct Top {
     /// Show only this app or container, as KIND/NAME.
     #[arg(value_name = "KIND/NAME", add = complete::objects())]
@@ -31,6 +35,9 @@ pub(super) struct Top {
     /// Sort by this column.
     #[arg(long, value_enum, default_value_t, value_name = "cpu|memory", hide_possible_values = true)]
     sort: Sort,
+    /// Show averages and graphs of processor, memory, disk and network over this period; a month is 30 days.
+    #[arg(long, value_enum, value_name = "hour|day|month", hide_possible_values = true)]
+    last: Option<history::Period>,
     /// Output format.
     #[arg(short, long, value_name = "json", hide_possible_values = true)]
     output: Option<OutputFormat>,
@@ -69,6 +76,9 @@ pub(super) async fn run(args: Top, client: &Client, out: &Output) -> Outcome {
             return Err(Failure::usage(message));
         }
         client.get_existing(target).await?;
+    }
+    if let Some(period) = args.last {
+        return history::run(period, &args, only.as_ref(), client, out).await;
     }
     let is_selected = |item: &Value| match &only {
         Some(target) => {

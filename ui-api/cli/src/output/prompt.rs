@@ -78,6 +78,16 @@ pub(crate) async fn read_line() -> Result<String, Failure> {
     }
 }
 
+/// Asks on a terminal, and otherwise reads the next line of standard input.
+pub(crate) async fn read_hidden(question: &str, out: &Output) -> Result<String, Failure> {
+    let line = if is_interactive(out) { read_secret(question, out).await? } else { read_line().await? };
+    match line.trim_end_matches(['\r', '\n']) {
+        "" => Err(Failure::usage(format!("nothing was entered for \"{question}\""))
+            .hint("type it, or pass it as one line on standard input")),
+        text => Ok(text.to_owned()),
+    }
+}
+
 /// Reads standard input to its end. This blocks the async runtime, so another thread handles Ctrl+C.
 pub(crate) fn read_stdin() -> std::io::Result<String> {
     IS_READING.store(true, Ordering::SeqCst);

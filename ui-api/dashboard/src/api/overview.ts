@@ -4,6 +4,7 @@ import { serverNow } from '../lib/clock';
 import type { Responses } from './bodies';
 import { request } from './client';
 import { useValue } from './live';
+import { objectPath } from './resources';
 
 export type Params = Record<string, string>;
 export type Overview = Responses['Overview'];
@@ -17,6 +18,19 @@ export type FixRequest = NonNullable<Fix['request']>;
 /** Live. Nothing until the first answer arrives. */
 export function useOverview(): Overview | undefined {
   return useValue<Overview>('overview');
+}
+
+export const isAwake = ({ record }: Issue) => !record?.snoozedUntil;
+
+/** Whether apps only show their last known state. A check reports a danger, and stops nothing. */
+export const isOutage = ({ isMachineWide, severity, reason }: Issue) =>
+  isMachineWide && severity === 'Failed' && reason !== 'CheckFailed';
+
+/** `null` ends the snooze. */
+export async function snoozeIssue(name: string, until: Date | null): Promise<void> {
+  const body = { spec: { snoozedUntil: until } };
+  const contentType = 'application/merge-patch+json';
+  await request(objectPath('healthissues', { name }), { method: 'PATCH', body, contentType });
 }
 
 export async function applyFix({ path, body, input, ...options }: FixRequest, secret: string): Promise<void> {

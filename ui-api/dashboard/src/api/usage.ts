@@ -1,11 +1,32 @@
-/** Current use of memory, by app. */
+/** What the machine and its apps use, now and in the past. */
 
-import { useQuery } from '@tanstack/react-query';
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { Responses } from './bodies';
 import { request } from './client';
 import { isMember } from './role';
 
 type Usage = { items: Responses['ContainerUsage'][] };
+
+export const PERIODS = ['hour', 'day', 'month'] as const;
+export type Period = (typeof PERIODS)[number];
+export type History = Responses['History'];
+export type Metric = keyof History['series'];
+export type MachineUsage = Responses['MachineUsage'];
+
+/** The server measures once a minute. */
+const HISTORY = { refetchInterval: 30_000, placeholderData: keepPreviousData };
+
+export function useMachineUsage(period: Period) {
+  const queryFn = () => request<MachineUsage>(`/hearth/v1/usage/machine?period=${period}`);
+  return useQuery({ ...HISTORY, queryKey: ['usage', 'machine', period], queryFn });
+}
+
+/** The averages of all apps, or the history of one. */
+export function useAppUsage(period: Period, app?: { namespace?: string; name: string }) {
+  const query = new URLSearchParams({ period, namespace: app?.namespace ?? '', name: app?.name ?? '' });
+  const queryFn = () => request<{ items: Responses['AppUsage'][] }>(`/hearth/v1/usage/apps?${query}`);
+  return useQuery({ ...HISTORY, queryKey: ['usage', 'apps', `${query}`], queryFn });
+}
 
 export function useMemoryOf({ namespace, name }: { namespace?: string; name: string }): number | undefined {
   const { data } = useQuery({

@@ -9,6 +9,7 @@ import { Mark } from '../ui/mark';
 import { Time } from '../ui/time';
 import { FixButton } from './fix-button';
 import { issueDetail, issueTitle, SEVERITY_MARKS } from './issue-words';
+import { Snooze } from './snooze';
 import './issue-list.css';
 
 // An issue often appears just before the server goes away. The list must stay even if this download fails.
@@ -37,7 +38,8 @@ function IssueRow({ issue, showsTime }: { issue: Issue; showsTime: boolean }) {
   const [title, mark] = [issueTitle(issue), SEVERITY_MARKS[issue.severity]];
   const [fix] = issue.fixes;
   // Some causes, such as a failed download, have no time of their own.
-  const since = issue.cause?.since ?? issue.affected[0]?.chain.findLast((link) => link.since)?.since;
+  const since =
+    issue.record?.since ?? issue.cause?.since ?? issue.affected[0]?.chain.findLast((link) => link.since)?.since;
   const open = () => setOpen(true);
   const seeWhy = page ? (
     <a className="btn" href={page}>
@@ -65,6 +67,7 @@ function IssueRow({ issue, showsTime }: { issue: Issue; showsTime: boolean }) {
             {t.issues.began} <Time at={since} />
           </p>
         )}
+        {showsTime && <Snooze issue={issue} />}
       </div>
       {fix?.request ? <FixButton fix={fix} title={title} /> : seeWhy}
       <ChevronRight className="i go" aria-hidden="true" />

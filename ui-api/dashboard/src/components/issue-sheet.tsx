@@ -4,6 +4,7 @@ import { Sheet } from '../ui/sheet';
 import { Differences } from './differences';
 import { FixList } from './fix-list';
 import { issueFact, issueTitle, list, subjectName } from './issue-words';
+import { Snooze } from './snooze';
 
 interface IssueSheetProps {
   issue: Issue;
@@ -19,6 +20,7 @@ export default function IssueSheet({ issue, ...sheet }: IssueSheetProps) {
   return (
     <Sheet {...sheet} title={issueTitle(issue)} subtitle={issueFact(issue) ?? affects}>
       <FixList issue={issue} />
+      <Snooze issue={issue} />
       {differences && !issue.isMachineWide && <Differences differences={differences} />}
     </Sheet>
   );

@@ -30,6 +30,7 @@ const isBackupApproval = ({ reason, cause }: Issue) => reason === 'ApprovalRequi
 export function issueTitle(issue: Issue): string {
   const { reason, affected, params, message, cause } = issue;
   if (isBackupApproval(issue)) return t.backups.approval[cause?.object.kind === 'Restore' ? 'Restore' : 'BackupTarget'];
+  if (reason === 'CheckFailed') return issue.title;
   const name = affected[0] ? subjectName(affected[0]) : displayName(params.namespace ?? '');
   const words = t.reasons[reason];
   if (!words) return [name, message || reason].filter(Boolean).join(': ');
@@ -38,11 +39,13 @@ export function issueTitle(issue: Issue): string {
 
 export function issueAdvice(issue: Issue): string {
   if (isBackupApproval(issue)) return t.backups.approval.advice;
+  if (issue.reason === 'CheckFailed' && issue.message) return t.issues.checks[issue.params.check ?? ''] ?? issue.advice;
   return t.reasons[issue.reason]?.advice ?? issue.advice;
 }
 
 /** The one fact that explains it best, if there is one. */
-export function issueFact({ reason, params, fixes }: Issue): string | undefined {
+export function issueFact({ reason, params, fixes, message }: Issue): string | undefined {
+  if (reason === 'CheckFailed' && message) return `${message}.`;
   const { image, restarts, memoryBytes, until } = params;
   const secrets = fixes.flatMap((fix) => (fix.id === 'SetSecret' && fix.params.name) || []);
   if (secrets.length > 0) return t.issues.missingSecrets(list(secrets));

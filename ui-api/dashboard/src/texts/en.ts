@@ -10,6 +10,7 @@ import { form } from './en/form';
 import { home } from './en/home';
 import { issues } from './en/issues';
 import { machine } from './en/machine';
+import { notifications } from './en/notifications';
 import { pages } from './en/pages';
 import { people } from './en/people';
 import { purposes } from './en/purposes';
@@ -20,6 +21,7 @@ import { shell } from './en/shell';
 import { account, signIn } from './en/sign-in';
 import { update } from './en/update';
 import { ownBackup, support, tokens } from './en/upkeep';
+import { usage } from './en/usage';
 
 /** Every text of the dashboard. Another language is a second object of this type, so the compiler finds gaps. */
 export const en = {
@@ -36,6 +38,7 @@ export const en = {
   home,
   issues,
   machine,
+  notifications,
   ownBackup,
   pages,
   people,
@@ -47,6 +50,7 @@ export const en = {
   signIn,
   account,
   update,
+  usage,
   support,
   tokens,
 };

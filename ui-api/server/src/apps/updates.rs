@@ -17,6 +17,7 @@ use hearth_controllers::app::Findings;
 use hearth_engine::store::Watch;
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions, pause};
 use hearth_kinds::App;
+use hearth_kinds::health_issue::gates;
 use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, PULL_REQUESTED_AT, RETRY_REQUESTED_AT};
 use k8s_openapi::jiff::tz::TimeZone;
 use kube::ResourceExt;
@@ -96,7 +97,10 @@ impl Updater {
         }
         // If a window is too short for all, those that have waited longest are first in the next one.
         apps.sort_by_key(policy::last_request);
-        for app in apps.iter().filter(|app| policy::is_due(app, &now) && !self.is_paused(app)) {
+        for app in apps
+            .iter()
+            .filter(|app| policy::is_due(app, &now) && !self.is_paused(app) && !self.is_blocked(app))
+        {
             let search = app.uid().and_then(|uid| searches.get(&uid));
             let Some(action) = search.and_then(|search| search.action(app)) else { continue };
             match self.request(app, action).await {
@@ -115,6 +119,14 @@ impl Updater {
         pause::of_namespace(&self.store, &namespace, now)
             .or(pause::of_object(&Object::from_typed(app), now))
             .is_some()
+    }
+
+    /// The store enforces the gates of health issues only for people.
+    fn is_blocked(&self, app: &App) -> bool {
+        let list = |kind: &str| {
+            self.store.list(&Query::of_kind(kind)).items.iter().map(|it| it.to_value()).collect()
+        };
+        gates::check_app(&serde_json::json!(app), None, &list).is_some()
     }
 
     /// Writes the new spec and the request together, unless the App has changed since it was read.

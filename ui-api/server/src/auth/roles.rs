@@ -4,10 +4,10 @@
 
 use std::sync::LazyLock;
 
-use hearth_kinds::Role;
 use hearth_kinds::kind::Rights;
 use hearth_kinds::registry::{Entry, KINDS};
 use hearth_kinds::token::ALL_NAMESPACES;
+use hearth_kinds::{HOUSEHOLD, Role};
 use hearth_wire::{Grant, Rule};
 
 const GROUP: &str = "hearth.dev";
@@ -43,8 +43,13 @@ impl Resources {
 }
 
 /// Paths about the whole server, for users who see every namespace.
-const SERVER_PATHS: [&str; 4] =
-    ["/metrics", "/hearth/v1/controllers", "/hearth/v1/doctor", "/hearth/v1/disk"];
+const SERVER_PATHS: [&str; 5] = [
+    "/metrics",
+    "/hearth/v1/controllers",
+    "/hearth/v1/doctor",
+    "/hearth/v1/disk",
+    crate::usage::MACHINE_PATH,
+];
 
 /// The permissions of a role in the given namespaces.
 pub(crate) fn grants(role: Role, namespaces: &[String]) -> Vec<Grant> {
@@ -52,16 +57,19 @@ pub(crate) fn grants(role: Role, namespaces: &[String]) -> Vec<Grant> {
         return vec![Grant::cluster_admin()];
     }
     let sees_all = namespaces.iter().any(|namespace| namespace == ALL_NAMESPACES);
-    let namespace_rules = || match role {
-        Role::Member => [read_rules(), record_rules(), member_rules()].concat(),
+    let namespace_rules = |namespace: &str| match role {
+        Role::Member => [read_rules(), record_rules(), member_rules(namespace)].concat(),
         Role::Admin | Role::Viewer => [read_rules(), record_rules()].concat(),
     };
     if sees_all {
-        return vec![Grant { namespace: None, rules: [namespace_rules(), cluster_rules()].concat() }];
+        return vec![Grant {
+            namespace: None,
+            rules: [namespace_rules(ALL_NAMESPACES), cluster_rules()].concat(),
+        }];
     }
     let mut grants: Vec<Grant> = namespaces
         .iter()
-        .map(|namespace| Grant { namespace: Some(namespace.clone()), rules: namespace_rules() })
+        .map(|namespace| Grant { namespace: Some(namespace.clone()), rules: namespace_rules(namespace) })
         .collect();
     grants.push(Grant { namespace: None, rules: vec![rule(&READ, GROUP, &["packages"]), overview_rule()] });
     grants
@@ -105,9 +113,13 @@ fn record_rules() -> Vec<Rule> {
 }
 
 /// Permissions of members in their namespaces.
-fn member_rules() -> Vec<Rule> {
+fn member_rules(namespace: &str) -> Vec<Rule> {
+    // The channels of the household and of admins get all issues, and reach the machine's own services.
+    let mut writable = NAMESPACED.writable.clone();
+    writable
+        .retain(|kind| *kind != "notificationchannels" || ![HOUSEHOLD, ALL_NAMESPACES].contains(&namespace));
     vec![
-        rule(&WRITE, GROUP, &NAMESPACED.writable),
+        rule(&WRITE, GROUP, &writable),
         rule(&["update"], GROUP, &NAMESPACED.drift),
         rule(&[&READ[..], &WRITE[..]].concat(), "", &["secrets"]),
         rule(&["get"], "", &["secrets/history"]),
@@ -211,6 +223,17 @@ mod tests {
         let backup = AccessRequest::path("get", "/hearth/v1/backup");
         assert_eq!([&member, &global_viewer].map(|who| who.is_allowed(&backup)), [false, false]);
         assert!(of(Role::Admin, &[]).is_allowed(&backup));
+    }
+
+    #[test]
+    fn members_write_only_channels_of_their_own() {
+        for (granted, namespace, expected) in
+            [("anna", "anna", true), ("household", "household", false), ("*", "ben", false)]
+        {
+            let request =
+                AccessRequest::resource("create", ("hearth.dev", "notificationchannels", ""), namespace, "");
+            assert_eq!(of(Role::Member, &[granted]).is_allowed(&request), expected, "{granted}");
+        }
     }
 
     #[test]

@@ -1,5 +1,7 @@
 //! What takes up the space on the server's disk: the answer of `GET /hearth/v1/disk`.
 
+use std::collections::BTreeMap;
+
 use hearth_api::usage::{Capacity, DiskUsage, Item, ItemKind};
 use hearth_backends::file_systems::{SpaceUse, SpaceUser};
 use hearth_backends::{BackendError, InstanceFiles};
@@ -48,5 +50,11 @@ pub(crate) async fn describe(
     items.sort_by_key(|item| std::cmp::Reverse(item.bytes));
     let (capacity, explained) = (capacity::of_disk(store), items.iter().map(|item| item.bytes).sum());
     let other_bytes = capacity.map_or(0, Capacity::used_bytes).saturating_sub(explained);
-    Ok(DiskUsage { capacity, items, other_bytes })
+    let mut bytes_by_namespace = BTreeMap::new();
+    for (namespace, bytes) in items.iter().filter_map(|item| Some((item.namespace.clone()?, item.bytes))) {
+        *bytes_by_namespace.entry(namespace).or_default() += bytes;
+    }
+    let unused = items.iter().filter(|item| !matches!(item.kind, ItemKind::AppData | ItemKind::Folder));
+    let freeable_bytes = unused.map(|item| item.bytes).sum();
+    Ok(DiskUsage { capacity, items, other_bytes, bytes_by_namespace, freeable_bytes })
 }

@@ -6,6 +6,8 @@
 mod agent;
 mod backends;
 mod disk_space;
+mod disks;
+mod vitals;
 mod firewall;
 mod certificates;
 mod clock;

@@ -2,6 +2,8 @@
 //!
 //! [`summarize`] is a pure function of the objects. It reads the fields that every status has, so a new kind appears without
 //! a change here. [`causes`] finds root causes, `diagnosis` names them, and `fixes` lists what a caller can do.
+//! [`records`] joins them with the HealthIssues. Root causes are shown before they have one, so that the answer is never
+//! behind a status. [`read`] collects the arguments from a running server.
 //!
 //! Every text has a code and parameters, so that clients can use their own language, and an English fallback.
 
@@ -10,7 +12,7 @@ use std::collections::BTreeSet;
 use hearth_api::overview::{Diagnosis, Issue, Link, Overview, Params, Sentence, Severity, Subject};
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
-use hearth_kinds::{App, Backup, HomeNetwork, Image, Restore, SYSTEM};
+use hearth_kinds::{App, Backup, HealthIssue, HomeNetwork, Image, Restore, SYSTEM};
 use hearth_meta::labels::{OWNER_UID, RESTORE_TEST};
 use hearth_meta::{ObjectRef, Reason, Summary};
 use hearth_wire::Caller;
@@ -18,13 +20,17 @@ use serde_json::Value;
 
 use self::causes::{Objects, needs_person, reason_of, summary_of};
 pub use self::diagnosis::diagnose;
+pub(crate) use self::live::read;
 use crate::apps::shared_apps::DISPLAY_NAME;
 use crate::resource::Target;
 
 pub mod causes;
 mod diagnosis;
 mod fixes;
+mod live;
 mod reach;
+pub(crate) mod records;
+mod title;
 mod updates;
 
 pub const PATH: &str = "/hearth/v1/overview";
@@ -40,6 +46,8 @@ pub struct ServerConditions {
     pub pauses: Vec<Pause>,
     /// Why the installed version of Hearth does not run.
     pub failed_upgrade: Option<String>,
+    /// The HealthIssues that last, each with a snooze only if that lasts too.
+    pub open_issues: Vec<HealthIssue>,
 }
 
 /// `objects` must contain only what the caller may read.
@@ -76,7 +84,9 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     issues.extend(objects.iter().filter_map(|object| reach::find_issue(object, objects, caller)));
     merge_proxy_into_docker(&mut issues);
     merge_into_agent(&mut issues);
-    issues.sort_by_key(|issue| (issue.severity, !issue.is_machine_wide));
+    issues.iter_mut().for_each(|issue| issue.title = title::of(issue));
+    records::join(&mut issues, &server.open_issues, objects, caller);
+    issues.sort_by_key(|issue| (issue.is_snoozed(), issue.severity, !issue.is_machine_wide));
     Overview { sentence: sentence(objects, &issues, &work), issues, work, shared_apps: Vec::new() }
 }
 
@@ -187,7 +197,8 @@ fn sentence(objects: &Objects, issues: &[Issue], work: &[Subject]) -> Sentence {
     let is_rest_fine = apps().any(|app| !affected.contains(&app.key().reference()))
         && issues.iter().all(|issue| !issue.is_machine_wide || issue.severity == Severity::Degraded);
     let updates = apps().filter(|app| app.status()["available"].is_object()).count();
-    let count = [issues.len(), work.len()].into_iter().find(|count| *count > 0).unwrap_or(updates);
+    let awake = issues.iter().filter(|issue| !issue.is_snoozed()).count();
+    let count = [awake, issues.len(), work.len()].into_iter().find(|count| *count > 0).unwrap_or(updates);
     let (things, need) = if count == 1 { ("thing", "needs") } else { ("things", "need") };
     let (code, text) = match (issues, work) {
         ([], []) if apps().next().is_none() => ("Empty", "Your home is ready.".to_owned()),
@@ -197,6 +208,7 @@ fn sentence(objects: &Objects, issues: &[Issue], work: &[Subject]) -> Sentence {
         }
         ([], []) => ("Fine", "Everything works.".to_owned()),
         ([], _) => ("Working", format!("Hearth is working on {count} {things}.")),
+        _ if awake == 0 => ("Snoozed", format!("Nothing new needs you. You have snoozed {count} {things}.")),
         _ if is_rest_fine => ("PartlyFine", format!("{count} {things} {need} you. The rest is fine.")),
         _ => ("NeedsYou", format!("{count} {things} {need} you.")),
     };
@@ -217,12 +229,14 @@ fn new_issue(reason: Diagnosis, message: String) -> Issue {
         severity: Severity::NeedsYou,
         reason,
         params: Params::new(),
+        title: String::new(),
         message,
         advice: diagnosis::advice(reason, None),
         is_machine_wide: reason.is_machine_wide(),
         cause: None,
         affected: Vec::new(),
         fixes: Vec::new(),
+        record: None,
     }
 }
 

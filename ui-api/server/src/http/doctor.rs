@@ -1,9 +1,9 @@
 //! Diagnosis of the server and everything it depends on.
 
 use axum::Json;
-use hearth_api::doctor::Report;
-use hearth_kinds::SYSTEM;
-use hearth_wire::ApiError;
+use hearth_api::doctor::{Check, Report};
+use hearth_kinds::{HealthIssue, SYSTEM};
+use hearth_wire::{AccessRequest, ApiError};
 use serde_json::{Value, json};
 
 use super::state::Authorized;
@@ -19,9 +19,29 @@ pub(super) async fn diagnose(Authorized(access): Authorized) -> Json<Report> {
         machine: state.machine.as_ref(),
         engine: state.engine.as_ref(),
         manifests: state.manifests.as_ref(),
+        usage: &state.usage,
         started: state.started,
     };
-    Json(Report { version: Some(VERSION.into()), ..check_server(&parts).await.into() })
+    let mut checks = check_server(&parts).await;
+    state.issues.request_check();
+    // A root cause may name what only admins can read.
+    if access.caller().is_allowed(&AccessRequest::resource(
+        "list",
+        ("hearth.dev", "healthissues", ""),
+        "",
+        "",
+    )) {
+        checks.extend(state.issues.list_open(access.store()).iter().filter_map(check_of_cause));
+    }
+    Json(Report { version: Some(VERSION.into()), ..checks.into() })
+}
+
+/// The other issues are among the checks already.
+fn check_of_cause(issue: &HealthIssue) -> Option<Check> {
+    let status = issue.status.as_ref().filter(|status| !status.is_of_check())?;
+    let message =
+        Vec::from_iter([&status.title].into_iter().chain(&status.common.message).cloned()).join(": ");
+    Some(Check::warning("issue", message, &status.advice).about(issue.metadata.name.as_deref()?))
 }
 
 /// `POST /hearth/v1/doctor/time`: an admin confirms that the clock is right.

@@ -237,7 +237,8 @@ fn watch_overview(
 ) -> BoxStream<'static, Option<String>> {
     match authorizer.authorize(&caller, &AccessRequest::path("get", crate::diagnose::overview::PATH)) {
         Ok(access) => {
-            super::overview::changes(access.store().clone(), access.state().mirror().cloned(), caller)
+            let (store, state) = (access.store().clone(), access.state());
+            super::overview::changes(store, state.mirror().cloned(), state.issues.clone(), caller)
                 .map(move |value| Some(json!({ "type": "VALUE", "of": id, "value": value }).to_string()))
                 .chain(stream::iter([None]))
                 .boxed()

@@ -17,8 +17,8 @@ use super::refusals::{self, Refusals};
 use super::state::{ProbeState, ServerAuthorizer};
 use super::{
     app_updates, approvals, backup, backup_targets, connection_close, dashboard, diff, doctor, drift,
-    former_names, history, install, logs, manifests, monitoring, new_token, orphans, overview, packages,
-    pause_warnings, recover, resync, shares, support, usage,
+    former_names, history, install, logs, manifests, monitoring, new_token, notifications, orphans, overview,
+    packages, pause_warnings, recover, resync, shares, support, usage, usage_history,
 };
 use crate::auth::app_sessions::{check, codes};
 use crate::auth::authentication::{self, Authenticator};
@@ -130,6 +130,10 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/doctor/time", post(doctor::confirm_time))
         // Current CPU and memory use; in a status it would cause constant writes.
         .route("/hearth/v1/usage", get(usage::list))
+        .route(crate::usage::MACHINE_PATH, get(usage_history::show_machine))
+        .route(crate::usage::APPS_PATH, get(usage_history::list_apps))
+        // The answer of the channel's server is wanted at once, and changes nothing.
+        .route("/hearth/v1/notifications/{namespace}/{name}/test", post(notifications::test))
         // What takes up the disk is measured on request.
         .route(crate::diagnose::disk_usage::PATH, get(super::disk_usage::show))
         // Who is connected changes too often for a status.

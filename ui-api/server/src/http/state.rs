@@ -16,8 +16,11 @@ use super::kubernetes_views::metrics::UsageMeter;
 use super::kubernetes_views::nodes::NodeHealth;
 use crate::apps::catalog::Catalog;
 use crate::diagnose::doctor::ClockReading;
+use crate::health::Issues;
 use crate::machine::MachineAccess;
 use crate::manifests::ManifestsFolder;
+use crate::notifications::Notifier;
+use crate::usage::UsageHistory;
 
 /// What handlers need besides the store. Clones share their state.
 #[derive(Clone)]
@@ -27,6 +30,9 @@ pub(super) struct ServerState {
     pub(super) manifests: Option<ManifestsFolder>,
     pub(super) machine: Option<MachineAccess>,
     pub(super) catalog: Catalog,
+    pub(super) issues: Issues,
+    pub(super) usage: UsageHistory,
+    pub(super) notifier: Option<Notifier>,
     /// Held during a backup, so that only one runs at a time.
     pub(super) backup: Arc<Mutex<()>>,
     pub(super) meter: UsageMeter,

@@ -157,6 +157,8 @@ fn tries(place: &str, kind: &Kind, namespace: &str, name: &str) -> Vec<Try> {
         let path = format!("/hearth/v1/namespaces/{namespace}/apps/{name}/{action}");
         tries.push(with(Method::POST, path, JSON, &json!({})));
     }
+    tries.push(one(Method::POST, format!("/hearth/v1/notifications/{namespace}/{name}/test")));
+    tries.push(one(Method::GET, format!("/hearth/v1/usage/apps?namespace={namespace}&name={name}")));
     tries.push(with(Method::POST, "/hearth/v1/diff".into(), JSON, &whole));
     tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/containers/{name}/logs?tail=1")));
     tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/containers/{name}/health")));

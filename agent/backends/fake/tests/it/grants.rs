@@ -57,4 +57,5 @@ async fn folders_and_host_keep_their_contracts() {
     let fixture = Fixture(Machine::new(Arc::new(ManualClock::new(Timestamp::UNIX_EPOCH))));
     folders::run_tests(&fixture).await;
     host::run_tests(&fixture).await;
+    hearth_backends::contract::sensors::run_tests(&fixture.0).await;
 }

@@ -124,7 +124,7 @@ impl PlaceOptions {
             let (secret, secrets) =
                 (format!("backup-{name}"), format!("/api/v1/namespaces/{SYSTEM}/secrets"));
             let password =
-                key::read_hidden(if self.s3.is_some() { "Secret of the key" } else { "Password" }, out)
+                prompt::read_hidden(if self.s3.is_some() { "Secret of the key" } else { "Password" }, out)
                     .await?;
             let data = json!({ "username": self.username.clone().unwrap_or_default(), "password": password });
             let object = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": secret }, "stringData": data });

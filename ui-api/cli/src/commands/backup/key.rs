@@ -32,7 +32,7 @@ pub(super) async fn run(args: Key, client: &Client, out: &Output) -> Outcome {
         enter(&name, client, out).await?;
         out.line(&format!("opened the backups of {name}"));
     } else if args.confirm {
-        let key = read_hidden("Last two groups of the key", out).await?;
+        let key = prompt::read_hidden("Last two groups of the key", out).await?;
         client
             .send(Method::POST, &target_path(&name, "key/confirm"), JSON, &json!(BackupKey { key }))
             .await?;
@@ -49,7 +49,7 @@ pub(super) async fn show(name: &str, client: &Client, out: &Output) -> Outcome {
         Err(ClientError::Api(refusal))
             if refusal.problems.iter().any(|problem| problem.field == "password") =>
         {
-            let password = read_hidden("Your password for approvals", out).await?;
+            let password = prompt::read_hidden("Your password for approvals", out).await?;
             client.send(Method::POST, &path, JSON, &json!({ "password": password })).await?
         }
         answer => answer?,
@@ -61,21 +61,7 @@ pub(super) async fn show(name: &str, client: &Client, out: &Output) -> Outcome {
 }
 
 pub(super) async fn enter(name: &str, client: &Client, out: &Output) -> Result<(), Failure> {
-    let key = read_hidden("Key of the backups", out).await?;
+    let key = prompt::read_hidden("Key of the backups", out).await?;
     client.send(Method::POST, &target_path(name, "key"), JSON, &json!(BackupKey { key })).await?;
     Ok(())
-}
-
-/// Asks on a terminal, and otherwise reads the next line of standard input.
-pub(super) async fn read_hidden(question: &str, out: &Output) -> Result<String, Failure> {
-    let line = if prompt::is_interactive(out) {
-        prompt::read_secret(question, out).await?
-    } else {
-        prompt::read_line().await?
-    };
-    match line.trim_end_matches(['\r', '\n']) {
-        "" => Err(Failure::usage(format!("nothing was entered for \"{question}\""))
-            .hint("type it, or pass it as one line on standard input")),
-        text => Ok(text.to_owned()),
-    }
 }

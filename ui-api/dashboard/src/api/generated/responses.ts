@@ -23,6 +23,17 @@ export interface components {
             /** @description The directory as the compose file mounts it, such as `./config`. */
             path: string;
         };
+        /** @description An item of `GET /hearth/v1/usage/apps?period=PERIOD&namespace=NAMESPACE&name=NAME`. */
+        AppUsage: {
+            /** @description Over the steps of the period that were measured. */
+            averages: {
+                [key: string]: number;
+            };
+            /** @description Only if the request names the app. */
+            history: components["schemas"]["History"] | null;
+            name: string;
+            namespace: string;
+        };
         /** @description An item of `GET /hearth/v1/disks`: a file system that can hold backups. */
         BackupDisk: {
             /** Format: uint64 */
@@ -43,6 +54,8 @@ export interface components {
         BackupKey: {
             key: string;
         };
+        /** @description A class of requests that an issue refuses. */
+        Blocked: "Writes" | "Apps" | "Users";
         /** @description A Linux capability of a service. */
         CapabilityGrant: {
             /** @description `NET_ADMIN`, `NET_RAW`, `SYS_CHROOT` or `SYS_NICE`. */
@@ -94,12 +107,18 @@ export interface components {
         };
         /** @description The result of one check. */
         Check: {
+            /** @description The Apps and Folders on that disk. */
+            affects?: components["schemas"]["ObjectRef"][];
+            /** @description The check has no result, so an issue that it has found before goes on. */
+            isUnknown?: boolean;
             message: string;
             /** @description The part that was checked, in one word. */
             name: string;
             /** @description What to do about it; empty if nothing is wrong. */
             next?: string;
             status: components["schemas"]["CheckStatus"];
+            /** @description Which disk, drive or pool was checked, if there can be several. */
+            subject?: string;
         };
         CheckStatus: ("Ok" | "Failure") | "Warning";
         /** @description A possible answer. */
@@ -151,12 +170,34 @@ export interface components {
              */
             service?: string;
         };
-        Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "ReachUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | components["schemas"]["Reason"];
+        Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "ReachUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "CheckFailed" | components["schemas"]["Reason"];
         /** @description What happens to a difference. */
         DiffState: "Pending" | "Applying" | "Drifted" | "Blocked";
+        DiskLevel: {
+            capacity: components["schemas"]["Capacity"];
+            /**
+             * Format: float
+             * @description How long its space lasts; absent unless it has filled steadily, and is full within a year.
+             */
+            daysLeft: number | null;
+            mountPoint: string;
+        };
         DiskUsage: {
+            /**
+             * @description The sum of the items of each namespace, and so of each person.
+             * @default {}
+             */
+            bytesByNamespace: {
+                [key: string]: number;
+            };
             /** @description Absent if the system does not report it. */
             capacity: components["schemas"]["Capacity"] | null;
+            /**
+             * Format: uint64
+             * @description The sum of the items that no app and no person uses: snapshots, copies, and the data of removed apps.
+             * @default 0
+             */
+            freeableBytes: number;
             /** @description The largest first. */
             items: components["schemas"]["Item"][];
             /**
@@ -264,6 +305,17 @@ export interface components {
             /** @description What it allows, in Hearth's words. */
             sentence: string;
         };
+        /** @description Averages over equal steps of time, the oldest first. The last step is the present one. */
+        History: {
+            /** @description A step in which nothing was measured is null. What was never measured is absent. */
+            series: {
+                [key: string]: (number | null)[];
+            };
+            /** @description The beginning of the first step. */
+            start: string;
+            /** Format: uint32 */
+            stepSeconds: number;
+        };
         /** @description `GET /hearth/v1/history` */
         HistoryPage: {
             /** @description The value of the parameter `continue` for the next page; absent on the last one. */
@@ -353,7 +405,23 @@ export interface components {
                 [key: string]: string;
             };
             reason: components["schemas"]["Diagnosis"];
+            /** @description Its HealthIssue, which a root cause gets once it has lasted. Only for callers who may read that. */
+            record?: components["schemas"]["IssueRecord"];
             severity: components["schemas"]["Severity"];
+            /**
+             * @description What is wrong, in one English sentence.
+             * @default
+             */
+            title: string;
+        };
+        /** @description The fields are those of a HealthIssue. */
+        IssueRecord: {
+            blocks: components["schemas"]["Blocked"][];
+            name: string;
+            severity: string;
+            since: string | null;
+            /** @description Only while that lies ahead. */
+            snoozedUntil: string | null;
         };
         Item: {
             /** Format: uint64 */
@@ -409,6 +477,18 @@ export interface components {
             message: string | null;
             name: string;
             reason: string;
+        };
+        /** @description `GET /hearth/v1/usage/machine?period=PERIOD` */
+        MachineUsage: {
+            /** @description The disks with data of apps and Folders, that of the data directory first. */
+            disks: components["schemas"]["DiskLevel"][];
+            history: components["schemas"]["History"];
+            memory: components["schemas"]["Capacity"] | null;
+            /**
+             * Format: uint32
+             * @description Absent until the first measurement, like the memory.
+             */
+            processors: number | null;
         };
         /** @description A key of a Secret that an app refers to. */
         MissingSecret: {
@@ -579,7 +659,7 @@ export interface components {
         /** @description The kind of answer to a question. */
         QuestionType: "Text" | "Password" | "Number" | "Boolean" | "Choice";
         /** @description A stable code for the state of an object. */
-        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "InvalidSpec" | "ImageNotPresent";
+        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
         RecoveryStatus: {
             /**
              * @default {
@@ -720,7 +800,7 @@ export interface components {
             code: string;
             /**
              * Format: uint
-             * @description The number of issues, or else of running operations, or else of available updates.
+             * @description The number of issues that are not snoozed, or else of running operations, or else of available updates.
              */
             count: number;
             text: string;
@@ -803,6 +883,10 @@ export interface components {
         };
         /** @description State of an object in one word. */
         Summary: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing";
+        TestResult: {
+            /** @description Why the message was not delivered; absent if the channel's server has accepted it. */
+            failure: string | null;
+        };
         /** @description Unit of `done` and `of`. */
         Unit: "Bytes" | "Items";
         /** @description The directory of an app that has no object. */

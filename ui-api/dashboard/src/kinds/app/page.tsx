@@ -27,7 +27,7 @@ import { useTrouble } from './use-home';
 import './app.css';
 import '../../ui/tabs.css';
 
-const TABS: AppTab[] = ['overview', 'status', 'logs', 'updates', 'changes', 'configuration'];
+const TABS: AppTab[] = ['overview', 'status', 'logs', 'usage', 'updates', 'changes', 'configuration'];
 
 export default function AppPage() {
   const { app, home } = useApp();

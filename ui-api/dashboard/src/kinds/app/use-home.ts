@@ -30,9 +30,11 @@ export function useHome(): Home {
 export function useTrouble(app: App): { issues: Issue[]; chain: Link[] } {
   const { issues: all = [], work = [] } = useOverview() ?? {};
   const isApp = ({ object }: Subject) => refKey(object) === refKey(refOf(app));
+  const isOfCheck = ({ reason }: Issue) => reason === 'CheckFailed';
   // A flaw of the whole machine is on Home. It must not take the place of the app's own state.
   const issues = all.filter(
-    (issue) => issue.affected.some(isApp) && !(issue.isMachineWide && issue.severity === 'Degraded'),
+    (issue) =>
+      issue.affected.some(isApp) && (!issue.isMachineWide || (issue.severity !== 'Degraded' && !isOfCheck(issue))),
   );
   return { issues, chain: (issues[0]?.affected ?? work).find(isApp)?.chain ?? [] };
 }

@@ -8,6 +8,7 @@ import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Choice } from '../../ui/field';
 import { Time } from '../../ui/time';
+import { NotificationsLine } from '../notifications/notifications-line';
 import { Keys } from '../shell/keys';
 import { AccountFacts } from './account-facts';
 import { AccountOffer } from './account-offer';
@@ -36,6 +37,7 @@ export default function AccountPage() {
           <AccountFacts />
         </section>
       )}
+      <NotificationsLine />
       <section>
         <h2>{texts.colours}</h2>
         <Choice label={texts.colours} options={SCHEMES} value={colorScheme} onChange={setColorScheme} />

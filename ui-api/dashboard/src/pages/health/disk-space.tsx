@@ -4,6 +4,7 @@ import { type DiskItem, measureDisk } from '../../api/disk';
 import { isMember } from '../../api/role';
 import { appName } from '../../kinds/app/status';
 import { bytes } from '../../lib/format';
+import { readableName } from '../../lib/known-apps';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -31,6 +32,9 @@ export function DiskSpace({ rows = Infinity, isOnRequest = false }: DiskSpacePro
     refetchOnWindowFocus: false,
   });
   if (!isAllowed) return null;
+  const people = Object.entries(data?.bytesByNamespace ?? {}).map(
+    ([name, size]) => `${readableName(name)} ${bytes(size)}`,
+  );
   return (
     <section className="disk-space">
       <h2>{texts.title}</h2>
@@ -38,6 +42,8 @@ export function DiskSpace({ rows = Infinity, isOnRequest = false }: DiskSpacePro
       {data?.capacity && (
         <p className="soft">{texts.free(bytes(data.capacity.freeBytes), bytes(data.capacity.totalBytes))}</p>
       )}
+      {data && data.freeableBytes > 0 && <p className="soft">{texts.freeable(bytes(data.freeableBytes))}</p>}
+      {people.length > 1 && <p className="soft">{texts.byPerson(people.join(', '))}</p>}
       {data && (
         <table className="table">
           <thead>

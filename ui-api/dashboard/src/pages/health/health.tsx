@@ -1,7 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { openedBundle } from '../../api/bundle';
 import { type Check, diagnose } from '../../api/doctor';
-import { useOverview } from '../../api/overview';
+import { isAwake, useOverview } from '../../api/overview';
 import { IssueList } from '../../components/issue-list';
 import { useConnectionReason } from '../../components/use-action';
 import { useTitle } from '../../components/use-title';
@@ -12,7 +12,9 @@ import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Mark } from '../../ui/mark';
 import { Failure, Loading } from '../../ui/states';
+import { NotificationsLine } from '../notifications/notifications-line';
 import { DiskSpace } from './disk-space';
+import { SolvedIssues } from './solved-issues';
 import './health.css';
 
 const texts = t.pages.health;
@@ -39,16 +41,18 @@ export default function HealthPage() {
   const now = useNow();
   useTitle(texts.title);
   if (!issues) return <Loading lines={8} />;
-  const repeats = ['objects', 'controllers', ...issues.flatMap(({ reason }) => CHECKS_OF_ISSUE[reason] ?? [])];
+  const repeated = issues.flatMap(({ reason, params }) => params.check ?? CHECKS_OF_ISSUE[reason] ?? []);
+  const repeats = ['objects', 'controllers', 'issue', ...repeated];
+  const [awake, snoozed] = [issues.filter(isAwake), issues.filter((issue) => !isAwake(issue))];
   const checks = (data ?? []).filter(({ name, status }) => status === 'Ok' || !repeats.includes(name));
   const problems = checks.filter(({ status }) => status !== 'Ok');
   const fine = checks.filter(({ status }) => status === 'Ok');
-  const needed = issues.length + problems.length;
+  const needed = awake.length + problems.length;
   return (
     <>
       <header className="health-head">
         <div>
-          <h1>{needed > 0 ? texts.needed(needed) : texts.fine}</h1>
+          <h1>{needed > 0 ? texts.needed(needed) : snoozed.length > 0 ? texts.nothingNew : texts.fine}</h1>
           <p className="soft lead">
             {isFetching || !dataUpdatedAt
               ? texts.checking
@@ -59,12 +63,20 @@ export default function HealthPage() {
           {texts.again}
         </Button>
       </header>
-      {issues.length > 0 && (
+      {awake.length > 0 && (
         <section>
           <h2 className="sr">{texts.issues}</h2>
-          <IssueList issues={issues} showsTime />
+          <IssueList issues={awake} showsTime />
         </section>
       )}
+      {snoozed.length > 0 && (
+        <section>
+          <h2>{texts.snoozed}</h2>
+          <IssueList issues={snoozed} showsTime />
+        </section>
+      )}
+      <SolvedIssues />
+      {!openedBundle() && <NotificationsLine />}
       <section>
         <h2>{texts.checks}</h2>
         {error && <Failure title={t.shell.loadFailed(texts.what)} error={error} onRetry={() => void refetch()} />}
@@ -101,10 +113,11 @@ function HelpLink() {
   );
 }
 
-function CheckRow({ check: { name, status, message, next } }: { check: Check }) {
+function CheckRow({ check: { name, status, message, next, isUnknown } }: { check: Check }) {
+  const mark = isUnknown && status === 'Ok' ? 'wait' : MARKS[status];
   return (
     <li>
-      <Mark name={MARKS[status]} label={t.app.marks[MARKS[status]]} />
+      <Mark name={mark} label={t.app.marks[mark]} />
       <b>{texts.names[name] ?? name}</b>
       <span>
         {message.charAt(0).toUpperCase() + message.slice(1)}

@@ -1,6 +1,6 @@
 import { Fragment } from 'react';
 import { openedBundle } from '../../api/bundle';
-import { useOverview } from '../../api/overview';
+import { isAwake, isOutage, useOverview } from '../../api/overview';
 import { IssueList } from '../../components/issue-list';
 import { sentenceOf } from '../../components/issue-words';
 import { useTitle } from '../../components/use-title';
@@ -13,6 +13,7 @@ import { t } from '../../texts/texts';
 import { Forbidden, Loading } from '../../ui/states';
 import { AccountOffer } from '../account/account-offer';
 import { DiskSpace } from '../health/disk-space';
+import { Glance } from '../usage/glance';
 import { BackupLine } from './backup-line';
 import { SetupReminders } from './setup-reminders';
 import { AddTile, AppTile, SharedTile } from './tile';
@@ -26,9 +27,10 @@ export default function HomePage() {
   useTitle(t.home.title);
   if (home.denial) return <Forbidden />;
   if (!home.isComplete || !overview) return <Loading lines={6} />;
-  const { issues, sharedApps = [] } = overview;
+  const { sharedApps = [] } = overview;
+  const issues = overview.issues.filter(isAwake);
   // Apps keep their last status while Docker or the proxy is down.
-  const isMachineDown = issues.some(({ isMachineWide, severity }) => isMachineWide && severity === 'Failed');
+  const isMachineDown = overview.issues.some(isOutage);
   const open = home.apps.filter(canOpen).length + sharedApps.filter(({ isServing }) => isServing).length;
   const total = home.apps.length + sharedApps.length;
   const updating = home.apps.filter(updateProgress).length;
@@ -60,6 +62,7 @@ export default function HomePage() {
         ))}
         {!openedBundle() && <AddTile />}
       </ul>
+      {canVisit(paths.usage) && !openedBundle() && <Glance />}
       <AccountOffer />
     </>
   );

@@ -1,6 +1,7 @@
 /** The places of the dashboard, for the rail, the bar of phones and the search. */
 import {
   ArchiveRestore,
+  ChartLine,
   CircleArrowUp,
   Folder,
   Globe,
@@ -27,9 +28,10 @@ export const UPDATES: Place = { path: paths.updates, title: t.update.page.title,
 export const SHARES: Place = { path: paths.shares, title: t.shares.title, Icon: Folder };
 export const BACKUPS: Place = { path: paths.backups, title: t.backups.title, Icon: ArchiveRestore };
 export const HEALTH: Place = { path: paths.health, title: t.shell.health, Icon: HeartPulse };
+export const USAGE: Place = { path: paths.usage, title: t.usage.title, Icon: ChartLine };
 export const PEOPLE: Place = { path: paths.people, title: t.people.title, Icon: Users };
 export const ADDRESSES: Place = { path: paths.addresses, title: t.shell.addresses, Icon: Globe };
 export const ACTIVITY: Place = { path: paths.activity, title: t.shell.activity, Icon: ScrollText };
 export const ADVANCED: Place = { path: paths.advanced, title: t.shell.advanced, Icon: Wrench };
 
-export const PLACES = [HOME, STORE, UPDATES, SHARES, PEOPLE, ADDRESSES, BACKUPS, ACTIVITY, HEALTH];
+export const PLACES = [HOME, STORE, UPDATES, SHARES, PEOPLE, ADDRESSES, BACKUPS, ACTIVITY, USAGE, HEALTH];

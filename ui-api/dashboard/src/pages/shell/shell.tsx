@@ -4,7 +4,7 @@ import { useDisclosure, useHotkeys } from '@mantine/hooks';
 import { Outlet, useLocation } from '@tanstack/react-router';
 import { Search } from 'lucide-react';
 import { lazy, Suspense, useEffect, useRef } from 'react';
-import { useOverview } from '../../api/overview';
+import { isAwake, useOverview } from '../../api/overview';
 import { useHome } from '../../kinds/app/use-home';
 import { canVisit } from '../../paths';
 import { t } from '../../texts/texts';
@@ -35,6 +35,7 @@ export function Shell({ person }: { person: string }) {
   const home = useHome();
   const overview = useOverview();
   const { issues = [], work = [] } = overview ?? {};
+  const needed = issues.filter(isAwake).length;
   const main = useRef<HTMLElement>(null);
   const { pathname } = useLocation();
   // Screen readers continue at the new page.
@@ -54,14 +55,14 @@ export function Shell({ person }: { person: string }) {
         </Button>
       </header>
       <div className="frame">
-        <Rail needed={issues.length} person={person} onSearch={search} />
+        <Rail needed={needed} person={person} onSearch={search} />
         <main className="page" id="main" tabIndex={-1} ref={main}>
           {canVisit(pathname) ? <Outlet /> : <Forbidden />}
         </main>
       </div>
       {overview && <Announcer overview={overview} />}
       <Tray work={work} />
-      <PhoneBar needed={issues.length} person={person} />
+      <PhoneBar needed={needed} person={person} />
       <Sheet isOpen={isHelping} onClose={help.close} title={t.shell.shortcuts.title}>
         <Keys />
       </Sheet>

@@ -6,6 +6,8 @@ export const disk = {
   again: 'Measure again',
   measuring: 'Measuring',
   free: (free: string, total: string) => `${free} of ${total} are free.`,
+  freeable: (size: string) => `Copies and removed apps take ${size}, which can be freed.`,
+  byPerson: (sizes: string) => `By person: ${sizes}.`,
   atLeast: (size: string) => `at least ${size}`,
   columns: { name: 'What', size: 'Size', remedy: 'To make room' },
   kinds: {

@@ -11,6 +11,10 @@ export const home = {
     NothingToDo: () => ['Nothing needs you.'],
     Working: (count) => [`Hearth is working on ${count} things.`],
     PartlyFine: (count) => [thingsNeedYou(count), 'The rest is fine.'],
+    Snoozed: (count) => [
+      'Nothing new needs you.',
+      `You have snoozed ${count === 1 ? 'one thing' : `${count} things`}.`,
+    ],
     NeedsYou: (count) => [thingsNeedYou(count)],
   } as Record<string, (count: number) => string[]>,
   isOnItsWay: (name: string) => `${name} is on its way.`,

@@ -22,6 +22,20 @@ export const issues = {
   makeSecret: 'Make a safe one for me',
   solved: (title: string) => `Solved: ${title}`,
   finished: (title: string) => `Finished: ${title}`,
+  snooze: { week: 'Snooze for a week', forever: 'Ignore until it gets worse', wake: 'Show it again' },
+  snoozedUntil: (time: string) => `Snoozed until ${time}.`,
+  ignored: 'Ignored until it gets worse.',
+  snoozeFailed: 'That was not saved',
+  blocks: (requests: string) => `Until it is solved, this is refused there: ${requests}.`,
+  blocked: { Apps: 'installing and updating apps', Writes: 'new folders', Users: 'adding people' },
+  /** What a person can do, by the name of the check that has found the issue. */
+  checks: {
+    'data-disk': 'Delete files there that nobody needs, or move them to a larger disk.',
+    'disk-forecast': 'See under Usage which app writes so much, or get a larger disk.',
+    drive: 'Make sure that everything is backed up, then replace the drive.',
+    pool: 'Make sure that everything is backed up, then connect or replace the missing disk.',
+    memory: 'See under Usage which apps need the most, and stop one.',
+  } as Record<string, string>,
   approval: {
     button: 'Approve',
     why: 'This reaches deep into your server, so Hearth makes sure that it is you who allows it.',

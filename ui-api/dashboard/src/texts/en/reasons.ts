@@ -225,6 +225,11 @@ export const reasons: Record<string, ReasonWords> = {
     title: () => 'All repairs are paused',
     advice: 'Apps keep running, but nothing is set up or repaired until the pause ends.',
   },
+  DeliveryFailed: {
+    state: 'gets no notifications',
+    title: (name) => `Notifications to ${name} are not delivered`,
+    advice: 'Hearth keeps trying, and sends what is still wrong when it gets through. Check its address and password.',
+  },
   UpdateRolledBack: {
     state: 'could not be updated',
     title: (name) => `The update of ${name} did not work`,

@@ -63,7 +63,7 @@ impl DashboardAddress {
 
     /// A URL that outlasts a change of the machine's address: with the first name that an admin has added, or else with
     /// `hearth.local` while that is published.
-    pub(super) fn url_by_name(&self, store: &Store) -> Option<String> {
+    pub(crate) fn url_by_name(&self, store: &Store) -> Option<String> {
         let Self::Proxy(_, port) = self else { return None };
         let local = store.get(&Key::of::<MdnsName>(SYSTEM, "hearth"));
         let local =

@@ -111,7 +111,9 @@ pub(super) async fn check_names(names: &dyn Names) -> Check {
     Check::warning("names", format!("other devices cannot find apps by name: {problem}"), next)
 }
 
-async fn with_timeout<T>(call: impl Future<Output = Result<T, BackendError>>) -> Result<T, BackendError> {
+pub(super) async fn with_timeout<T>(
+    call: impl Future<Output = Result<T, BackendError>>,
+) -> Result<T, BackendError> {
     let timeout_error =
         || BackendError::Unavailable(format!("no answer within {} seconds", TIMEOUT.as_secs()));
     tokio::time::timeout(TIMEOUT, call).await.unwrap_or_else(|_| Err(timeout_error()))

@@ -4,8 +4,8 @@ use std::time::Duration;
 
 use hearth_api::doctor::Check;
 use hearth_engine::{Clock, Key, Object, Store, WriteError, WriteOptions};
-use hearth_kinds::SYSTEM;
 use hearth_kinds::core::Namespace;
+use hearth_kinds::{HealthIssue, SYSTEM};
 use hearth_meta::Timestamp;
 
 /// This program did not exist before.
@@ -106,7 +106,9 @@ fn wrong_times(store: &Store) -> Option<(Timestamp, Timestamp)> {
 }
 
 fn creation_times(store: &Store) -> impl Iterator<Item = Timestamp> {
-    store.all().into_iter().filter_map(|object| Some(object.metadata.creation_timestamp.as_ref()?.0))
+    // A wrong clock causes issues, which must not count against the right one.
+    let objects = store.all().into_iter().filter(|object| !object.is::<HealthIssue>());
+    objects.filter_map(|object| Some(object.metadata.creation_timestamp.as_ref()?.0))
 }
 
 fn system_namespace() -> Key {

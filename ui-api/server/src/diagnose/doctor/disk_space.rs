@@ -9,8 +9,6 @@ use hearth_backends::containers::EngineInfo;
 use hearth_backends::volumes::DataDirState;
 use hearth_backends::{BackendError, FileSystems, Volumes};
 use hearth_engine::store::DiskSpace;
-use hearth_engine::{Query, Store};
-use hearth_kinds::Folder;
 
 /// A typical image needs up to 2 GiB.
 const MIN_FREE_BYTES: u64 = 2 << 30;
@@ -70,6 +68,7 @@ fn check_docker_space(root: &Path, space: Result<DiskSpace, BackendError>) -> Ch
         Err(error) => {
             let message = format!("Docker's folder {} cannot be read: {error}", root.display());
             Check::warning("docker-disk", message, format!("check it with `df {}` as root", root.display()))
+                .unknown()
         }
     }
 }
@@ -93,21 +92,6 @@ pub(super) async fn check_data_disks(
     }
 }
 
-/// Checks the disks of Folders outside the data directory. A Folder reports a missing disk itself.
-pub(super) async fn check_folder_disks(store: &Store, file_systems: &dyn FileSystems) -> Vec<Check> {
-    let folders = store.list(&Query::of::<Folder>()).items;
-    let mut checks = Vec::new();
-    for folder in &folders {
-        if let Some(path) = folder.spec()["path"].as_str()
-            && folder.status()["summary"] == "Ready"
-            && let Ok(space) = read_space(file_systems, path).await
-        {
-            checks.push(check_data_disk(path, space));
-        }
-    }
-    checks
-}
-
 /// By device: one data directory on it, and its free space.
 async fn data_disks(
     volumes: &dyn Volumes,
@@ -126,13 +110,13 @@ async fn data_disks(
     Ok(disks)
 }
 
-fn check_data_disk(path: &str, space: DiskSpace) -> Check {
+pub(super) fn check_data_disk(path: &str, space: DiskSpace) -> Check {
     let message = format!("{space} on the disk of {path}");
     let advice = "delete files there that you do not need, or move the data to a larger disk";
     if space.is_low() {
         let message = format!("{message}: the apps with data there cannot save anything any more");
         Check::failure("data-disk", message, advice)
-    } else if space.free_bytes < MIN_FREE_BYTES.min(space.total_bytes / MIN_FREE_SHARE) {
+    } else if space.is_running_out() {
         Check::warning("data-disk", message, advice)
     } else {
         Check::ok("data-disk", message)

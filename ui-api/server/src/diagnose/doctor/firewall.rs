@@ -34,7 +34,9 @@ pub(super) async fn check_firewall(machine: &MachineAccess, store: &Store) -> Op
             }
             Err(error) => {
                 let message = format!("it is unknown which ports are open: {error}");
-                return Some(Check::warning("firewall", message, "check it with `sudo ufw status`"));
+                return Some(
+                    Check::warning("firewall", message, "check it with `sudo ufw status`").unknown(),
+                );
             }
         }
     }

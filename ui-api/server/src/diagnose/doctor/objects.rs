@@ -4,10 +4,10 @@ use std::net::IpAddr;
 
 use hearth_api::doctor::Check;
 use hearth_engine::diagnostics::Diagnostics;
-use hearth_engine::{Engine, Key, Object, Store, pause};
+use hearth_engine::{Engine, Key, Object, Query, Store, pause};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::home_network::Reach;
-use hearth_kinds::{Container, HOUSEHOLD, SYSTEM};
+use hearth_kinds::{Container, HOUSEHOLD, SYSTEM, User, UserRole};
 use hearth_meta::Summary;
 
 use crate::manifests::ManifestsStatus;
@@ -57,6 +57,22 @@ pub(super) fn check_reach(store: &Store) -> Option<Check> {
             "reach",
             "the dashboard, apps and shares answer everybody who reaches this machine",
             "decide with `hearth set homenetwork/home reach=Home`, or with `reach=Everybody`",
+        )
+    })
+}
+
+/// A home without people is run with root's link and with tokens.
+pub(super) fn check_admins(store: &Store) -> Option<Check> {
+    let stored = store.list(&Query::of::<User>()).items;
+    let users = Vec::from_iter(stored.iter().filter_map(|user| user.typed::<User>().ok()));
+    let has_password = |user: &User| user.status.as_ref().is_some_and(|status| status.has_password);
+    let can_manage =
+        |user: &User| user.is_active() && user.spec.role == UserRole::Admin && has_password(user);
+    (users.iter().any(has_password) && !users.iter().any(can_manage)).then(|| {
+        Check::warning(
+            "admins",
+            "no admin is enabled and has a password, so nobody can sign in to manage this home",
+            "run `sudo hearth dashboard` at the machine, and make somebody an admin under People",
         )
     })
 }

@@ -1,12 +1,12 @@
 //! The checks of a running server.
 
 use hearth_api::doctor::{Check, CheckStatus};
-use hearth_backends::Backends;
 use hearth_engine::{Engine, Store};
 
-use super::{ClockReading, agent, backends, certificates, clock, disk_space, objects, store};
+use super::{ClockReading, agent, backends, certificates, clock, disk_space, disks, objects, store, vitals};
 use crate::machine::MachineAccess;
 use crate::manifests::ManifestsFolder;
+use crate::usage::UsageHistory;
 
 /// The parts of a running server.
 pub struct ServerParts<'a> {
@@ -15,6 +15,7 @@ pub struct ServerParts<'a> {
     /// `None` if no controllers run.
     pub engine: Option<&'a Engine>,
     pub manifests: Option<&'a ManifestsFolder>,
+    pub usage: &'a UsageHistory,
     pub started: ClockReading,
 }
 
@@ -48,10 +49,16 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
         checks.extend(super::firewall::check_firewall(machine, store).await);
     }
     checks.push(disk_space::check_disk("disk", data_dir));
-    if let Some(MachineAccess { backends: Backends { volumes, file_systems, .. }, .. }) = machine {
-        checks.extend(disk_space::check_data_disks(&**volumes, &**file_systems, data_dir).await);
-        checks.extend(disk_space::check_folder_disks(store, &**file_systems).await);
+    if let Some(MachineAccess { backends, .. }) = machine {
+        let sensors = &*backends.sensors;
+        let (disks, drives, vitals) = tokio::join!(
+            disks::check_disks(store, backends, parts.usage),
+            disks::check_drives(sensors),
+            vitals::check_vitals(sensors)
+        );
+        checks.extend([disks, drives, vitals].concat());
     }
+    checks.extend(objects::check_admins(store));
     checks.push(clock::check_server_clock(store, &parts.started));
     checks.extend(store::check_running_store(store, parts.started.age(clock)));
     checks.extend(certificates::check_files(data_dir, clock.now()));

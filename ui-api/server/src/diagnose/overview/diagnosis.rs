@@ -51,6 +51,7 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
         Diagnosis::PortsUnguarded => {
             "Check that `iptables -t mangle -S` and `ip6tables -t mangle -S` work as root"
         }
+        Diagnosis::CheckFailed => "Ask an admin",
         Diagnosis::ServerPaused => "Resume with `hearth resume --all`",
         Diagnosis::NamespacePaused => "Resume with `hearth resume KIND/NAME`",
         Diagnosis::UpgradeFailed => "Install another version, or run `sudo /usr/lib/hearth/launcher retry`",

@@ -46,6 +46,7 @@ impl Situation<'_> {
             | Diagnosis::SambaUnavailable
             | Diagnosis::ServerPaused
             | Diagnosis::NamespacePaused
+            | Diagnosis::CheckFailed
             | Diagnosis::UpgradeFailed => Vec::new(),
             Diagnosis::Status(reason) => self.candidates(reason),
         };
@@ -60,7 +61,7 @@ impl Situation<'_> {
             R::ApprovalRequired => vec![self.approve(), self.configure()],
             R::Paused => vec![self.end_pause()],
             R::StepFailed | R::StepHadNoEffect | R::Stalled | R::BackendUnavailable | R::Interrupted => vec![self.retry()],
-            R::SandboxWeakened | R::BackupTargetUnavailable => vec![self.retry()],
+            R::SandboxWeakened | R::BackupTargetUnavailable | R::DeliveryFailed => vec![self.retry()],
             R::ImagePullFailed => vec![self.retry(), self.configure()],
             R::JobFailed => vec![self.logs(), self.retry(), self.configure()],
             R::HealthCheckFailing | R::HealthDeadlineExceeded | R::Restarting | R::CrashLoopBackOff => vec![self.logs(), self.configure()],

@@ -36,6 +36,9 @@ const DESCRIPTIONS: [(&str, &str); 3] = [
     ("answers/schemas.json", "/openapi/v3/apis/hearth.dev/v1"),
 ];
 const SECRETS: &str = "objects/secrets.json";
+const HISTORY: &str = "answers/history.json";
+/// Its history is left out, because that has earlier URLs, which the redactor does not know.
+const CHANNEL: &str = "NotificationChannel";
 const OVERVIEW: &str = "answers/overview.json";
 
 /// The name of a part, and the path that responds with it.
@@ -83,7 +86,7 @@ impl Collector {
 
     fn history_sources(&self) -> Vec<Source> {
         let mut sources = Vec::new();
-        for kind in kinds().iter().filter(|kind| kind.kind != "Event") {
+        for kind in kinds().iter().filter(|kind| !["Event", CHANNEL].contains(&kind.kind)) {
             for item in self.items(kind.plural) {
                 let metadata = |field: &str| item["metadata"][field].as_str().map(encode);
                 let name: Vec<String> =
@@ -149,6 +152,11 @@ impl Collector {
         for secret in self.items("secrets").iter().filter_map(Value::as_object) {
             redactor.add_secret_object(secret);
         }
+        // Whoever knows the URL of a topic or a webhook can use it.
+        for spec in self.items("notificationchannels").iter().map(|channel| &channel["spec"]) {
+            let urls = ["ntfy", "webhook", "heartbeat"].map(|transport| spec[transport]["url"].as_str());
+            urls.into_iter().flatten().for_each(|url| redactor.add_secret(url));
+        }
         // The overview only repeats the objects, and its names of Secrets would be taken for their values.
         let searched = self.responses.iter().filter(|(name, _)| !is_description(name) && *name != OVERVIEW);
         searched.for_each(|(_, response)| redactor.find_secrets(response));
@@ -157,6 +165,9 @@ impl Collector {
 
     fn into_bundle(mut self) -> Bundle {
         let mut redactor = self.redactor();
+        if let Some(changes) = self.responses.get_mut(HISTORY).and_then(|page| page["items"].as_array_mut()) {
+            changes.retain(|change| change["object"]["kind"] != CHANNEL);
+        }
         let mut parts = BTreeMap::new();
         for (name, response) in self.responses {
             let text = match response.as_array().filter(|_| is_log(&name)) {
@@ -191,7 +202,7 @@ fn general_sources() -> Vec<Source> {
     let lists = kinds().iter().flat_map(|kind| {
         ["objects", "tables"].map(|folder| (format!("{folder}/{}.json", kind.plural), collection(kind, None)))
     });
-    let history = ("answers/history.json", "/hearth/v1/history?limit=500");
+    let history = (HISTORY, "/hearth/v1/history?limit=500");
     let others = DESCRIPTIONS.into_iter().chain([history]).map(|(name, path)| (name.into(), path.into()));
     lists.chain(REPORTS.map(report)).chain(others).collect()
 }

@@ -1,0 +1,121 @@
+//! The condition and the load of the machine. They are only read, and no call wakes a sleeping drive.
+
+use std::collections::BTreeMap;
+
+use hearth_backend_macros::backend;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::layer::Observation;
+
+#[backend(Disk)]
+pub trait Sensors: Send + Sync {
+    #[read(ReadVitals, remote = Vitals)]
+    async fn vitals(&self) -> Result<Vitals, BackendError>;
+
+    /// The mounts that can hold people's data. A later one hides an earlier one at the same place.
+    #[read(ListMounts, remote = Mounts)]
+    async fn mounts(&self) -> Result<Vec<Mount>, BackendError>;
+
+    /// What each drive says about itself. A result may be an hour old, and that of a sleeping drive older.
+    #[read(ListDrives, remote = Drives)]
+    async fn drives(&self) -> Result<Vec<Drive>, BackendError>;
+
+    /// The counters of the machine, and of those containers with these IDs that run.
+    #[read(ReadLoad, remote = Load)]
+    async fn load(&self, containers: &[String]) -> Result<Load, BackendError>;
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Vitals {
+    /// The share of the last five minutes in which all programs waited for memory. Not every kernel measures it.
+    pub memory_stall_percent: Option<f32>,
+    pub memory_available_bytes: u64,
+    pub memory_total_bytes: u64,
+    /// The packages that ask for a restart of the machine; `None` if none is needed.
+    pub restart_for: Option<Vec<String>>,
+    /// Whether a time server sets the clock. It is unknown without systemd, and while there was too little time for that.
+    pub is_clock_synchronized: Option<bool>,
+    pub pools: Vec<Pool>,
+}
+
+impl Observation for Vitals {}
+
+/// Several disks that hold one file system: an array of mdadm, or a pool of btrfs or ZFS.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Pool {
+    /// Stays the same after a restart.
+    pub id: String,
+    pub name: String,
+    pub program: PoolProgram,
+    pub is_degraded: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum PoolProgram {
+    Mdadm,
+    Btrfs,
+    Zfs,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Mount {
+    pub point: String,
+    /// The same for all mounts of one file system.
+    pub device: String,
+    pub access: MountAccess,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum MountAccess {
+    Writable,
+    /// It was mounted so.
+    ReadOnly,
+    /// It is mounted for writing, but its file system refuses that, as the kernel makes it after an error.
+    Refused,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Drive {
+    /// Stays the same under another device name, if the drive or its enclosure has a unique name.
+    pub id: String,
+    /// Such as `/dev/sda`.
+    pub device: String,
+    pub model: Option<String>,
+    pub serial: Option<String>,
+    pub temperature_celsius: Option<i32>,
+    pub health: DriveHealth,
+}
+
+/// The texts complete a sentence that begins with the drive.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum DriveHealth {
+    Good,
+    /// It has lost data or is worn out, but does not expect to fail.
+    Worn(String),
+    Failing(String),
+    Unknown(String),
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Load {
+    pub processors: u32,
+    pub memory_total_bytes: u64,
+    pub machine: Counters,
+    /// By ID.
+    pub containers: BTreeMap<String, Counters>,
+}
+
+impl Observation for Load {}
+
+/// All but the memory are totals since a start. What the kernel does not count is `None`.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Counters {
+    pub processor_nanos: Option<u64>,
+    /// Without caches.
+    pub memory_bytes: Option<u64>,
+    pub read_bytes: Option<u64>,
+    pub written_bytes: Option<u64>,
+    pub received_bytes: Option<u64>,
+    pub sent_bytes: Option<u64>,
+}

@@ -1,0 +1,121 @@
+//! The requests that a HealthIssue refuses. They only concern what would be added to the disk that it is about.
+//!
+//! Starting and sharing are never refused, because that is how files are deleted and rescued. Neither are stopping,
+//! deleting, rolling back, signing in, backing up and restoring.
+
+use hearth_meta::ObjectRef;
+use hearth_meta::labels::PULL_REQUESTED_AT;
+use hearth_meta::resource::ListObjects;
+use serde::Deserialize;
+use serde_json::Value;
+
+use super::{Blocked, HealthIssueStatus};
+use crate::HOUSEHOLD;
+use crate::folder::split_reference;
+
+/// Refuses the installation and the update of an app that writes to the disk.
+pub fn check_app(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    let is_requested = |old: &Value| {
+        let request = |app: &Value| app["metadata"]["annotations"][PULL_REQUESTED_AT].clone();
+        !request(new).is_null() && request(new) != request(old)
+    };
+    let is_changed = |old: &Value| ["compose", "package"].iter().any(|it| new["spec"][it] != old["spec"][it]);
+    if old.is_some_and(|old| !is_changed(old) && !is_requested(old)) {
+        return None;
+    }
+    let all_grants = || new["spec"]["permissions"]["folders"].as_array().into_iter().flatten();
+    let grants = || all_grants().filter(|grant| grant["access"] == "Write");
+    refuse(Blocked::Apps, "installing and updating this app", list, |issue| {
+        issue.machine_wide || grants().any(|grant| affects_folder(issue, new, &grant["folder"], list))
+    })
+}
+
+/// A Folder with a path of its own may be on any disk, and adds nothing to it.
+pub(crate) fn check_folder(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    let is_created = old.is_none() && new["spec"]["path"].is_null();
+    refuse(Blocked::Writes, "creating a folder", list, |issue| is_created && issue.machine_wide)
+}
+
+pub(crate) fn check_user(_: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    refuse(Blocked::Users, "adding people", list, |_| old.is_none())
+}
+
+fn refuse(
+    class: Blocked,
+    request: &str,
+    list: ListObjects<'_>,
+    covers: impl Fn(&HealthIssueStatus) -> bool,
+) -> Option<String> {
+    list("HealthIssue").iter().find_map(|issue| {
+        let status = HealthIssueStatus::deserialize(&issue["status"]).ok()?;
+        let name = issue["metadata"]["name"].as_str()?;
+        (status.is_open() && status.blocks.contains(&class) && covers(&status)).then(|| {
+            format!(
+                "{request} is blocked by the health issue {name}: {}; an admin sees what to do with `hearth health`",
+                status.title
+            )
+        })
+    })
+}
+
+/// A Folder in the object's own namespace takes precedence over one in `household`.
+fn affects_folder(issue: &HealthIssueStatus, user: &Value, reference: &Value, list: ListObjects<'_>) -> bool {
+    let name = split_reference(reference.as_str().unwrap_or_default()).0;
+    let own = user["metadata"]["namespace"].as_str().unwrap_or_default();
+    let is_own =
+        |folder: &Value| folder["metadata"]["name"] == name && folder["metadata"]["namespace"] == own;
+    let namespace = if list("Folder").iter().any(is_own) { own } else { HOUSEHOLD };
+    issue.affects.contains(&ObjectRef::namespaced("Folder", namespace, name))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::{Value, json};
+
+    use super::{check_app, check_folder, check_user};
+
+    fn app(namespace: &str, compose: &str, folder: &str) -> Value {
+        let spec = json!({ "compose": compose, "permissions": { "folders": [{ "folder": folder, "access": "Write" }] } });
+        json!({ "metadata": { "namespace": namespace }, "spec": spec })
+    }
+
+    fn store(status: Value) -> impl Fn(&str) -> Vec<Value> {
+        move |kind| match kind {
+            "Folder" => vec![json!({ "metadata": { "namespace": "anna", "name": "media" } })],
+            _ => vec![json!({ "metadata": { "name": "tank" }, "status": status })],
+        }
+    }
+
+    #[test]
+    fn gate_covers_only_what_is_on_the_disk() {
+        let affects = json!([{ "kind": "Folder", "namespace": "household", "name": "media" }]);
+        let list = store(json!({ "title": "It is full", "blocks": ["Apps", "Writes"], "affects": affects }));
+        let films = app("ben", "1", "media/films");
+        assert!(check_app(&films, None, &list).unwrap().contains("health issue tank: It is full"));
+        assert!(check_app(&app("ben", "2", "media"), Some(&films), &list).is_some());
+        assert_eq!(check_app(&app("ben", "2", "photos"), Some(&films), &list), None);
+        assert_eq!(check_app(&app("anna", "1", "media"), None, &list), None, "she has her own");
+        let mut reader = films.clone();
+        reader["spec"]["permissions"]["folders"][0]["access"] = "Read".into();
+        assert_eq!(check_app(&reader, None, &list), None);
+        assert_eq!(
+            (check_folder(&json!({}), None, &list), check_user(&json!({}), None, &list)),
+            (None, None)
+        );
+    }
+
+    #[test]
+    fn stopping_and_starting_pass_every_gate() {
+        let mut status = json!({ "blocks": ["Apps", "Writes", "Users"], "machineWide": true });
+        let (running, list) = (app("ben", "1", "media"), store(status.clone()));
+        let mut stopped = running.clone();
+        stopped["spec"]["state"] = "Stopped".into();
+        assert_eq!(check_app(&stopped, Some(&running), &list), None);
+        assert_eq!(check_app(&running, Some(&stopped), &list), None);
+        assert!(
+            check_folder(&json!({}), None, &list).is_some() && check_user(&json!({}), None, &list).is_some()
+        );
+        status["resolvedAt"] = "2030-01-01T00:00:00Z".into();
+        assert_eq!(check_app(&running, None, &store(status)), None);
+    }
+}

@@ -1,0 +1,163 @@
+//! `NotificationChannel`: a way to tell one person about health issues while they do not look at the dashboard.
+
+use hearth_meta::name::check_dns_label;
+use hearth_meta::resource::{Gate, ListObjects};
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::Settings;
+use crate::app::parse_time_of_day;
+use crate::health_issue::Severity;
+use crate::kind::{Kind, Placement, Rights};
+
+mod destination;
+
+pub use destination::{Destination, Heartbeat, Mail, MailSecurity, Transport, WebAddress};
+
+pub const MAX_PER_NAMESPACE: usize = 10;
+
+/// Desired state of a NotificationChannel. One in `household` or in the namespace of an admin gets all issues. Any other
+/// gets those that affect its namespace, and reaches only servers on the internet.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "NotificationChannel",
+    plural = "notificationchannels",
+    singular = "notificationchannel",
+    shortname = "channel",
+    shortname = "channels",
+    namespaced,
+    status = "NotificationChannelStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"From","type":"string","jsonPath":".spec.minimumSeverity","description":"Mildest issue that is sent"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct NotificationChannelSpec {
+    /// Where messages go. Exactly one of its fields must be set.
+    #[serde(flatten)]
+    pub destination: Destination,
+    /// Name of a Secret in the same namespace, with the keys `username` and `password`, or for a URL with `token`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub credentials: Option<String>,
+    /// The mildest issue that is sent, or that stops a heartbeat.
+    #[serde(default)]
+    pub minimum_severity: Severity,
+    /// A daily period in which only Critical issues are sent. The others wait for its end.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub quiet_hours: Option<QuietHours>,
+}
+
+/// A daily period in the machine's local time. It may span midnight.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct QuietHours {
+    /// Start of the period, such as `22:00`.
+    pub start: String,
+    /// End of the period, such as `07:00`.
+    pub end: String,
+}
+
+impl QuietHours {
+    /// `minute` counts from midnight.
+    pub fn contains(&self, minute: u32) -> bool {
+        match parse_time_of_day(&self.start).zip(parse_time_of_day(&self.end)) {
+            Some((start, end)) if start <= end => (start..end).contains(&minute),
+            Some((start, end)) => !(end..start).contains(&minute),
+            None => false,
+        }
+    }
+
+    fn check(&self) -> Option<Problem> {
+        let (field, message) = match (parse_time_of_day(&self.start), parse_time_of_day(&self.end)) {
+            (None, _) => ("start", "must be a time of day such as \"22:00\""),
+            (_, None) => ("end", "must be a time of day such as \"07:00\""),
+            (start, end) if start == end => ("end", "must differ from the start"),
+            _ => return None,
+        };
+        Some(Problem::new(format!("spec.quietHours.{field}"), message))
+    }
+}
+
+/// Observed state of a NotificationChannel.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct NotificationChannelStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// Time at which the last message about an issue was delivered.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub last_sent_at: Option<Time>,
+    /// The issues whose beginning was delivered, and whose end was not yet.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub reported: Vec<ReportedIssue>,
+}
+
+/// An issue that a person was told about.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct ReportedIssue {
+    /// Name of the HealthIssue.
+    pub name: String,
+    /// The worst severity that was delivered.
+    pub severity: Severity,
+    /// The values of its `check` that were delivered.
+    pub checks: Vec<String>,
+    /// The sentence that was delivered.
+    pub title: String,
+}
+
+impl HasCommonStatus for NotificationChannelStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+impl Kind for NotificationChannel {
+    const RIGHTS: Rights = Rights::Write;
+    const PLACEMENT: Placement = Placement::Server;
+    const HAS_FINALIZER: bool = false;
+    const GATE: Option<Gate> = Some(check_number);
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        let spec = &new.spec;
+        let name = new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err());
+        let mut problems = Vec::from_iter(name.map(|message| Problem::new("metadata.name", message)));
+        problems.extend(spec.quiet_hours.as_ref().and_then(QuietHours::check));
+        problems.extend(match spec.destination.transport() {
+            Err(problem) => Some(problem),
+            Ok(Transport::Heartbeat(_)) if spec.quiet_hours.is_some() => {
+                Some(Problem::new("spec.quietHours", "would make the machine seem dead; remove it"))
+            }
+            Ok(Transport::Mail(mail))
+                if mail.security == MailSecurity::None && spec.credentials.is_some() =>
+            {
+                Some(Problem::new(
+                    "spec.mail.security",
+                    "would send the password in the clear; use StartTls or Tls",
+                ))
+            }
+            Ok(_) => None,
+        });
+        problems
+    }
+
+    fn extend(info: KindInfo, _: &Settings) -> KindInfo {
+        KindInfo { privileged_fields: &["spec.heartbeat"], ..info }
+    }
+}
+
+fn check_number(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    let is_neighbour = |other: &&Value| other["metadata"]["namespace"] == new["metadata"]["namespace"];
+    (old.is_none() && list("NotificationChannel").iter().filter(is_neighbour).count() >= MAX_PER_NAMESPACE)
+        .then(|| format!("a namespace has at most {MAX_PER_NAMESPACE} notification channels; delete one"))
+}

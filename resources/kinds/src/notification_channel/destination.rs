@@ -1,0 +1,206 @@
+//! Where the messages of a NotificationChannel go.
+
+use std::net::IpAddr;
+
+use hearth_meta::Problem;
+use hearth_meta::name::check_host_name;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// Where messages go.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Destination {
+    /// Mail, through an SMTP server.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mail: Option<Mail>,
+    /// A topic of an ntfy server, such as `https://ntfy.example.org/home`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub ntfy: Option<WebAddress>,
+    /// A URL to which each message is posted as JSON.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub webhook: Option<WebAddress>,
+    /// A URL that is requested regularly while all is well, so that its server notices a dead machine. Only for admins.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub heartbeat: Option<Heartbeat>,
+}
+
+/// An SMTP server, and the addresses of the mail.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Mail {
+    /// Name or address of the server.
+    pub host: String,
+    /// Defaults to 587 for StartTls, 465 for Tls, and 25 for None.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = 65_535))]
+    pub port: Option<i32>,
+    /// How the connection is encrypted.
+    #[serde(default)]
+    pub security: MailSecurity,
+    /// Address of the sender. Most servers accept only that of the account.
+    pub from: String,
+    /// Addresses of the recipients.
+    #[schemars(length(min = 1, max = 10))]
+    pub to: Vec<String>,
+}
+
+/// How the connection to an SMTP server is encrypted.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum MailSecurity {
+    /// After the greeting. A server that does not offer it gets no mail.
+    #[default]
+    StartTls,
+    /// From the first byte.
+    Tls,
+    /// Not at all, for a relay at home that needs no password.
+    None,
+}
+
+/// A URL.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct WebAddress {
+    /// It begins with `https://` or `http://`. Everybody who may read the namespace sees it.
+    #[schemars(length(max = 2000))]
+    pub url: String,
+}
+
+/// A URL that is requested regularly.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Heartbeat {
+    /// It begins with `https://` or `http://`.
+    #[schemars(length(max = 2000))]
+    pub url: String,
+    /// Minutes between two requests.
+    #[serde(default = "Heartbeat::default_minutes")]
+    #[schemars(range(min = 1, max = 1440))]
+    pub every_minutes: i32,
+}
+
+impl Heartbeat {
+    pub fn default_minutes() -> i32 {
+        5
+    }
+}
+
+/// The one field of a valid [`Destination`].
+#[derive(Clone, Copy)]
+pub enum Transport<'a> {
+    Mail(&'a Mail),
+    Ntfy(&'a str),
+    Webhook(&'a str),
+    Heartbeat(&'a Heartbeat),
+}
+
+impl Destination {
+    /// # Errors
+    /// Unless exactly one field is set, and that is valid.
+    pub fn transport(&self) -> Result<Transport<'_>, Problem> {
+        let all = [
+            self.mail.as_ref().map(Transport::Mail),
+            self.ntfy.as_ref().map(|ntfy| Transport::Ntfy(&ntfy.url)),
+            self.webhook.as_ref().map(|webhook| Transport::Webhook(&webhook.url)),
+            self.heartbeat.as_ref().map(Transport::Heartbeat),
+        ];
+        let [transport] = Vec::from_iter(all.into_iter().flatten())[..] else {
+            return Err(Problem::new("spec", "needs exactly one of mail, ntfy, webhook and heartbeat"));
+        };
+        match transport {
+            Transport::Mail(mail) => mail.check(),
+            Transport::Ntfy(url) => check_url("spec.ntfy.url", url).and_then(check_topic),
+            Transport::Webhook(url) => check_url("spec.webhook.url", url).map(drop),
+            Transport::Heartbeat(heartbeat) => check_url("spec.heartbeat.url", &heartbeat.url).map(drop),
+        }
+        .map(|()| transport)
+    }
+}
+
+impl Mail {
+    pub fn port(&self) -> u16 {
+        self.port.and_then(|port| port.try_into().ok()).unwrap_or(match self.security {
+            MailSecurity::StartTls => 587,
+            MailSecurity::Tls => 465,
+            MailSecurity::None => 25,
+        })
+    }
+
+    fn check(&self) -> Result<(), Problem> {
+        if self.host.parse::<IpAddr>().is_err() && check_host_name(&self.host.to_lowercase()).is_err() {
+            return Err(Problem::new(
+                "spec.mail.host",
+                "must be a name such as smtp.example.org, without a port",
+            ));
+        }
+        check_mail_address("spec.mail.from", &self.from)?;
+        let mut recipients = self.to.iter().enumerate();
+        recipients.try_for_each(|(index, to)| check_mail_address(&format!("spec.mail.to[{index}]"), to))
+    }
+}
+
+fn check_mail_address(field: &str, address: &str) -> Result<(), Problem> {
+    let is_part = |part: &str| {
+        let is_plain = |letter: char| letter.is_alphanumeric() || "!#$%&'*+-/=?^_`{|}~".contains(letter);
+        part.split('.').all(|word| !word.is_empty() && word.chars().all(is_plain))
+    };
+    match address.split_once('@') {
+        Some((user, domain)) if is_part(user) && is_part(domain) && address.len() <= 254 => Ok(()),
+        _ => Err(Problem::new(field, "must be one address such as anna@example.org, without a name")),
+    }
+}
+
+/// Returns what follows the host.
+fn check_url<'a>(field: &str, url: &'a str) -> Result<&'a str, Problem> {
+    let rest = url.strip_prefix("https://").or_else(|| url.strip_prefix("http://"));
+    let rest = rest.ok_or_else(|| Problem::new(field, "must begin with https:// or http://"))?;
+    let (host, path) = rest.split_at(rest.find(['/', '?', '#']).unwrap_or(rest.len()));
+    let message = if host.contains('@') {
+        "must not contain a name or a password; put them into spec.credentials"
+    } else if host.is_empty() || url.contains(|it: char| it.is_whitespace() || it.is_control() || it == '\\')
+    {
+        "must be a host and a path, without spaces"
+    } else {
+        return Ok(path);
+    };
+    Err(Problem::new(field, message))
+}
+
+fn check_topic(path: &str) -> Result<(), Problem> {
+    let topic = path.trim_end_matches('/').rsplit('/').next().unwrap_or_default();
+    let is_plain = topic.chars().all(|letter| letter.is_ascii_alphanumeric() || "-_".contains(letter));
+    match is_plain && (1..=64).contains(&topic.len()) && !path.contains(['?', '#']) {
+        true => Ok(()),
+        false => Err(Problem::new(
+            "spec.ntfy.url",
+            "must end with a topic of at most 64 letters, digits, - and _, as in https://ntfy.example.org/home",
+        )),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::Destination;
+
+    #[test]
+    fn names_the_field_of_an_invalid_destination() {
+        let mail = |host, to| json!({ "mail": { "host": host, "from": "a@example.org", "to": [to] } });
+        for (destination, expected) in [
+            (mail("SMTP.example.org", "jörg+home@example.org"), None),
+            (mail("::1", "root@localhost"), None),
+            (json!({ "ntfy": { "url": "http://[::1]:8080/below/home_1/" } }), None),
+            (json!({ "webhook": { "url": "https://example.org?key=a@b" } }), None),
+            (json!({}), Some("spec")),
+            (json!({ "ntfy": { "url": "http://a/b" }, "webhook": { "url": "http://a" } }), Some("spec")),
+            (mail("smtp.example.org:587", "a@example.org"), Some("spec.mail.host")),
+            (mail("a", "a@example.org\r\nBcc: b@example.org"), Some("spec.mail.to[0]")),
+            (mail("a", "a@example.org, b@example.org"), Some("spec.mail.to[0]")),
+            (json!({ "ntfy": { "url": "https://ntfy.example.org" } }), Some("spec.ntfy.url")),
+            (json!({ "webhook": { "url": "https://anna:secret@example.org" } }), Some("spec.webhook.url")),
+            (json!({ "heartbeat": { "url": "file:///etc/passwd" } }), Some("spec.heartbeat.url")),
+        ] {
+            let parsed: Destination = serde_json::from_value(destination.clone()).unwrap();
+            let field = parsed.transport().err().map(|problem| problem.field);
+            assert_eq!(field.as_deref(), expected, "{destination}");
+        }
+    }
+}

@@ -1,0 +1,188 @@
+//! Something goes wrong with the machine: it becomes one issue, blocks what it must, and people hear of it once.
+
+use std::time::Duration;
+
+use hearth_backends::sensors::{Drive, DriveHealth, MountAccess};
+use hearth_engine::Query;
+use hearth_kinds::HealthIssue;
+use serde_json::{Value, json};
+
+use super::grants::{folder_at, granted_app};
+use crate::test_server::{TestServer, on_fake, web_app};
+
+mod real_servers;
+mod webhook;
+
+use webhook::Webhook;
+
+/// Lets the server's time run until the condition holds.
+async fn until(server: &TestServer, what: &str, is_met: impl Fn() -> bool) {
+    let poll = async || {
+        server.advance_clock(Duration::from_secs(15));
+        is_met().then_some(())
+    };
+    server.wait_for(what, poll).await;
+}
+
+async fn pass_minutes(server: &TestServer, minutes: i64) {
+    let end = server.now().as_second() + 60 * minutes;
+    until(server, "the time has passed", || server.now().as_second() > end).await;
+}
+
+/// The name of the issue with this check, while it lasts.
+fn open_issue(server: &TestServer, check: &str) -> Option<String> {
+    let issues = server.store().list(&Query::of::<HealthIssue>()).items;
+    let issue =
+        issues.iter().find(|it| it.status()["check"] == check && it.status()["resolvedAt"].is_null())?;
+    Some(issue.name().to_owned())
+}
+
+fn set_drive(server: &TestServer, health: DriveHealth) {
+    let (model, serial) = (Some("Example 4TB".into()), Some("ZX7F2K".into()));
+    let drive = Drive {
+        id: "naa.5000".into(),
+        device: "/dev/sdb".into(),
+        model,
+        serial,
+        temperature_celsius: None,
+        health,
+    };
+    server.machine.fake().unwrap().set_drives(&[drive]);
+}
+
+fn object(kind: &str, namespace: &str, name: &str, spec: &Value) -> Value {
+    let metadata = json!({ "name": name, "namespace": namespace });
+    json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": metadata, "spec": spec })
+}
+
+#[test]
+fn fake_failing_drive_is_told_once_across_restarts() {
+    on_fake(async |server| {
+        let (webhook, heartbeat) = (Webhook::start(), Webhook::start());
+        server.start_observers().await;
+        server
+            .apply(&object(
+                "NotificationChannel",
+                "household",
+                "hook",
+                &json!({ "webhook": { "url": webhook.url } }),
+            ))
+            .await;
+        server.cli(&["notify", "add", "alive", "--heartbeat", &heartbeat.url]).await;
+        until(server, "the heartbeat is called", || heartbeat.titles().len() > 2).await;
+
+        set_drive(server, DriveHealth::Failing("reports that it is about to fail".into()));
+        until(server, "the webhook is called", || !webhook.titles().is_empty()).await;
+        for command in ["health", "status", "doctor"] {
+            assert!(server.try_cli(&[command]).await.stdout.contains("serial number ZX7F2K"), "{command}");
+        }
+        // It sleeps, so nothing is known of it after the restart.
+        set_drive(server, DriveHealth::Unknown("is asleep".into()));
+        server.stop().await;
+        let beats = heartbeat.titles().len();
+        server.start().await;
+        server.start_observers().await;
+        pass_minutes(server, 11).await;
+        assert_eq!((webhook.titles().len(), heartbeat.titles().len()), (1, beats));
+
+        server.cli(&["health", "snooze", &open_issue(server, "drive").unwrap()]).await;
+        assert!(server.cli(&["health"]).await.contains("snoozed until"));
+        until(server, "the heartbeat goes on", || heartbeat.titles().len() > beats).await;
+        set_drive(server, DriveHealth::Good);
+        until(server, "the end is told", || webhook.titles().len() > 1).await;
+        assert_eq!(webhook.titles(), ["A drive is about to fail", "Solved: A drive is about to fail"]);
+        assert!(server.cli(&["health", "--all"]).await.contains("Solved:\n  A drive is about to fail"));
+    });
+}
+
+#[test]
+fn fake_damaged_drive_that_disappears_is_not_solved() {
+    on_fake(async |server| {
+        server.start_observers().await;
+        set_drive(server, DriveHealth::Worn("has 8 sectors that it cannot read".into()));
+        until(server, "it is an issue", || open_issue(server, "drive").is_some()).await;
+        let name = open_issue(server, "drive").unwrap();
+        server.cli(&["health", "snooze", &name]).await;
+        server.machine.fake().unwrap().set_drives(&[]);
+        until(server, "it is missed", || open_issue(server, "vanished").is_some()).await;
+        pass_minutes(server, 5).await;
+        assert!(server.try_cli(&["health"]).await.stdout.contains("A damaged drive has disappeared"));
+        server.cli(&["health", "snooze", &name]).await;
+        until(server, "it is over", || open_issue(server, "vanished").is_none()).await;
+    });
+}
+
+#[test]
+fn fake_absent_channel_is_an_issue_and_catches_up() {
+    on_fake(async |server| {
+        let (absent, other) = (Webhook::start(), Webhook::start());
+        absent.answer_with(503);
+        server.start_observers().await;
+        for (name, webhook) in [("absent", &absent), ("other", &other)] {
+            let spec = json!({ "webhook": { "url": webhook.url }, "minimumSeverity": "Info" });
+            server.apply(&object("NotificationChannel", "household", name, &spec)).await;
+        }
+        server
+            .machine
+            .fake()
+            .unwrap()
+            .change_vitals(|vitals| vitals.restart_for = Some(vec!["linux".into()]));
+        until(server, "the other channel tells of it", || other.titles().len() == 2).await;
+        assert_eq!(
+            other.titles(),
+            ["The machine needs a restart", "Notifications to absent are not delivered"]
+        );
+        let test = server.try_cli(&["notify", "test", "absent"]).await;
+        assert!(test.stderr.contains("127.0.0.1 answered 503"), "{test:?}");
+
+        absent.answer_with(200);
+        until(server, "it works again", || open_issue(server, "DeliveryFailed").is_none()).await;
+        assert_eq!(absent.titles(), ["The machine needs a restart"]);
+    });
+}
+
+#[test]
+fn fake_channel_of_member_does_not_reach_the_machine() {
+    on_fake(async |server| {
+        let webhook = Webhook::start();
+        server
+            .apply(&json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": "ben" } }))
+            .await;
+        for host in ["127.0.0.1", "localhost", "[::ffff:127.0.0.1]", "2130706433"] {
+            server.advance_clock(Duration::from_secs(5));
+            let url = webhook.url.replace("127.0.0.1", host);
+            let output = server.try_cli(&["notify", "add", "hook", "-n", "ben", "--webhook", &url]).await;
+            assert!(output.stderr.contains("only admins may use servers at home"), "{output:?}");
+        }
+        assert_eq!(webhook.titles().len(), 0);
+    });
+}
+
+#[test]
+fn fake_read_only_disk_blocks_only_what_is_on_it() {
+    on_fake(async |server| {
+        let machine = server.machine.fake().unwrap();
+        machine.mount_disk("/mnt/tank");
+        server.apply(&folder_at("/mnt/tank")).await;
+        let grant = json!({ "folders": [{ "folder": "films", "path": "/films", "access": "Write" }] });
+        let mut player = granted_app(server, "player", grant).await;
+        server.install(&player).await;
+        server.start_observers().await;
+        machine.set_mount("/mnt/tank", MountAccess::Refused);
+        until(server, "it is an issue", || open_issue(server, "data-disk-writes").is_some()).await;
+        assert!(server.try_cli(&["health"]).await.stdout.contains("Affects: app/player, folder/films"));
+
+        player["metadata"]["name"] = "second".into();
+        player["spec"]["slug"] = "second".into();
+        let (refusal, issue) =
+            (server.try_apply(&player).await.stderr, open_issue(server, "data-disk-writes").unwrap());
+        assert!(refusal.contains(&format!("{issue}: The disk at /mnt/tank is read-only")), "{refusal}");
+        server.apply(&web_app(server, "elsewhere").await).await;
+        for verb in ["stop", "start", "delete"] {
+            server.cli(&[verb, "app/player"]).await;
+        }
+        machine.set_mount("/mnt/tank", MountAccess::Writable);
+        until(server, "it is over", || open_issue(server, "data-disk-writes").is_none()).await;
+        server.apply(&player).await;
+    });
+}

@@ -1,0 +1,139 @@
+//! `hearth health`: lists the health issues, and snoozes one.
+
+use std::time::Duration;
+
+use clap::{Args, Subcommand};
+use hearth_api::List;
+use hearth_api::overview::{Issue, Overview, Severity};
+use hearth_kinds::HealthIssue;
+use hearth_kinds::health_issue::{self, Blocked};
+use hearth_meta::Timestamp;
+use hearth_server::diagnose::overview;
+use hearth_server::duration;
+use serde_json::json;
+
+use super::why::name_of;
+use crate::client::{Client, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::table::age;
+use crate::output::{Output, Style, paint};
+use crate::resource::{Target, find_kind};
+
+const ISSUES_PATH: &str = "/apis/hearth.dev/v1/healthissues";
+
+/// List what is wrong, with what it affects and what to do, as on the dashboard.
+///
+/// Exits with 1 if there is an issue that is not snoozed.
+#[derive(Debug, Args)]
+#[command(
+    args_conflicts_with_subcommands = true,
+    after_help = "Examples:\n  hearth health\n  hearth health --all\n  hearth health snooze restart --for 7d\n  hearth get healthissues -o json"
+)]
+pub(super) struct Health {
+    /// Also list the issues that have ended in the last 7 days.
+    #[arg(long)]
+    all: bool,
+    #[command(subcommand)]
+    command: Option<HealthCommand>,
+}
+
+#[derive(Debug, Subcommand)]
+enum HealthCommand {
+    /// Take an issue off Home and out of notifications for a time, or until it gets worse.
+    Snooze {
+        /// Name of the issue.
+        #[arg(value_name = "NAME")]
+        name: String,
+        /// Duration of the snooze.
+        #[arg(long = "for", value_name = "DURATION", default_value = "7d", value_parser = duration::parse)]
+        duration: Duration,
+    },
+    /// End the snooze of an issue.
+    Wake {
+        /// Name of the issue.
+        #[arg(value_name = "NAME")]
+        name: String,
+    },
+}
+
+pub(super) async fn run(args: Health, client: &Client, out: &Output) -> Outcome {
+    let (name, until) = match args.command {
+        None => return list(args.all, client, out).await,
+        Some(HealthCommand::Wake { name }) => (name, None),
+        Some(HealthCommand::Snooze { name, duration }) => {
+            let seconds = client.now().as_second().saturating_add_unsigned(duration.as_secs());
+            let too_long = |_| Failure::usage("the snooze is too long; use a shorter duration with --for");
+            (name, Some(Timestamp::from_second(seconds).map_err(too_long)?.to_string()))
+        }
+    };
+    let target = Target::new(find_kind("healthissue")?, "", &name);
+    client.get_existing(&target).await?;
+    client.patch(&target, &json!({ "spec": { "snoozedUntil": until } })).await?;
+    out.note(&until.map_or_else(
+        || format!("{name} is not snoozed"),
+        |until| format!("{name} is snoozed until {until}"),
+    ));
+    Ok(Exit::Done)
+}
+
+async fn list(with_resolved: bool, client: &Client, out: &Output) -> Outcome {
+    let Overview { issues, .. } = parse_answer(&client.get(overview::PATH).await?)?;
+    if issues.is_empty() {
+        out.line(&paint(Style::Success, &format!("{} nothing needs you", out.symbol("✓"))));
+    }
+    for (index, issue) in issues.iter().enumerate() {
+        out.line(&format!("{}{}", if index > 0 { "\n" } else { "" }, headline(issue, out)));
+        let lines = details(issue, client.now()).into_iter().flat_map(|text| out.wrap(&text, 2));
+        lines.for_each(|line| out.line(&format!("  {line}")));
+    }
+    if with_resolved {
+        let List::<HealthIssue> { items } = parse_answer(&client.get(ISSUES_PATH).await?)?;
+        let lines = items.iter().filter_map(|issue| {
+            let status = issue.status.as_ref()?;
+            Some(format!(
+                "{}, {} ago",
+                status.title,
+                age(&status.resolved_at.as_ref()?.0.to_string(), client.now())
+            ))
+        });
+        super::describe::section("Solved:", lines.collect(), out);
+    }
+    Ok(if issues.iter().all(Issue::is_snoozed) { Exit::Done } else { Exit::Differs })
+}
+
+fn headline(issue: &Issue, out: &Output) -> String {
+    let is_bad = match &issue.record {
+        Some(record) => record.severity >= health_issue::Severity::Error,
+        None => issue.severity == Severity::Failed,
+    };
+    let sign = if is_bad { paint(Style::Error, out.symbol("✗")) } else { paint(Style::Pending, "!") };
+    format!("{sign} {}", issue.title)
+}
+
+fn details(issue: &Issue, now: Timestamp) -> Vec<String> {
+    let affected = Vec::from_iter(issue.affected.iter().map(|subject| name_of(&subject.object)));
+    let blocked =
+        Vec::from_iter(issue.record.iter().flat_map(|record| &record.blocks).map(|class| match class {
+            Blocked::Apps => "installing and updating apps",
+            Blocked::Writes => "new folders",
+            Blocked::Users => "adding people",
+        }));
+    let record = issue.record.as_ref().map(|record| {
+        let since = record.since.as_ref().map(|time| format!(", for {}", age(time, now))).unwrap_or_default();
+        let snooze =
+            record.snoozed_until.as_ref().map(|time| format!(", snoozed until {time}")).unwrap_or_default();
+        format!("{} ({:?}{since}{snooze})", record.name, record.severity)
+    });
+    let parts = [
+        ("", issue.message.clone()),
+        ("Affects: ", affected.join(", ")),
+        ("Blocks: ", blocked.join("; ")),
+        ("You can: ", issue.advice.clone()),
+        ("Issue: ", record.unwrap_or_default()),
+    ];
+    parts
+        .into_iter()
+        .filter(|(_, text)| !text.is_empty())
+        .map(|(label, text)| format!("{label}{text}"))
+        .collect()
+}

@@ -1,0 +1,203 @@
+//! `hearth notify`: adds a NotificationChannel, and tests one.
+
+use clap::{Args, Subcommand, ValueEnum};
+use hearth_api::notifications::TestResult;
+use hearth_kinds::health_issue::Severity;
+use hearth_kinds::notification_channel::{
+    Destination, Heartbeat, Mail, MailSecurity, QuietHours, WebAddress,
+};
+use hearth_kinds::{NotificationChannel, NotificationChannelSpec};
+use hearth_server::resource::namespace_flag;
+use http::Method;
+use serde_json::{Value, json};
+
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+use crate::resource::{Target, encode, find_kind};
+
+/// Get a message by mail, ntfy or webhook when something goes wrong.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth notify add phone --ntfy https://ntfy.example.org/home\n  hearth notify test phone\n  hearth get channels\n  hearth delete channel/phone"
+)]
+pub(super) struct Notify {
+    #[command(subcommand)]
+    command: NotifyCommand,
+}
+
+#[derive(Debug, Subcommand)]
+enum NotifyCommand {
+    Add(Box<Add>),
+    /// Send a test message, in the same way as real ones.
+    Test {
+        /// Name of the channel.
+        #[arg(value_name = "NAME")]
+        name: String,
+    },
+}
+
+/// Add a channel, or replace the one of this name, and send a test message.
+#[derive(Debug, Args)]
+#[command(
+    group = clap::ArgGroup::new("destination").required(true),
+    after_help = "Examples:\n  hearth notify add phone --ntfy https://ntfy.example.org/home --quiet-hours 22:00-07:00\n  hearth notify add mail --mail anna@example.org --smtp smtp.example.org --username anna@example.org\n  hearth notify add alive --heartbeat https://monitor.example.org/ping/3f1c9a52"
+)]
+struct Add {
+    /// Name of the channel.
+    #[arg(value_name = "NAME")]
+    name: String,
+    /// Send mail to this address; may be repeated.
+    #[arg(long, value_name = "ADDRESS", group = "destination", requires = "smtp")]
+    mail: Vec<String>,
+    /// Publish to this topic of an ntfy server.
+    #[arg(long, value_name = "URL", group = "destination")]
+    ntfy: Option<String>,
+    /// Post each message to this URL as JSON.
+    #[arg(long, value_name = "URL", group = "destination")]
+    webhook: Option<String>,
+    /// Request this URL every 5 minutes while all is well.
+    #[arg(long, value_name = "URL", group = "destination")]
+    heartbeat: Option<String>,
+    /// The mail server.
+    #[arg(long, value_name = "HOST[:PORT]", requires = "mail")]
+    smtp: Option<String>,
+    /// Encryption of the connection to the mail server [default: tls on port 465, else starttls].
+    #[arg(
+        long,
+        value_enum,
+        value_name = "starttls|tls|none",
+        hide_possible_values = true,
+        requires = "mail"
+    )]
+    security: Option<Security>,
+    /// Address of the sender [default: the username if it is an address, else the first recipient].
+    #[arg(long, value_name = "ADDRESS", requires = "mail")]
+    sender: Option<String>,
+    /// The account at the server. Its password is asked for, or read from a pipe.
+    #[arg(long, value_name = "NAME")]
+    username: Option<String>,
+    /// Sign in with a token. It is asked for, or read from a pipe.
+    #[arg(long, conflicts_with_all = ["username", "mail"])]
+    token: bool,
+    /// The mildest issue that is sent [default: warning], or that stops the heartbeat [default: error].
+    #[arg(long, value_enum, value_name = "info|warning|error|critical", hide_possible_values = true)]
+    severity: Option<Level>,
+    /// Send only critical issues in this time of day, such as 22:00-07:00.
+    #[arg(long, value_name = "START-END", value_parser = parse_hours)]
+    quiet_hours: Option<QuietHours>,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum Security {
+    Starttls,
+    Tls,
+    None,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum Level {
+    Info,
+    Warning,
+    Error,
+    Critical,
+}
+
+fn parse_hours(text: &str) -> Result<QuietHours, String> {
+    let (start, end) = text.split_once('-').ok_or("write it like 22:00-07:00")?;
+    Ok(QuietHours { start: start.trim().into(), end: end.trim().into() })
+}
+
+impl Add {
+    fn spec(&self) -> NotificationChannelSpec {
+        let address = |url: &Option<String>| url.clone().map(|url| WebAddress { url });
+        let destination = Destination {
+            mail: self.smtp.as_deref().map(|server| self.mail_through(server)),
+            ntfy: address(&self.ntfy),
+            webhook: address(&self.webhook),
+            heartbeat: self
+                .heartbeat
+                .clone()
+                .map(|url| Heartbeat { url, every_minutes: Heartbeat::default_minutes() }),
+        };
+        let minimum_severity = match self.severity {
+            Some(Level::Info) => Severity::Info,
+            Some(Level::Critical) => Severity::Critical,
+            Some(Level::Error) => Severity::Error,
+            None if self.heartbeat.is_some() => Severity::Error,
+            Some(Level::Warning) | None => Severity::Warning,
+        };
+        let credentials = (self.token || self.username.is_some()).then(|| format!("notify-{}", self.name));
+        NotificationChannelSpec {
+            destination,
+            credentials,
+            minimum_severity,
+            quiet_hours: self.quiet_hours.clone(),
+        }
+    }
+
+    fn mail_through(&self, server: &str) -> Mail {
+        let with_port =
+            server.rsplit_once(':').and_then(|(host, port)| Some((host, Some(port.parse().ok()?))));
+        let (host, port) = with_port.unwrap_or((server, None));
+        let security = match (self.security, port) {
+            (Some(Security::Tls), _) | (None, Some(465)) => MailSecurity::Tls,
+            (Some(Security::None), _) => MailSecurity::None,
+            _ => MailSecurity::StartTls,
+        };
+        let account = self.username.as_ref().filter(|name| name.contains('@'));
+        let from = self.sender.as_ref().or(account).or(self.mail.first()).cloned().unwrap_or_default();
+        Mail { host: host.trim_matches(['[', ']']).into(), port, security, from, to: self.mail.clone() }
+    }
+}
+
+pub(super) async fn run(args: Notify, client: &Client, out: &Output) -> Outcome {
+    let name = match args.command {
+        NotifyCommand::Test { name } => name,
+        NotifyCommand::Add(args) => add(&args, client, out).await.map(|()| args.name)?,
+    };
+    let path = format!("/hearth/v1/notifications/{}/{}/test", encode(client.namespace()), encode(&name));
+    let TestResult { failure } = parse_answer(&client.send(Method::POST, &path, JSON, &json!({})).await?)?;
+    if let Some(failure) = failure {
+        let flag = namespace_flag(Some(client.namespace()), hearth_kinds::HOUSEHOLD);
+        let hint = format!(
+            "correct it with `hearth notify add`, or remove it with `hearth delete channel/{name}{flag}`"
+        );
+        return Err(
+            Failure::new(Exit::Unhealthy, format!("the test was not delivered: {failure}")).hint(hint)
+        );
+    }
+    out.line(&format!("sent a test through channel/{name}; check that it has arrived"));
+    Ok(Exit::Done)
+}
+
+async fn add(args: &Add, client: &Client, out: &Output) -> Result<(), Failure> {
+    let spec = args.spec();
+    spec.destination.transport().map_err(|problem| Failure::usage(problem.to_string()))?;
+    let data = match &args.username {
+        Some(name) => {
+            Some(json!({ "username": name, "password": prompt::read_hidden("Password", out).await? }))
+        }
+        None if args.token => Some(json!({ "token": prompt::read_hidden("Token", out).await? })),
+        None => None,
+    };
+    let target = |kind, name| Ok::<_, Failure>(Target::new(find_kind(kind)?, client.namespace(), name));
+    let channel = json!(NotificationChannel::new(&args.name, spec.clone()));
+    save(&target("notificationchannel", &args.name)?, channel, client).await?;
+    if let Some((name, data)) = spec.credentials.as_ref().zip(data) {
+        let secret =
+            json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": name }, "stringData": data });
+        save(&target("secret", name)?, secret, client).await?;
+    }
+    out.note(&format!("saved channel/{}", args.name));
+    Ok(())
+}
+
+/// A channel that is replaced keeps its status, and so repeats no message.
+async fn save(target: &Target, mut object: Value, client: &Client) -> Result<Value, Failure> {
+    let Some(mut stored) = client.find(target).await? else {
+        return Ok(client.send(Method::POST, &target.list_path(), JSON, &object).await?);
+    };
+    object["metadata"] = stored["metadata"].take();
+    Ok(client.send(Method::PUT, &target.path(), JSON, &object).await?)
+}

@@ -1,0 +1,149 @@
+//! `hearth top --last`: what the machine and its apps have used over a period.
+
+use clap::ValueEnum;
+use hearth_api::List;
+use hearth_api::usage::{AppUsage, DiskLevel, History, MachineUsage, Metric};
+use hearth_server::usage::{APPS_PATH, MACHINE_PATH};
+use serde_json::{Value, json};
+
+use super::{Sort, Top, percentage};
+use crate::client::{Client, parse_answer};
+use crate::commands::disk::size;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::output::table::Table;
+use crate::resource::{Target, encode};
+
+const METRICS: [(Metric, &str); 6] = [
+    (Metric::Processors, "cpu"),
+    (Metric::MemoryBytes, "memory"),
+    (Metric::ReadBytesPerSecond, "read"),
+    (Metric::WrittenBytesPerSecond, "written"),
+    (Metric::ReceivedBytesPerSecond, "received"),
+    (Metric::SentBytesPerSecond, "sent"),
+];
+const GRAPH_WIDTH: usize = 30;
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+pub(super) enum Period {
+    Hour,
+    Day,
+    Month,
+}
+
+pub(super) async fn run(
+    period: Period,
+    args: &Top,
+    only: Option<&Target>,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
+    if only.is_some_and(|target| target.kind.kind != "App") {
+        return Err(Failure::usage("only apps and the machine have a history; name the container's app"));
+    }
+    let period = format!("period={period:?}").to_lowercase();
+    let namespace = match only {
+        None if args.all_namespaces => "",
+        _ => only.and_then(|app| app.namespace.as_deref()).unwrap_or(client.namespace()),
+    };
+    let name = only.map_or("", |app| &app.name);
+    let apps = client
+        .get(&format!("{APPS_PATH}?{period}&namespace={}&name={}", encode(namespace), encode(name)))
+        .await?;
+    let machine = match client.get(&format!("{MACHINE_PATH}?{period}")).await {
+        Err(error) if error.is_forbidden() => Value::Null,
+        answer => Some(answer?).filter(|_| only.is_none()).unwrap_or_default(),
+    };
+    if args.output.is_some() {
+        out.json(&json!({ "machine": machine, "items": apps["items"] }));
+        return Ok(Exit::Done);
+    }
+    if let Some(machine) = parse_answer::<Option<MachineUsage>>(&machine)? {
+        let memory = machine.memory.map_or_else(|| "?".into(), |memory| size(memory.total_bytes));
+        out.line(&format!(
+            "Machine: {} processors, {memory} of memory",
+            machine.processors.unwrap_or_default()
+        ));
+        machine.disks.iter().for_each(|disk| out.line(&describe(disk)));
+        out.line("");
+        graphs(&machine.history, out).lines(out).iter().for_each(|line| out.line(line));
+        out.line("");
+    }
+    let List::<AppUsage> { mut items } = parse_answer(&apps)?;
+    let table = match items.first().and_then(|app| app.history.as_ref()) {
+        Some(history) => graphs(history, out),
+        None => averages(&mut items, args),
+    };
+    if !table.is_empty() {
+        table.lines(out).iter().for_each(|line| out.line(line));
+    }
+    Ok(Exit::Done)
+}
+
+fn describe(DiskLevel { mount_point, capacity, days_left }: &DiskLevel) -> String {
+    let forecast =
+        days_left.map(|days| format!(", full in about {:.0} days", days.ceil())).unwrap_or_default();
+    format!(
+        "Disk {mount_point}: {} free of {}{forecast}",
+        size(capacity.free_bytes),
+        size(capacity.total_bytes)
+    )
+}
+
+fn averages(apps: &mut [AppUsage], args: &Top) -> Table {
+    let key = if matches!(args.sort, Sort::Memory) { Metric::MemoryBytes } else { Metric::Processors };
+    let value = |app: &AppUsage| app.averages.get(&key).copied().unwrap_or(-1.0);
+    apps.sort_by(|a, b| value(b).total_cmp(&value(a)));
+    let skipped = usize::from(!args.all_namespaces);
+    let mut table = Table::new(&[&["namespace", "app"][skipped..], &METRICS.map(|(_, name)| name)].concat());
+    for app in apps {
+        let figures = METRICS.map(|(metric, _)| figure(metric, app.averages.get(&metric).copied()));
+        table.push(
+            [app.namespace.clone(), app.name.clone()].into_iter().skip(skipped).chain(figures).collect(),
+        );
+    }
+    table
+}
+
+fn graphs(history: &History, out: &Output) -> Table {
+    let (mut table, averages) =
+        (Table::new(&["usage", "average", "peak", "oldest to newest"]), history.averages());
+    let bars = if out.symbol("✓") == "✓" { "▁▂▃▄▅▆▇█" } else { "_.,:-=+#" };
+    for (metric, name) in METRICS {
+        let values = history.series.get(&metric).map_or(&[][..], Vec::as_slice);
+        let (average, peak) = (averages.get(&metric).copied(), peak_of(values));
+        table.push(vec![name.into(), figure(metric, average), figure(metric, peak), graph(values, bars)]);
+    }
+    table
+}
+
+fn peak_of(values: &[Option<f32>]) -> Option<f32> {
+    values.iter().flatten().copied().reduce(f32::max)
+}
+
+/// Each character is the peak of its part of the period. A space is a part in which nothing was measured.
+fn graph(values: &[Option<f32>], bars: &str) -> String {
+    let top = peak_of(values).unwrap_or_default().max(f32::MIN_POSITIVE);
+    let bar = |value: f32| bars.chars().nth((value / top * 7.0).round() as usize);
+    values
+        .chunks(values.len().div_ceil(GRAPH_WIDTH).max(1))
+        .map(|part| peak_of(part).and_then(bar).unwrap_or(' '))
+        .collect()
+}
+
+fn figure(metric: Metric, value: Option<f32>) -> String {
+    match (metric, value) {
+        (_, None) => "?".to_owned(),
+        (Metric::Processors, Some(processors)) => percentage((processors * 1000.0).round() as u64),
+        (Metric::MemoryBytes | Metric::UsedBytes, Some(bytes)) => size(bytes as u64),
+        (_, Some(bytes)) => format!("{}/s", size(bytes as u64)),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn graph_shows_gaps_and_scales_to_the_peak() {
+        assert_eq!(super::graph(&[Some(0.0), None, Some(1.0), Some(7.0)], "01234567"), "0 17");
+    }
+}

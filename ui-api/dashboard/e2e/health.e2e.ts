@@ -1,0 +1,74 @@
+/** An issue on its way from the machine to Home and to a person's webhook, and the graphs of usage. */
+import { once } from 'node:events';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
+import { text } from 'node:stream/consumers';
+import { expectAccessible } from './accessibility';
+import { expect, heading, test } from './browser';
+
+const FAILING_DRIVE = {
+  id: 'naa.5000',
+  device: '/dev/sdb',
+  model: 'Example 4TB',
+  serial: 'ZX7F2K',
+  temperature_celsius: 41,
+  health: { Failing: 'reports that it is about to fail' },
+};
+
+test('a webhook is added, tested and removed', async ({ ownHome }) => {
+  const received: string[] = [];
+  const webhook = createServer(async (request, response) => {
+    received.push(`${request.headers.authorization} ${JSON.parse(await text(request)).title}`);
+    response.end();
+  });
+  await once(webhook.listen(0, '127.0.0.1').unref(), 'listening');
+  const { page } = await ownHome();
+  await page.goto('/health');
+  await page.getByRole('link', { name: 'Set up notifications' }).click();
+  await page.getByRole('button', { name: 'Add a way to reach you' }).click();
+  await page.getByLabel('Address of the topic').fill('https://ntfy.example.org');
+  await page.getByRole('button', { name: 'Save' }).click();
+  await expect(page.getByLabel('Address of the topic')).toHaveAccessibleDescription(/Must end with a topic/);
+  await page.getByLabel('Kind').selectOption('mail');
+  await expectAccessible(page);
+  await page.getByLabel('Kind').selectOption('webhook');
+  await page.getByLabel('Address').fill(`http://127.0.0.1:${(webhook.address() as AddressInfo).port}/hook`);
+  await page.getByLabel('Password').fill('secret');
+  await page.getByRole('button', { name: 'Save' }).click();
+
+  await page.getByRole('button', { name: 'Change' }).click();
+  await page.getByLabel('Quiet hours').check();
+  await page.getByRole('button', { name: 'Save' }).click();
+  await expect(page.getByText('Quiet from 22:00 to 07:00.')).toBeVisible();
+  await page.getByRole('button', { name: 'Send a test' }).click();
+  await expect(page.getByText('Sent. Check that it has arrived.')).toBeVisible();
+  expect(received).toEqual(['Bearer secret This is a test']);
+  await page.getByRole('button', { name: 'Remove' }).click();
+  await expect(heading(page)).toContainText('Hearth can tell you');
+});
+
+test('a failing drive is on Home until it is snoozed', { tag: '@long' }, async ({ ownHome }) => {
+  test.slow();
+  const { page } = await ownHome({ machine: { readings: { drives: [FAILING_DRIVE] } } });
+  await page.goto('/health');
+  await page.getByRole('button', { name: 'A drive is about to fail' }).waitFor({ timeout: 60_000 });
+  await expect(heading(page)).toHaveText('One thing needs you.');
+  await expectAccessible(page);
+  await page.goto('/');
+  await page.getByRole('button', { name: 'A drive is about to fail' }).click();
+  await expect(page.getByRole('dialog')).toContainText('serial number ZX7F2K');
+  await page.getByRole('button', { name: 'Snooze for a week' }).click();
+  await expect(heading(page)).toContainText('You have snoozed one thing.');
+  await page.goto('/health');
+  await page.getByRole('button', { name: 'Show it again' }).click();
+  await expect(heading(page)).toHaveText('One thing needs you.');
+});
+
+test('Home leads to the usage of the machine and of an app', async ({ page }) => {
+  await page.goto('/');
+  await expect(page.getByRole('region', { name: 'Your server' })).toContainText(/% full.*of 16\sGB in use/);
+  await page.getByRole('link', { name: 'See the usage' }).click();
+  await page.getByLabel('Last 30 days').check();
+  await page.getByRole('link', { name: 'Jellyfin' }).click();
+  await expect(page.getByRole('region', { name: 'Memory' })).toContainText('on average', { timeout: 10_000 });
+});

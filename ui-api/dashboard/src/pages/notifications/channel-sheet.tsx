@@ -1,0 +1,169 @@
+/** Adds a notification channel, or changes one. */
+import { useState } from 'react';
+import {
+  type ChannelSpec,
+  saveChannel,
+  TRANSPORTS,
+  type Transport,
+  transportOf,
+  useChannels,
+} from '../../api/notifications';
+import type { NotificationChannel } from '../../api/resources';
+import { isMember } from '../../api/role';
+import { t } from '../../texts/texts';
+import { Field, Select, Tick } from '../../ui/field';
+import { Sheet } from '../../ui/sheet';
+import { freeName } from '../backups/location';
+import { CredentialForm, VERBATIM } from '../sign-in/credential-form';
+
+const texts = t.notifications.form;
+
+type Problems = (field: string) => string | undefined;
+type Mail = NonNullable<ChannelSpec['mail']>;
+
+interface ChannelSheetProps {
+  namespace: string;
+  channel?: NotificationChannel;
+  onClose: () => void;
+}
+
+export function ChannelSheet({ namespace, channel, onClose }: ChannelSheetProps) {
+  const spec = channel?.spec;
+  const [transport, setTransport] = useState(transportOf(spec ?? {}));
+  const [isQuiet, setQuiet] = useState(!!spec?.quietHours);
+  const taken = useChannels().items.map(({ metadata }) => metadata.name);
+  const isHeartbeat = transport === 'heartbeat';
+  const send = async (value: (name: string) => string) => {
+    const [username, password] = [value('username').trim(), value('password')];
+    const credentials: Record<string, string> = username ? { username, password } : { token: password };
+    const name = channel?.metadata.name ?? freeName(transport, taken);
+    await saveChannel(
+      { namespace, name },
+      readSpec(transport, value, spec),
+      password ? credentials : undefined,
+      channel,
+    );
+    onClose();
+  };
+  const offered = TRANSPORTS.filter((name) => name !== 'heartbeat' || !isMember());
+  return (
+    <Sheet isOpen onClose={onClose} title={channel ? t.notifications.transports[transport] : t.notifications.add}>
+      <CredentialForm send={send} button={t.shell.save}>
+        {(problem) => (
+          <>
+            {!channel && (
+              <Select
+                label={texts.transport}
+                value={transport}
+                onChange={({ target }) => setTransport(target.value as Transport)}
+              >
+                {options(Object.fromEntries(offered.map((name) => [name, t.notifications.transports[name]])))}
+              </Select>
+            )}
+            {transport === 'mail' ? (
+              mailFields(spec?.mail ?? undefined, problem)
+            ) : (
+              <Field
+                key={transport}
+                name="url"
+                type="url"
+                {...VERBATIM}
+                {...texts.urls[transport]}
+                defaultValue={spec?.[transport]?.url}
+                problem={problem(`spec.${transport}`)}
+              />
+            )}
+            <Field name="username" {...VERBATIM} required={false} autoComplete="off" label={texts.username} />
+            <Field
+              name="password"
+              type="password"
+              autoComplete="new-password"
+              label={transport === 'mail' ? texts.password : texts.passwordOrToken}
+              hint={spec?.credentials ? texts.passwordKept : texts.passwordHint}
+            />
+            <Select
+              key={`${isHeartbeat}`}
+              name="severity"
+              label={isHeartbeat ? texts.heartbeatSeverity : texts.severity}
+              defaultValue={spec?.minimumSeverity ?? (isHeartbeat ? 'Error' : 'Warning')}
+            >
+              {options(texts.severities)}
+            </Select>
+            {!isHeartbeat && (
+              <Tick label={texts.hasQuietHours} hint={texts.quietHint} checked={isQuiet} onChange={setQuiet} />
+            )}
+            {!isHeartbeat && isQuiet && (
+              <div className="field-pair">
+                <Field
+                  name="start"
+                  type="time"
+                  required
+                  label={texts.start}
+                  defaultValue={spec?.quietHours?.start ?? '22:00'}
+                />
+                <Field
+                  name="end"
+                  type="time"
+                  required
+                  label={texts.end}
+                  defaultValue={spec?.quietHours?.end ?? '07:00'}
+                  problem={problem('spec.quietHours')}
+                />
+              </div>
+            )}
+          </>
+        )}
+      </CredentialForm>
+    </Sheet>
+  );
+}
+
+function options(labels: Record<string, string>) {
+  return Object.entries(labels).map(([value, label]) => (
+    <option key={value} value={value}>
+      {label}
+    </option>
+  ));
+}
+
+/** No component, because the form counts the problems that are shown while it renders its fields. */
+function mailFields(mail: Mail | undefined, problem: Problems) {
+  const about = (field: keyof Mail) => ({ name: field, label: texts[field], problem: problem(`spec.mail.${field}`) });
+  return (
+    <>
+      <Field
+        {...about('to')}
+        {...VERBATIM}
+        type="email"
+        multiple
+        hint={texts.toHint}
+        defaultValue={mail?.to.join(',')}
+      />
+      <Field {...about('host')} {...VERBATIM} defaultValue={mail?.host} />
+      <div className="field-pair">
+        <Select {...about('security')} defaultValue={mail?.security}>
+          {options(texts.securities)}
+        </Select>
+        <Field {...about('port')} type="number" min={1} max={65_535} defaultValue={mail?.port ?? undefined} />
+      </div>
+      <Field {...about('from')} {...VERBATIM} type="email" hint={texts.fromHint} defaultValue={mail?.from} />
+    </>
+  );
+}
+
+function readSpec(transport: Transport, value: (name: string) => string, stored?: ChannelSpec): ChannelSpec {
+  const mail = {
+    to: value('to')
+      .split(',')
+      .map((address) => address.trim()),
+    host: value('host').trim(),
+    port: Number(value('port')) || undefined,
+    security: value('security'),
+    from: value('from').trim(),
+  };
+  return {
+    [transport]: transport === 'mail' ? mail : { ...stored?.[transport], url: value('url').trim() },
+    minimumSeverity: value('severity') as ChannelSpec['minimumSeverity'],
+    quietHours: value('start') ? { start: value('start'), end: value('end') } : undefined,
+  };
+}

@@ -1,0 +1,106 @@
+//! Checks the file systems in use, and the drives.
+
+use hearth_api::doctor::Check;
+use hearth_backends::sensors::{Drive, DriveHealth};
+use hearth_backends::{Backends, Sensors};
+use hearth_engine::Store;
+use hearth_meta::Timestamp;
+
+use super::backends::with_timeout;
+use super::disk_space::check_data_disk;
+use super::vitals::unreadable;
+use crate::usage::UsageHistory;
+use crate::used_disks::{self, Role, UsedDisk};
+
+/// Time enough to order a disk.
+const MIN_DAYS_LEFT: f32 = 14.0;
+
+pub(super) async fn check_disks(store: &Store, backends: &Backends, usage: &UsageHistory) -> Vec<Check> {
+    let disks = match with_timeout(used_disks::list(store, backends)).await {
+        Ok(disks) => disks,
+        Err(error) => return vec![unreadable("disks", &error)],
+    };
+    let check = |disk: &UsedDisk| {
+        let checks =
+            [check_space(disk), check_forecast(disk, usage, store.clock().now()), check_writes(disk)];
+        let locate = |check: Check| Check { affects: disk.users.iter().cloned().collect(), ..check };
+        Vec::from_iter(checks.into_iter().flatten().map(|check| locate(check).about(&disk.mount_point)))
+    };
+    disks.iter().flat_map(check).collect()
+}
+
+/// The disk of the data directory has a check of its own, which needs no agent.
+fn check_space(UsedDisk { role, space, mount_point, .. }: &UsedDisk) -> Option<Check> {
+    (*role != Role::DataDirectory).then(|| match space {
+        Ok(space) => check_data_disk(mount_point, *space),
+        Err(error) => {
+            let message = format!("the free space of {mount_point} cannot be read: {error}");
+            Check::warning("data-disk", message, "check it with `df` as root").unknown()
+        }
+    })
+}
+
+fn check_forecast(disk: &UsedDisk, usage: &UsageHistory, now: Timestamp) -> Option<Check> {
+    let (place, space) = (&disk.mount_point, disk.space.as_ref().ok()?);
+    let Some(days) = usage.days_left(place, space.free_bytes, now) else {
+        // A full disk stops growing, which is no all-clear.
+        let message = format!("the disk at {place} has too little space left for a forecast");
+        return space.is_running_out().then(|| Check::ok("disk-forecast", message).unknown());
+    };
+    let time = if days < 1.5 { "a day or less".to_owned() } else { format!("about {days:.0} days") };
+    let message = format!("at its present rate, the disk at {place} is full in {time}");
+    Some(match days < MIN_DAYS_LEFT {
+        true => Check::warning(
+            "disk-forecast",
+            message,
+            "see which app writes with `hearth top --last day`, and what is large with `hearth disk`",
+        ),
+        false => Check::ok("disk-forecast", message),
+    })
+}
+
+fn check_writes(disk: &UsedDisk) -> Option<Check> {
+    let name = match disk.role {
+        Role::DataDirectory => "disk-writes",
+        Role::Data => "data-disk-writes",
+        Role::System => "system-disk-writes",
+    };
+    let message = format!("the disk at {} has become read-only, as it does after an error", disk.mount_point);
+    let next =
+        "copy what is not backed up, read `dmesg`, check the cable, and restart the machine to repair it";
+    disk.refuses_writes.then(|| Check::failure(name, message, next))
+}
+
+/// Drives that take long to answer are no problem in themselves. The next check finds their answers.
+pub(super) async fn check_drives(sensors: &dyn Sensors) -> Vec<Check> {
+    match with_timeout(sensors.drives()).await {
+        Ok(drives) => drives.iter().map(|drive| check_drive(drive).about(&drive.id)).collect(),
+        Err(error) => {
+            vec![Check::ok("drive", format!("the drives were not asked: {}", error.message())).unknown()]
+        }
+    }
+}
+
+fn check_drive(drive: &Drive) -> Check {
+    let serial = drive.serial.as_ref().map(|serial| format!(", serial number {serial}")).unwrap_or_default();
+    let name = format!("{} ({}{serial})", drive.model.as_deref().unwrap_or("the drive"), drive.device);
+    let temperature =
+        drive.temperature_celsius.map(|degrees| format!(", at {degrees} °C")).unwrap_or_default();
+    match &drive.health {
+        DriveHealth::Good => Check::ok("drive", format!("{name} reports no problem{temperature}")),
+        DriveHealth::Unknown(why) => Check::ok("drive", format!("{name} {why}")).unknown(),
+        DriveHealth::Worn(how) => Check::warning(
+            "drive",
+            format!("{name} {how}{temperature}"),
+            format!(
+                "keep the backups current, and plan to replace it; `smartctl -a {}` has the details",
+                drive.device
+            ),
+        ),
+        DriveHealth::Failing(how) => Check::failure(
+            "drive",
+            format!("{name} {how}"),
+            "run `hearth backup now`, then replace the drive",
+        ),
+    }
+}

@@ -1,0 +1,49 @@
+//! The English sentence of a root cause, for notifications and the command line.
+
+use hearth_api::overview::{Diagnosis, Issue, Severity};
+use hearth_meta::Reason;
+
+pub(super) fn of(issue: &Issue) -> String {
+    use Diagnosis as D;
+    // A gate quotes this to members, and the apps of several people may use one Folder.
+    let folder = issue.cause.as_ref().filter(|cause| cause.object.kind == "Folder");
+    let first = folder.or_else(|| issue.affected.first()?.chain.first()).or(issue.cause.as_ref());
+    let name = first.map_or("The server", |link| link.label.as_ref().unwrap_or(&link.object.name));
+    let sentence = match issue.reason {
+        D::OutOfMemory => "NAME has too little memory",
+        D::DockerUnavailable => "Docker does not answer",
+        D::ProxyDown => "Apps cannot be opened",
+        D::NamesUnavailable => "Apps cannot be found by their names",
+        D::SambaUnavailable => "Shared folders cannot be opened",
+        D::ServerPaused | D::NamespacePaused | D::Status(Reason::Paused) => "Repairs are paused",
+        D::ReachUndecided | D::PortsUnguarded => "The server may be open to the internet",
+        D::UpgradeFailed => "The new version of Hearth has failed",
+        D::UpdateRolledBack => "The update of NAME has failed and was undone",
+        D::UpdateBlocked => "The update of NAME was not started",
+        D::Status(Reason::AgentUnavailable | Reason::AgentRefused) => "Hearth cannot change the machine",
+        D::Status(Reason::ObserveOnly) => "Hearth changes nothing until an admin accepts its store",
+        D::Status(Reason::DiskFull) if issue.severity == Severity::Degraded => {
+            "The disk is running out of space"
+        }
+        D::Status(Reason::DiskFull) => "The disk is full",
+        D::Status(Reason::CrashLoopBackOff | Reason::Restarting) => "NAME keeps crashing",
+        D::Status(Reason::FolderMissing | Reason::DataMissing) => {
+            "The files of NAME or their disk are missing"
+        }
+        D::Status(Reason::DeviceMissing) => "A device of NAME is not plugged in",
+        D::Status(Reason::Drifted) => "NAME was changed outside Hearth",
+        D::Status(Reason::ApprovalRequired) => "NAME waits for an approval",
+        D::Status(Reason::BackupFailed) => "The backup to NAME has failed",
+        D::Status(Reason::BackupOverdue) => "The backup to NAME is overdue",
+        D::Status(Reason::BackupTargetUnavailable) => "Backups cannot reach NAME",
+        D::Status(Reason::BackupKeyUnconfirmed) => "The key of the backups on NAME must be kept elsewhere",
+        D::Status(Reason::RestoreFailed) => "A restore has failed",
+        D::Status(Reason::DeliveryFailed) => "Notifications to NAME are not delivered",
+        _ => match issue.severity {
+            Severity::Failed => "NAME does not work",
+            Severity::NeedsYou => "NAME needs you",
+            Severity::Degraded => "NAME has a problem",
+        },
+    };
+    sentence.replace("NAME", name)
+}

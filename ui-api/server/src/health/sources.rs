@@ -1,0 +1,224 @@
+//! Turns root causes and the results of checks into samples of issues.
+
+use std::time::Duration;
+
+use hearth_api::doctor::{Check, CheckStatus};
+use hearth_api::overview::{self, Diagnosis, Issue, Overview};
+use hearth_kinds::health_issue::{Blocked, Severity};
+use hearth_kinds::{HealthIssue, HealthIssueStatus};
+use hearth_meta::{CommonStatus, Reason};
+
+use crate::diagnose::overview::records::{name, name_of_cause};
+
+/// The least time between the two bad samples of an issue that waiting does not solve.
+const SHORT_DELAY: Duration = Duration::from_secs(10);
+pub(super) const CHECK_DELAY: Duration = Duration::from_secs(30);
+/// For what Hearth retries by itself. After a boot, services and disks also take a while.
+const LONG_DELAY: Duration = Duration::from_secs(90);
+const MAX_MESSAGE_CHARS: usize = 1000;
+/// Takes the place of the name of a check.
+const VANISHED: &str = "vanished";
+
+/// One bad result.
+pub(super) struct Finding {
+    pub(super) name: String,
+    /// Without times.
+    pub(super) status: HealthIssueStatus,
+    /// How long it must last to be an issue.
+    pub(super) delay: Duration,
+    /// A crash lasts only seconds, so it is also an issue if it is repeated.
+    pub(super) is_crash: bool,
+}
+
+/// All results of one source at one time.
+pub(super) trait Sample {
+    fn findings(&self) -> Vec<Finding>;
+
+    /// Whether it shows that something which is not among its findings is well. What it could not see is not.
+    fn clears(&self, name: &str, issue: &HealthIssueStatus) -> bool;
+}
+
+impl Sample for Overview {
+    fn findings(&self) -> Vec<Finding> {
+        self.issues.iter().map(finding_of_cause).collect()
+    }
+
+    fn clears(&self, _: &str, issue: &HealthIssueStatus) -> bool {
+        let is_hidden_by = |other: &Issue| {
+            let is_same_object = issue.subject.is_some()
+                && issue.subject.as_ref() == other.cause.as_ref().map(|it| &it.object);
+            let is_same_app = other.affected.iter().any(|subject| issue.affects.contains(&subject.object));
+            let is_seen_by_server = issue.subject.is_none() || issue.check.starts_with("Agent");
+            blinds(other.reason) && !is_seen_by_server
+                || is_same_object && severity_of(other) > issue.severity
+                // An app shows only its deepest cause.
+                || is_same_app && !is_same_object && issue.blocks.is_empty() && !issue.machine_wide && severity_of(other) >= Severity::Error
+        };
+        // An app that starts once more is not repaired yet.
+        let is_retried = issue.blocks.is_empty()
+            && !issue.machine_wide
+            && self.work.iter().any(|work| issue.affects.contains(&work.object));
+        !issue.is_of_check() && !is_retried && !self.issues.iter().any(is_hidden_by)
+    }
+}
+
+/// Whether objects report this instead of their own state.
+fn blinds(reason: Diagnosis) -> bool {
+    reason.is_about_agent()
+        || matches!(reason, Diagnosis::DockerUnavailable | Diagnosis::Status(Reason::ObserveOnly))
+}
+
+fn finding_of_cause(issue: &Issue) -> Finding {
+    let subject = issue.cause.as_ref().map(|cause| cause.object.clone());
+    let mut affects = Vec::from_iter(issue.affected.iter().map(|subject| subject.object.clone()));
+    let missing_folder = subject
+        .clone()
+        .filter(|cause| cause.kind == "Folder" && issue.reason == Diagnosis::Status(Reason::FolderMissing));
+    let blocks = if missing_folder.is_some() { vec![Blocked::Apps] } else { Vec::new() };
+    affects.extend(missing_folder.filter(|folder| !affects.contains(folder)));
+    let status = HealthIssueStatus {
+        check: issue.reason.to_string(),
+        severity: severity_of(issue),
+        advice: issue.advice.clone(),
+        machine_wide: issue.is_machine_wide,
+        subject,
+        affects,
+        blocks,
+        ..describe(&issue.title, &issue.message)
+    };
+    let is_lasting = status.needs_person()
+        || matches!(
+            issue.reason,
+            Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked | Diagnosis::UpgradeFailed
+        );
+    let is_crash = matches!(issue.reason, Diagnosis::OutOfMemory | Diagnosis::Status(Reason::Restarting));
+    Finding {
+        name: name_of_cause(issue),
+        status,
+        delay: if is_lasting { SHORT_DELAY } else { LONG_DELAY },
+        is_crash,
+    }
+}
+
+fn severity_of(issue: &Issue) -> Severity {
+    use Reason as R;
+    match (issue.reason, issue.severity) {
+        (Diagnosis::ServerPaused | Diagnosis::NamespacePaused | Diagnosis::Status(R::Paused), _) => {
+            Severity::Info
+        }
+        (Diagnosis::Status(R::DiskFull), overview::Severity::Degraded) => Severity::Warning,
+        (Diagnosis::Status(R::DiskFull), _) => Severity::Critical,
+        (Diagnosis::Status(R::BackupFailed | R::BackupOverdue | R::BackupTargetUnavailable), _)
+        | (Diagnosis::Status(R::DataMissing | R::FolderMissing | R::ObserveOnly), _)
+        | (_, overview::Severity::Failed) => Severity::Error,
+        _ => Severity::Warning,
+    }
+}
+
+/// The results of all checks, and the issues that were open before them.
+pub(super) struct Checks(pub(super) Vec<Check>, pub(super) Vec<HealthIssue>);
+
+impl Sample for Checks {
+    fn findings(&self) -> Vec<Finding> {
+        let found = self.0.iter().filter(|check| !check.is_unknown).filter_map(finding_of_check);
+        found.chain(self.1.iter().filter_map(|issue| self.find_vanished(issue))).collect()
+    }
+
+    fn clears(&self, name: &str, issue: &HealthIssueStatus) -> bool {
+        issue.is_of_check() && self.find(name).map_or_else(|| self.is_complete(issue), |own| !own.is_unknown)
+    }
+}
+
+impl Checks {
+    fn find(&self, issue: &str) -> Option<&Check> {
+        self.0.iter().find(|check| name(&check.name, &check.subject) == issue)
+    }
+
+    /// Many checks say nothing when all is well, and none can if the machine cannot be read.
+    fn is_complete(&self, issue: &HealthIssueStatus) -> bool {
+        !self.0.iter().any(|check| match check.name.as_str() {
+            "agent" | "docker" => check.status == CheckStatus::Failure,
+            "machine" => true,
+            name => name == issue.check && check.is_unknown && check.subject.is_empty(),
+        })
+    }
+
+    /// A bad drive or pool that is no longer there may have died. Only a person knows that it was replaced.
+    fn find_vanished(&self, stored: &HealthIssue) -> Option<Finding> {
+        let (name, issue) = (stored.metadata.name.clone()?, stored.status.as_ref()?);
+        let title = match issue.check.as_str() {
+            _ if self.find(&name).is_some() || !self.is_complete(issue) => return None,
+            "drive" => "A damaged drive has disappeared",
+            "pool" => "A pool that lacked a disk has disappeared",
+            VANISHED if stored.spec.snoozed_until.is_none() => &issue.title,
+            _ => return None,
+        };
+        let advice =
+            "If you have removed it, snooze this issue, which ends it; if not, restore what was on it".into();
+        let status =
+            HealthIssueStatus { check: VANISHED.into(), title: title.into(), advice, ..issue.clone() };
+        Some(Finding { name, status, delay: CHECK_DELAY, is_crash: false })
+    }
+}
+
+/// The checks that are not listed repeat a root cause, or are only worth a remark.
+fn finding_of_check(check: &Check) -> Option<Finding> {
+    use Blocked::{Apps, Users, Writes};
+    use CheckStatus::{Failure, Warning};
+    use Severity::{Critical, Error, Info};
+    let (severity, title, blocks): (_, _, &[Blocked]) = match (check.name.as_str(), check.status) {
+        ("data-disk", Failure) => (Critical, "The disk at PLACE is full", &[Apps]),
+        ("data-disk", Warning) => (Severity::Warning, "The disk at PLACE is running out of space", &[]),
+        ("disk-forecast", Warning) => (Severity::Warning, "The disk at PLACE will soon be full", &[]),
+        ("docker-disk", Failure) => (Error, "Docker's disk is full", &[Apps]),
+        ("docker-disk", Warning) => (Severity::Warning, "Docker's disk is running out of space", &[]),
+        ("disk-writes", Failure) => {
+            (Critical, "The disk with Hearth's data is read-only", &[Apps, Writes, Users])
+        }
+        ("data-disk-writes", Failure) => (Critical, "The disk at PLACE is read-only", &[Apps]),
+        ("system-disk-writes", Failure) => (Critical, "The system's disk is read-only", &[Users]),
+        ("drive", Failure) => (Critical, "A drive is about to fail", &[]),
+        ("drive", Warning) => (Severity::Warning, "A drive shows signs of damage", &[]),
+        ("pool", Failure) => (Critical, "A pool has lost a disk", &[]),
+        ("memory", Warning) => (Severity::Warning, "The machine is short of memory", &[]),
+        ("time", Failure) => (Error, "The clock is wrong", &[]),
+        ("time-server", Warning) => (Severity::Warning, "The clock is not set automatically", &[]),
+        ("edge", Warning) => (Error, "The machine has no network", &[]),
+        ("certificates", Failure) => (Error, "The server's certificate cannot be used", &[]),
+        ("certificates", Warning) => (Severity::Warning, "The server's certificate needs renewing", &[]),
+        ("keys", Failure) => (Error, "Other accounts can read the server's keys", &[]),
+        ("admins", Warning) => (Error, "No admin can sign in", &[]),
+        ("copies", Warning) => (Severity::Warning, "Hearth cannot copy its store", &[]),
+        ("manifests", Failure) => (Error, "The folder of manifests has errors", &[]),
+        ("manifests" | "question", Warning) => (Severity::Warning, "Hearth waits for a decision", &[]),
+        ("machine", Warning) => (Severity::Warning, "The machine cannot be checked", &[]),
+        ("firewall", Warning) => (Info, "The firewall keeps other devices out", &[]),
+        ("restart", Warning) => (Info, "The machine needs a restart", &[]),
+        _ => return None,
+    };
+    let status = HealthIssueStatus {
+        check: check.name.clone(),
+        severity,
+        advice: capitalize(&check.next),
+        affects: check.affects.clone(),
+        machine_wide: ["docker-disk", "disk-writes"].contains(&check.name.as_str()),
+        blocks: blocks.to_vec(),
+        ..describe(&title.replace("PLACE", &check.subject), &check.message)
+    };
+    Some(Finding { name: name(&check.name, &check.subject), status, delay: CHECK_DELAY, is_crash: false })
+}
+
+/// Both texts may contain what people or apps have written.
+fn describe(title: &str, message: &str) -> HealthIssueStatus {
+    let line = |text: &str, length| {
+        String::from_iter(text.chars().map(|it| if it.is_control() { ' ' } else { it }).take(length))
+    };
+    let message = Some(capitalize(&line(message, MAX_MESSAGE_CHARS))).filter(|message| !message.is_empty());
+    let common = CommonStatus { message, ..CommonStatus::default() };
+    HealthIssueStatus { common, title: line(title, MAX_MESSAGE_CHARS / 5), ..HealthIssueStatus::default() }
+}
+
+fn capitalize(text: &str) -> String {
+    let mut letters = text.chars();
+    letters.next().into_iter().flat_map(char::to_uppercase).chain(letters).collect()
+}

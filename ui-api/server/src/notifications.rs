@@ -1,0 +1,250 @@
+//! Tells people about health issues, through their NotificationChannels.
+//!
+//! [`due`] decides what a channel has not been told yet, [`message`] puts that into words, and [`deliver`] sends it.
+//! What was delivered is in the channel's status, so a restart repeats nothing. It is also kept in memory, so a store that
+//! cannot be written repeats nothing either. Only a crash between a delivery and its record repeats a message, with the
+//! same ID.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+use std::time::Duration;
+
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::{HOUSEHOLD, NotificationChannel, NotificationChannelStatus, User};
+use hearth_meta::labels::RECONCILE_REQUESTED_AT;
+use hearth_meta::{CommonStatus, Reason, Summary, Time};
+use k8s_openapi::jiff::tz::TimeZone;
+use kube::ResourceExt;
+use tokio::task::JoinSet;
+use tokio_util::sync::CancellationToken;
+
+use crate::auth::person::Person;
+use crate::auth::sign_in::links::DashboardAddress;
+use crate::health::Issues;
+use crate::machine::MachineAccess;
+
+mod deliver;
+mod due;
+mod message;
+
+use deliver::Reach;
+use due::{Audience, Notice};
+use message::Message;
+
+const TICK: Duration = Duration::from_secs(5);
+const FIRST_RETRY: Duration = Duration::from_secs(15);
+const MAX_RETRY: Duration = Duration::from_mins(15);
+/// More notices than this become one message.
+const MAX_SEPARATE: usize = 3;
+/// Between two tests in one namespace, so that the button is no way to flood somebody.
+pub(crate) const TEST_INTERVAL: Duration = Duration::from_secs(2);
+
+/// Clones share their state.
+#[derive(Clone)]
+pub struct Notifier {
+    store: Store,
+    issues: Issues,
+    machine: MachineAccess,
+    time_zone: TimeZone,
+    state: Arc<Mutex<State>>,
+}
+
+#[derive(Default)]
+struct State {
+    /// By the UID of the channel.
+    channels: BTreeMap<String, Progress>,
+    /// On the monotonic clock, by namespace.
+    tested_at: BTreeMap<String, Duration>,
+}
+
+#[derive(Clone, Default)]
+struct Progress {
+    status: NotificationChannelStatus,
+    failure: Option<String>,
+    failures: u32,
+    /// The channel's settings at the last attempt, and the time of the next one. Other settings are tried at once.
+    wait: Option<(String, Duration)>,
+}
+
+pub(crate) enum TestOutcome {
+    Delivered,
+    Failed(String),
+    TooSoon,
+}
+
+impl Notifier {
+    pub(crate) fn new(store: Store, issues: Issues, machine: MachineAccess, time_zone: TimeZone) -> Self {
+        Self { store, issues, machine, time_zone, state: Arc::default() }
+    }
+
+    /// Each channel has a task of its own, so that one whose server hangs delays no other.
+    pub(crate) async fn run(self, stop: CancellationToken) {
+        let (mut tasks, mut busy) = (JoinSet::new(), BTreeMap::new());
+        while stop.run_until_cancelled(self.store.clock().sleep(TICK)).await.is_some() {
+            while let Some(ended) = tasks.try_join_next_with_id() {
+                busy.remove(&ended.map_or_else(|error| error.id(), |(id, ())| id));
+            }
+            self.lock().channels.retain(|uid, _| self.store.by_uid(uid).is_some());
+            for channel in self.store.list(&Query::of::<NotificationChannel>()).items {
+                if busy.values().all(|uid| uid != channel.uid()) {
+                    let (notifier, uid) = (self.clone(), channel.uid().to_owned());
+                    busy.insert(tasks.spawn(async move { notifier.serve(&channel).await }).id(), uid);
+                }
+            }
+        }
+        // A message on its way must be recorded, or the next start would repeat it.
+        self.store.clock().timeout(TICK, tasks.join_all()).await;
+    }
+
+    /// Sends a message as every other is sent, but also in quiet hours.
+    pub(crate) async fn test(&self, channel: &NotificationChannel) -> TestOutcome {
+        let (namespace, elapsed) = (channel.namespace().unwrap_or_default(), self.store.clock().elapsed());
+        {
+            let tested_at = &mut self.lock().tested_at;
+            tested_at.retain(|_, at| elapsed < *at + TEST_INTERVAL);
+            if tested_at.contains_key(&namespace) {
+                return TestOutcome::TooSoon;
+            }
+            tested_at.insert(namespace, elapsed);
+        }
+        if let Err(failure) = self.send(channel, &Message::test(self.store.clock().now())).await {
+            return TestOutcome::Failed(failure);
+        }
+        if let Some(progress) = self.lock().channels.get_mut(&channel.uid().unwrap_or_default()) {
+            (progress.failure, progress.failures, progress.wait) = (None, 0, None);
+        }
+        TestOutcome::Delivered
+    }
+
+    async fn serve(&self, object: &Object) {
+        let Ok(channel) = object.typed::<NotificationChannel>() else { return };
+        let known = self.lock().channels.get(object.uid()).cloned();
+        let mut progress = known.unwrap_or_else(|| {
+            let status = channel.status.clone().unwrap_or_default();
+            let failure = status
+                .common
+                .message
+                .clone()
+                .filter(|_| status.common.reason == Some(Reason::DeliveryFailed));
+            Progress { status, failure, ..Progress::default() }
+        });
+        let settings = self.settings_of(&channel);
+        let is_waiting =
+            |(tried, until): &(String, Duration)| *tried == settings && self.store.clock().elapsed() < *until;
+        if !progress.wait.as_ref().is_some_and(is_waiting) {
+            let result = Box::pin(self.send_due(&channel, &mut progress)).await;
+            let pause = progress.note(result, &channel);
+            progress.wait = pause.map(|pause| (settings, self.store.clock().elapsed() + pause));
+        }
+        progress.status.common = common_status(progress.failure.as_deref(), object);
+        let status = serde_json::json!(progress.status);
+        self.lock().channels.insert(object.uid().to_owned(), progress);
+        if status != *object.status()
+            && let Err(error) = self.store.update_status(&object.key(), object.uid(), status).await
+        {
+            tracing::debug!(%error, name = object.name(), "cannot save the status of a channel");
+        }
+    }
+
+    /// `None` if there was nothing to send.
+    async fn send_due(
+        &self,
+        channel: &NotificationChannel,
+        progress: &mut Progress,
+    ) -> Option<Result<(), String>> {
+        let Some(audience) = self.audience_of(channel) else { return Some(Ok(())) };
+        let now = self.store.clock().now();
+        let (issues, local) = (self.issues.list(&self.store), now.to_zoned(self.time_zone.clone()));
+        if channel.spec.destination.heartbeat.is_some() {
+            let is_well = due::is_well(channel, &issues, audience);
+            return if is_well { Some(self.send(channel, &Message::test(now)).await) } else { None };
+        }
+        let notices = due::notices(channel, &progress.status.reported, &issues, audience, &local);
+        if notices.is_empty() && progress.failure.is_some() && !due::is_quiet(channel, &local) {
+            return Some(self.send(channel, &Message::recovery(now)).await);
+        }
+        for batch in notices.chunks(if notices.len() > MAX_SEPARATE { notices.len() } else { 1 }) {
+            if let Err(failure) = self.send(channel, &Message::of(batch)).await {
+                return Some(Err(failure));
+            }
+            batch.iter().for_each(|notice: &Notice| notice.record_in(&mut progress.status.reported));
+            progress.status.last_sent_at = Some(Time(now));
+        }
+        (!notices.is_empty()).then_some(Ok(()))
+    }
+
+    async fn send(&self, channel: &NotificationChannel, message: &Message) -> Result<(), String> {
+        let (reach, page) = match self.audience_of(channel) {
+            Some(Audience::Admin) => (Reach::Anywhere, "health"),
+            _ => (Reach::Internet { own: self.machine.addresses.list() }, ""),
+        };
+        let dashboard = DashboardAddress::Proxy(self.machine.addresses.clone(), self.machine.http_port);
+        let link =
+            format!("{}/{page}", dashboard.url_by_name(&self.store).unwrap_or_else(|| dashboard.url()));
+        let secret = self.find_secret(channel);
+        deliver::deliver(channel, secret.as_deref(), &reach, message, &link).await
+    }
+
+    /// `None` while the person is disabled.
+    fn audience_of(&self, channel: &NotificationChannel) -> Option<Audience> {
+        let namespace = channel.namespace().unwrap_or_default();
+        let is_admin = match self.store.get(&Key::of::<User>("", &namespace)) {
+            Some(user) => Person::new(user)?.is_admin(),
+            None => namespace == HOUSEHOLD,
+        };
+        Some(if is_admin { Audience::Admin } else { Audience::Member })
+    }
+
+    fn find_secret(&self, channel: &NotificationChannel) -> Option<Arc<Object>> {
+        let name = channel.spec.credentials.as_ref()?;
+        self.store.get(&Key::of::<hearth_kinds::core::Secret>(channel.namespace()?, name))
+    }
+
+    /// Changes with the spec, with the credentials, and when a person asks for another attempt.
+    fn settings_of(&self, channel: &NotificationChannel) -> String {
+        let secret = self.find_secret(channel).map(|secret| secret.resource_version());
+        format!(
+            "{:?}",
+            (channel.metadata.generation, secret, channel.annotations().get(RECONCILE_REQUESTED_AT))
+        )
+    }
+
+    fn lock(&self) -> MutexGuard<'_, State> {
+        self.state.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+impl Progress {
+    /// Returns the time until the next attempt, if that has to wait.
+    fn note(
+        &mut self,
+        result: Option<Result<(), String>>,
+        channel: &NotificationChannel,
+    ) -> Option<Duration> {
+        let heartbeat = channel.spec.destination.heartbeat.as_ref();
+        let interval = heartbeat.map(|it| Duration::from_mins(it.every_minutes.unsigned_abs().into()));
+        self.failure = result?.err();
+        if self.failure.is_none() {
+            self.failures = 0;
+            return interval;
+        }
+        let pause = FIRST_RETRY.saturating_mul(2_u32.saturating_pow(self.failures));
+        self.failures = self.failures.saturating_add(1);
+        Some(pause.min(interval.unwrap_or(MAX_RETRY)))
+    }
+}
+
+/// A channel that is not Ready is a root cause like any other, and so becomes an issue.
+fn common_status(failure: Option<&str>, channel: &Object) -> CommonStatus {
+    let (summary, reason) = match failure {
+        Some(_) => (Summary::Degraded, Reason::DeliveryFailed),
+        None => (Summary::Ready, Reason::InSync),
+    };
+    CommonStatus {
+        observed_generation: channel.metadata.generation,
+        summary: Some(summary),
+        reason: Some(reason),
+        message: failure.map(str::to_owned),
+        ..CommonStatus::default()
+    }
+}

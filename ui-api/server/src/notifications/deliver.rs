@@ -1,0 +1,93 @@
+//! Sends one message to the server of a channel. A failure is one sentence for people, without the URL or a password.
+
+use std::collections::BTreeMap;
+use std::time::Duration;
+
+use hearth_engine::Object;
+use hearth_kinds::NotificationChannel;
+use hearth_kinds::health_issue::Severity;
+use hearth_kinds::notification_channel::Transport;
+use k8s_openapi::ByteString;
+use serde::Deserialize;
+use serde_json::{Value, json};
+
+use super::message::{Event, Message};
+
+mod mail;
+mod reach;
+mod web;
+
+pub(super) use reach::Reach;
+
+const TIMEOUT: Duration = Duration::from_secs(20);
+const MAX_FAILURE_CHARS: usize = 300;
+
+enum Credentials {
+    Password { username: String, password: String },
+    Token(String),
+}
+
+/// `secret` is the one that the channel names, if it exists. `link` leads to the dashboard.
+pub(super) async fn deliver(
+    channel: &NotificationChannel,
+    secret: Option<&Object>,
+    reach: &Reach,
+    message: &Message,
+    link: &str,
+) -> Result<(), String> {
+    let credentials =
+        channel.spec.credentials.as_ref().map(|name| read_credentials(name, secret)).transpose()?;
+    let (transport, credentials) = (channel.spec.destination.transport(), credentials.as_ref());
+    let sent = async {
+        match transport.map_err(|problem| problem.to_string())? {
+            Transport::Mail(settings) => mail::send(settings, credentials, reach, (message, link)).await,
+            Transport::Heartbeat(heartbeat) => web::request(&heartbeat.url, None, credentials, reach).await,
+            Transport::Webhook(url) => {
+                let mut body = json!(message);
+                body["url"] = link.into();
+                web::request(url, Some(body), credentials, reach).await
+            }
+            // As JSON, no text ends up in a header.
+            Transport::Ntfy(url) => {
+                let (server, topic) = url.trim_end_matches('/').rsplit_once('/').unwrap_or_default();
+                web::request(&format!("{server}/"), Some(for_ntfy(topic, message, link)), credentials, reach)
+                    .await
+            }
+        }
+    };
+    let silent = |_| Err(format!("Its server did not answer within {} seconds", TIMEOUT.as_secs()));
+    let result = tokio::time::timeout(TIMEOUT, Box::pin(sent)).await.unwrap_or_else(silent);
+    // The text may quote a foreign server.
+    result.map_err(|text| {
+        text.chars().map(|it| if it.is_control() { ' ' } else { it }).take(MAX_FAILURE_CHARS).collect()
+    })
+}
+
+fn for_ntfy(topic: &str, Message { id, event, severity, title, message, .. }: &Message, link: &str) -> Value {
+    let (priority, tag) = match (event, severity) {
+        (Event::Resolved, _) => (2, "white_check_mark"),
+        (_, Severity::Info) => (3, "house"),
+        (_, Severity::Warning) => (3, "warning"),
+        (_, Severity::Error) => (4, "warning"),
+        (_, Severity::Critical) => (5, "rotating_light"),
+    };
+    json!({
+        "topic": topic, "sequence_id": id, "title": title, "message": message,
+        "priority": priority, "tags": [tag], "click": link,
+    })
+}
+
+fn read_credentials(name: &str, secret: Option<&Object>) -> Result<Credentials, String> {
+    let secret = secret.ok_or_else(|| format!("The Secret {name} does not exist; create it"))?;
+    let data =
+        secret.body.get("data").and_then(|data| BTreeMap::<String, ByteString>::deserialize(data).ok());
+    // A file that a Secret was made from usually ends with a line break.
+    let text = |key: &str| {
+        Some(String::from_utf8_lossy(&data.as_ref()?.get(key)?.0).trim_end_matches(['\r', '\n']).to_owned())
+    };
+    match (text("username"), text("password"), text("token")) {
+        (Some(username), Some(password), _) => Ok(Credentials::Password { username, password }),
+        (_, _, Some(token)) => Ok(Credentials::Token(token)),
+        _ => Err(format!("The Secret {name} needs the keys username and password, or the key token")),
+    }
+}

@@ -1,0 +1,70 @@
+//! One mail, on a connection of its own. lettre encodes the headers, so no text can add one.
+
+use lettre::message::Mailbox;
+use lettre::message::header::{ContentType, HeaderName, HeaderValue};
+use lettre::transport::smtp::authentication::{self, DEFAULT_MECHANISMS};
+use lettre::transport::smtp::client::{AsyncSmtpConnection, TlsParameters};
+use lettre::transport::smtp::extension::ClientId;
+
+use hearth_kinds::notification_channel::{Mail, MailSecurity};
+
+use super::{Credentials, Reach};
+use crate::notifications::message::Message;
+
+pub(super) async fn send(
+    settings: &Mail,
+    credentials: Option<&Credentials>,
+    reach: &Reach,
+    (message, link): (&Message, &str),
+) -> Result<(), String> {
+    let mail =
+        compose(settings, message, link).map_err(|error| format!("The mail cannot be written: {error}"))?;
+    let Mail { host, security, .. } = settings;
+    let addresses = reach.resolve(host, settings.port()).await?;
+    let failed =
+        |what: &'static str| move |error: lettre::transport::smtp::Error| format!("{host} {what}: {error}");
+    let tls =
+        |needed: MailSecurity| (*security == needed).then(|| TlsParameters::new(host.clone())).transpose();
+    let (name, first_tls) =
+        (ClientId::default(), tls(MailSecurity::Tls).map_err(failed("cannot be trusted"))?);
+    let connecting = AsyncSmtpConnection::connect_tokio1(&addresses[..], None, &name, first_tls, None);
+    let mut connection = connecting.await.map_err(failed("cannot be reached with this port and security"))?;
+    if let Some(tls) = tls(MailSecurity::StartTls).map_err(failed("cannot be trusted"))? {
+        connection.starttls(tls, &name).await.map_err(failed("gives no encrypted connection"))?;
+    }
+    match credentials {
+        Some(Credentials::Password { username, password }) => {
+            let account = authentication::Credentials::new(username.clone(), password.clone());
+            connection
+                .auth(DEFAULT_MECHANISMS, &account)
+                .await
+                .map_err(failed("refuses the name or the password"))?;
+        }
+        Some(Credentials::Token(_)) => {
+            return Err("Mail needs a username and a password, and no token".into());
+        }
+        None => {}
+    }
+    connection.send(mail.envelope(), &mail.formatted()).await.map_err(failed("refuses the mail"))?;
+    // It is delivered, so a server that hangs now must not make it count as failed.
+    let _ = tokio::time::timeout(std::time::Duration::from_secs(1), connection.quit()).await;
+    Ok(())
+}
+
+fn compose(settings: &Mail, message: &Message, link: &str) -> anyhow::Result<lettre::Message> {
+    let sender: lettre::Address = settings.from.parse()?;
+    let mut mail = lettre::Message::builder()
+        .message_id(Some(format!("<{}@{}>", message.id, sender.domain())))
+        .from(Mailbox::new(Some("Hearth".into()), sender))
+        .subject(&message.title)
+        .header(ContentType::TEXT_PLAIN)
+        // Nobody's vacation reply should answer it.
+        .raw_header(HeaderValue::new(
+            HeaderName::new_from_ascii_str("Auto-Submitted"),
+            "auto-generated".into(),
+        ));
+    for recipient in &settings.to {
+        mail = mail.to(Mailbox::new(None, recipient.parse()?));
+    }
+    Ok(mail.body(format!("{}\n\n{link}\n", message.message.trim_end()))?)
+}

@@ -1,0 +1,110 @@
+//! The words of a notification. As JSON it is the body of a webhook, so its fields are only ever added to.
+
+use hearth_engine::controller::spec_hash;
+use hearth_kinds::HealthIssueStatus;
+use hearth_kinds::health_issue::Severity;
+use hearth_meta::{ObjectRef, Time, Timestamp};
+use serde::Serialize;
+
+use super::due::Notice;
+
+/// ntfy refuses a text of more than 4,096 bytes.
+const MAX_TEXT_BYTES: usize = 3500;
+const MAX_NAMED: usize = 8;
+
+#[derive(Serialize)]
+pub(super) struct Message {
+    /// The same if the message is repeated.
+    pub(super) id: String,
+    pub(super) event: Event,
+    pub(super) severity: Severity,
+    pub(super) title: String,
+    pub(super) message: String,
+    issues: Vec<NamedIssue>,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq, Serialize)]
+pub(super) enum Event {
+    Raised,
+    Resolved,
+    Test,
+}
+
+#[derive(Serialize)]
+#[serde(rename_all = "camelCase")]
+struct NamedIssue {
+    name: String,
+    event: Event,
+    severity: Severity,
+    title: String,
+    since: Option<Time>,
+    resolved_at: Option<Time>,
+    affects: Vec<ObjectRef>,
+}
+
+impl Message {
+    pub(super) fn test(now: Timestamp) -> Self {
+        Self::without_issues(
+            "This is a test",
+            "Hearth can reach you in this way when something goes wrong.",
+            now,
+        )
+    }
+
+    /// Only a message shows whether a channel works again.
+    pub(super) fn recovery(now: Timestamp) -> Self {
+        let text =
+            "Hearth could not reach you in this way for a while. The dashboard lists what has happened.";
+        Self::without_issues("Notifications work again", text, now)
+    }
+
+    fn without_issues(title: &str, text: &str, now: Timestamp) -> Self {
+        let (title, message) = (title.to_owned(), text.to_owned());
+        let id = spec_hash(&now.to_string());
+        Self { id, event: Event::Test, severity: Severity::Info, title, message, issues: Vec::new() }
+    }
+
+    /// `notices` is not empty, and has the worst first.
+    pub(super) fn of(notices: &[Notice]) -> Self {
+        let issues = Vec::from_iter(notices.iter().map(NamedIssue::of));
+        let (title, mut message) = match notices {
+            [only] => (headline(only), details(only)),
+            _ => {
+                let lines = notices.iter().map(|notice| format!("- {}\n", headline(notice)));
+                (format!("{}, and {} more", headline(&notices[0]), notices.len() - 1), lines.collect())
+            }
+        };
+        message.truncate(message.floor_char_boundary(MAX_TEXT_BYTES));
+        let recurrences = Vec::from_iter(notices.iter().map(|notice| notice.issue.recurrences));
+        let (event, severity) = (issues[0].event, issues[0].severity);
+        Self { id: spec_hash(&(&issues, recurrences)), event, severity, title, message, issues }
+    }
+}
+
+impl NamedIssue {
+    fn of(Notice { name, issue, is_over }: &Notice) -> Self {
+        let HealthIssueStatus { severity, title, since, resolved_at, affects, .. } = issue.clone();
+        let event = if *is_over { Event::Resolved } else { Event::Raised };
+        Self { name: name.clone(), event, severity, title, since, resolved_at, affects }
+    }
+}
+
+fn headline(notice: &Notice) -> String {
+    format!("{}{}", if notice.is_over { "Solved: " } else { "" }, notice.issue.title)
+}
+
+fn details(Notice { issue, is_over, .. }: &Notice) -> String {
+    if *is_over {
+        return "This is over, and needs nothing more from you.".to_owned();
+    }
+    let mut names = Vec::from_iter(issue.affects.iter().take(MAX_NAMED).map(|object| object.name.clone()));
+    names.extend(
+        (issue.affects.len() > MAX_NAMED).then(|| format!("and {} more", issue.affects.len() - MAX_NAMED)),
+    );
+    let paragraphs = [
+        Some(issue.common.message.clone().unwrap_or_else(|| issue.title.clone())),
+        (!names.is_empty()).then(|| format!("It affects {}.", names.join(", "))),
+        (!issue.advice.is_empty()).then(|| format!("What to do: {}", issue.advice)),
+    ];
+    Vec::from_iter(paragraphs.into_iter().flatten()).join("\n\n")
+}
