@@ -33,17 +33,16 @@ const SSH_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERI
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 test.describe.configure({ timeout: 15 * 60_000 });
 
-test('a new server restores the home from its first-run screen', LONG, ({ launchOptions }) =>
+test('a new server restores the home with one command', LONG, ({ launchOptions }) =>
   withBackupDisk(launchOptions, 'docker-28', async (boxes) => {
     const { server, laptop } = boxes;
     await timed('a home with people, files and a database', () => fillHome(boxes));
     const authority = await laptop.run(GET_AUTHORITY);
     const key = await timed('the first backup', () => setUpBackups(server));
 
-    const code = await timed('a new server', () => boxes.replaceServer().then(() => installWithImages(boxes)));
-    const anna = await openDashboard(boxes);
-    await timed('people return', () => restoreInBrowser(anna, code, key));
-    await timed('files and apps return', () => expectRestoreToSucceed(server));
+    await timed('a new server', () => boxes.replaceServer().then(() => installWithImages(boxes)));
+    const restore = `echo ${key} | hearth backup restore home --disk ${DISK_UUID}`;
+    expect(await timed('the restore', () => server.run(restore))).toContain('app/notes: done');
 
     await timed('everything is as before', async () => {
       // A sign-in to the dashboard could set the password of the shares anew, so they come first.
@@ -56,13 +55,14 @@ test('a new server restores the home from its first-run screen', LONG, ({ launch
       const ben = await openDashboard(boxes);
       await signIn(ben, 'Ben');
       await expect(ben.getByRole('navigation', { name: 'Main' })).toBeVisible();
+      const anna = await openDashboard(boxes);
       await signIn(anna, 'Anna');
       await approveFolder(server, anna);
     });
   }),
 );
 
-test('Gitea is backed up while it is written to, and returns with one command', LONG, ({ launchOptions }) => {
+test('Gitea is backed up while it is written to, and returns from the first-run screen', LONG, ({ launchOptions }) => {
   test.skip(!HEARTH_TEST_REAL_APPS, 'needs the images of `testbed/test --box` or `--long`');
   return withBackupDisk(launchOptions, 'debian-13', async (boxes) => {
     const { server, laptop } = boxes;
@@ -78,23 +78,28 @@ test('Gitea is backed up while it is written to, and returns with one command', 
     });
     const committed = await timed('a backup while Anna pushes', () => backUpWhileWriting(server, gitea));
 
-    await timed('a new server', async () => {
+    const code = await timed('a new server', async () => {
       await boxes.replaceServer();
-      await installHearth(boxes);
+      const code = await installHearth(boxes);
       await provideImage(server, 'gitea', 1, 'gitea/gitea:1.25.4-rootless');
       await provideImage(server, 'postgres', 1, 'postgres:17');
+      return code;
     });
-    await timed('the restore', () => restoreWithCommand(server, key));
+    const anna = await openDashboard(boxes);
+    await timed('people return', () => restoreInBrowser(anna, code, key));
+    await timed('files and apps return', () => expectOnlyFilmsToFail(server));
     await timed('every commit is there', async () => {
       await eventually(async () => expect(await inMedia(laptop, 'get letter.txt -')).toContain(LETTER));
       await eventually(() => gitea.version());
       expect(await gitea.list()).toEqual(expect.arrayContaining(committed));
       await expectRepositoriesToMatchDatabase(server);
       await gitea.add('on-the-new-server');
+      await signIn(anna, 'Anna');
+      await expect(anna.getByRole('navigation', { name: 'Main' })).toBeVisible();
     });
     await expectPrivilegesToWait(server);
     await timed('a backup survives the death of the agent', () => killAgentDuringBackup(server, gitea));
-    await timed('restic alone restores a file', () => restoreWithRestic(server, key));
+    await timed('restic alone restores a file and a database', () => restoreWithRestic(server, key));
   });
 });
 
@@ -164,17 +169,15 @@ async function restoreInBrowser(page: Page, code: string, key: string): Promise<
   await expect(page.getByText('Sign in with your old password')).toBeVisible();
 }
 
-async function expectRestoreToSucceed(server: Box): Promise<void> {
-  const read = () => server.run("hearth get restore/restored -o 'jsonpath={.status.phase} {.status.message}'");
-  await eventually(async () => expect(await read()).toMatch(/^(Succeeded|Failed)/));
-  expect(await read()).toBe('Succeeded');
-}
-
-/** Only the folder with a path of its own fails, because no approval returns. */
-async function restoreWithCommand(server: Box, key: string): Promise<void> {
-  const output = await server.run(`echo ${key} | hearth backup restore home --disk ${DISK_UUID} || true`);
-  expect(output).toContain('app/gitea: done');
-  expect.soft(output.match(/^\S+: failed.*/gm)).toEqual([expect.stringMatching(/^folder\/films.*must approve/)]);
+/** The folder with a path of its own fails, because no approval returns. */
+async function expectOnlyFilmsToFail(server: Box): Promise<void> {
+  const read = async () => JSON.parse(await server.run('hearth get restore/restored -o json')).status;
+  await eventually(async () => expect((await read()).phase).toMatch(/^(Succeeded|Failed)/));
+  const items: { item: string; phase: string }[] = (await read()).items;
+  expect(items).toContainEqual(expect.objectContaining({ item: 'app/gitea', phase: 'Succeeded' }));
+  expect(items.filter(({ phase }) => phase !== 'Succeeded')).toEqual([
+    expect.objectContaining({ item: 'folder/films', message: expect.stringContaining('must approve') }),
+  ]);
 }
 
 async function declareFilms(server: Box): Promise<void> {
@@ -271,4 +274,9 @@ async function restoreWithRestic(server: Box, key: string): Promise<void> {
   expect(await server.run('cat /root/out/data/letter.txt')).toBe(LETTER);
   const description = await server.run(`${restic} dump latest --tag item=app/gitea /hearth/backup.json`);
   expect(description).toContain('postgres:17');
+  await server.run(`${restic} restore latest:/data --tag item=app/gitea --target /srv/gitea
+    docker run --detach --name rescue --network none \\
+      --volume $(dirname $(find /srv/gitea -maxdepth 2 -name PG_VERSION)):/var/lib/postgresql/data postgres:17`);
+  const dump = 'docker exec rescue pg_dumpall --username gitea | grep --count on-the-new-server';
+  await eventually(async () => expect(Number(await server.run(dump))).toBeGreaterThan(0));
 }

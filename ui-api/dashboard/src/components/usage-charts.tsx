@@ -69,7 +69,7 @@ function Chart({ title, metrics, history, limits }: ChartsProps & { title: strin
           <path key={metric} className={`line-${metrics.indexOf(metric)}`} d={graphPath(values, top)} />
         ))}
       </svg>
-      <p className="axis small faint">
+      <p className="ends small faint">
         <Time at={history.start} />
         <span>{texts.now}</span>
       </p>

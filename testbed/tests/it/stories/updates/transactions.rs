@@ -91,7 +91,11 @@ fn real_unhealthy_version_is_rolled_back_with_its_data() {
         assert_eq!(server.get_page("notebook").await.status, 503);
 
         let deadline = server.get("App", "notebook")["spec"]["healthDeadlineSeconds"].as_u64().unwrap();
-        server.advance_clock(Duration::from_secs(deadline));
+        // An observation that is under way would time out in one long jump, and the deadline would begin again.
+        for _ in 0..deadline.div_ceil(20) {
+            server.advance_clock(Duration::from_secs(20));
+            server.wait_until_idle().await;
+        }
         notebook.expect(server, 1, &old).await;
         println!("the page was away for the health deadline and at most {:.1?}", began.elapsed());
         assert_eq!(notebook.wait_for_phase(server, "RolledBack").await["held"], true);

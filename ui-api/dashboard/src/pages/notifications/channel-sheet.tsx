@@ -99,14 +99,14 @@ export function ChannelSheet({ namespace, channel, onClose }: ChannelSheetProps)
                   type="time"
                   required
                   label={texts.start}
-                  defaultValue={spec?.quietHours?.start ?? '22:00'}
+                  defaultValue={spec?.quietHours?.start.padStart(5, '0') ?? '22:00'}
                 />
                 <Field
                   name="end"
                   type="time"
                   required
                   label={texts.end}
-                  defaultValue={spec?.quietHours?.end ?? '07:00'}
+                  defaultValue={spec?.quietHours?.end.padStart(5, '0') ?? '07:00'}
                   problem={problem('spec.quietHours')}
                 />
               </div>

@@ -21,8 +21,12 @@ pub(super) async fn send(
         compose(settings, message, link).map_err(|error| format!("The mail cannot be written: {error}"))?;
     let Mail { host, security, .. } = settings;
     let addresses = reach.resolve(host, settings.port()).await?;
-    let failed =
-        |what: &'static str| move |error: lettre::transport::smtp::Error| format!("{host} {what}: {error}");
+    // lettre's own words only name its layers.
+    let failed = |what: &'static str| {
+        move |error: lettre::transport::smtp::Error| {
+            format!("{host} {what}: {}", anyhow::Error::new(error).root_cause())
+        }
+    };
     let tls =
         |needed: MailSecurity| (*security == needed).then(|| TlsParameters::new(host.clone())).transpose();
     let (name, first_tls) =
