@@ -100,7 +100,7 @@ pub struct NotificationChannelStatus {
     pub reported: Vec<ReportedIssue>,
 }
 
-/// An issue that a person was told about.
+/// An issue that was reported to a person.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct ReportedIssue {
     /// Name of the HealthIssue.

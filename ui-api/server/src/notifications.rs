@@ -1,6 +1,6 @@
 //! Tells people about health issues, through their NotificationChannels.
 //!
-//! [`due`] decides what a channel has not been told yet, [`message`] puts that into words, and [`deliver`] sends it.
+//! [`due`] decides what was not sent to a channel yet, [`message`] puts that into words, and [`deliver`] sends it.
 //! What was delivered is in the channel's status, so a restart repeats nothing. It is also kept in memory, so a store that
 //! cannot be written repeats nothing either. Only a crash between a delivery and its record repeats a message, with the
 //! same ID.

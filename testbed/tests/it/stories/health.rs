@@ -56,7 +56,7 @@ fn object(kind: &str, namespace: &str, name: &str, spec: &Value) -> Value {
 }
 
 #[test]
-fn fake_failing_drive_is_told_once_across_restarts() {
+fn fake_failing_drive_is_sent_once_across_restarts() {
     on_fake(async |server| {
         let (webhook, heartbeat) = (Webhook::start(), Webhook::start());
         server.start_observers().await;
@@ -89,7 +89,7 @@ fn fake_failing_drive_is_told_once_across_restarts() {
         assert!(server.cli(&["health"]).await.contains("snoozed until"));
         until(server, "the heartbeat goes on", || heartbeat.titles().len() > beats).await;
         set_drive(server, DriveHealth::Good);
-        until(server, "the end is told", || webhook.titles().len() > 1).await;
+        until(server, "the end is reported", || webhook.titles().len() > 1).await;
         assert_eq!(webhook.titles(), ["A drive is about to fail", "Solved: A drive is about to fail"]);
         assert!(server.cli(&["health", "--all"]).await.contains("Solved:\n  A drive is about to fail"));
     });

@@ -1,4 +1,4 @@
-//! Decides what a channel has not been told yet. It is pure.
+//! Decides what was not sent to a channel yet. It is pure.
 
 use hearth_kinds::health_issue::Severity;
 use hearth_kinds::notification_channel::ReportedIssue;
@@ -52,11 +52,11 @@ pub(super) fn notices(
 ) -> Vec<Notice> {
     let is_quiet = is_quiet(channel, now);
     let is_news = |notice: &Notice| {
-        let is_told = |known: &ReportedIssue| {
+        let is_sent = |known: &ReportedIssue| {
             let is_same_cause = !notice.issue.needs_person() || known.checks.contains(&notice.issue.check);
             known.name == notice.name && known.severity >= notice.issue.severity && is_same_cause
         };
-        !reported.iter().any(is_told) && (!is_quiet || notice.issue.severity == Severity::Critical)
+        !reported.iter().any(is_sent) && (!is_quiet || notice.issue.severity == Severity::Critical)
     };
     let mut notices = Vec::from_iter(open_notices(channel, issues, audience).filter(is_news));
     notices.sort_by_key(|notice| std::cmp::Reverse(notice.issue.severity));
@@ -184,7 +184,7 @@ mod tests {
     }
 
     #[test]
-    fn each_cause_that_needs_a_person_is_told_once() {
+    fn each_cause_that_needs_a_person_is_sent_once() {
         let mut reported = Vec::new();
         let causes = ["BackupFailed", "StepFailed", "BackupTargetUnavailable", "BackupFailed"];
         let issues = causes.map(|check| [issue("usb", json!({ "title": check, "check": check }))]);

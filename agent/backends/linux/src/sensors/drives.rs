@@ -133,7 +133,7 @@ fn judge(report: &Value) -> DriveHealth {
         _ if has_failed_attribute || nvme("percentage_used") >= 100 => {
             DriveHealth::Worn("has reached the end of its expected life".into())
         }
-        // Many USB enclosures pass on the attributes, but not the verdict.
+        // Many USB enclosures pass on the attributes, but not the overall result.
         None if attributes().next().is_none() => DriveHealth::Unknown(explain_silence(report)),
         _ => DriveHealth::Good,
     }

@@ -156,7 +156,7 @@ fn read_group_memory(group: &Path, total: &str, cache: &str) -> Option<u64> {
     Some(total.saturating_sub(find_number(&read_text(group.join("memory.stat"))?, cache)?))
 }
 
-/// The traffic of a container on the host's network cannot be told from that of the machine.
+/// The traffic of a container on the host's network cannot be separated from that of the machine.
 fn read_container_network(group: &Path) -> Option<(u64, u64)> {
     let process = Path::new("/proc").join(read_text(group.join("cgroup.procs"))?.lines().next()?);
     let namespace = |process: &Path| Some(process.join("ns/net").metadata().ok()?.ino());

@@ -1,4 +1,4 @@
-//! Finds the arrays and pools of the machine, whoever has made them, and whether they lack a disk.
+//! Finds the arrays and pools of the machine, also those that Hearth did not make, and whether they lack a disk.
 
 use std::io;
 use std::path::Path;

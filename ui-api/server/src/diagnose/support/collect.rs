@@ -152,7 +152,7 @@ impl Collector {
         for secret in self.items("secrets").iter().filter_map(Value::as_object) {
             redactor.add_secret_object(secret);
         }
-        // Whoever knows the URL of a topic or a webhook can use it.
+        // The URL of a topic or a webhook is enough to use it.
         for spec in self.items("notificationchannels").iter().map(|channel| &channel["spec"]) {
             let urls = ["ntfy", "webhook", "heartbeat"].map(|transport| spec[transport]["url"].as_str());
             urls.into_iter().flatten().for_each(|url| redactor.add_secret(url));

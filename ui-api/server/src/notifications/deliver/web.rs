@@ -79,7 +79,7 @@ async fn exchange(
 ) -> anyhow::Result<StatusCode> {
     let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
     let mut response = Box::pin(sender.send_request(request));
-    // The connection may end in the same moment in which it hands over the answer.
+    // The connection may end in the same moment in which it delivers the answer.
     let response = tokio::select! {
         response = &mut response => response,
         _ = connection => response.await,
