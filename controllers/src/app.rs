@@ -3,7 +3,7 @@
 //! - **Reads** the compose file or package, the app's files in its instance folder, and its child objects.
 //! - **Owns** the app's Images, Network, Volumes, Containers, Route, MdnsName, Revisions and Snapshots, and the
 //!   files in the instance folder. It never calls Docker; the controllers of the children do.
-//! - **Triggered by** changes of the App and of its children, and by a backup or a restore that needs it stopped (`hold`).
+//! - **Triggered by** changes of the App, its children and its Disk, and by a backup or a restore that needs it stopped (`hold`).
 //! - **Updates** in a transaction that puts back the old version and its data if the new one fails (`update`). It
 //!   deletes data only if the App itself is deleted with `dataPolicy: Delete`.
 //! - **On an invalid compose file** the status shows `InvalidSpec` with every problem, and the app keeps
@@ -13,14 +13,14 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use futures::stream::BoxStream;
-use hearth_backends::{InstanceFiles, Snapshots};
+use hearth_backends::{Backends, InstanceFiles, Moves, Snapshots};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusEvent, StatusReport, StepContext,
     StepError, Trigger, Unavailable, Watch, Watches,
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::registry::app_parts;
-use hearth_kinds::{App, AppStatus, Backup, Restore};
+use hearth_kinds::{App, AppStatus, Backup, Disk, Restore};
 use hearth_meta::labels;
 use update::observe::NotesByApp;
 
@@ -35,6 +35,7 @@ mod available;
 mod local_name;
 mod settings;
 mod children;
+pub(crate) mod data_folders;
 mod observe;
 mod record;
 mod render;
@@ -47,6 +48,7 @@ mod renamed_folders;
 mod step;
 mod plan;
 mod stop;
+mod storage;
 mod update;
 mod teardown;
 mod act;
@@ -71,18 +73,20 @@ pub struct AppController {
     typed: TypedObjects,
     files: Arc<dyn InstanceFiles>,
     snapshots: Arc<dyn Snapshots>,
+    moves: Arc<dyn Moves>,
     settings: AppSettings,
     findings: Findings,
     notes: NotesByApp,
 }
 
 impl AppController {
-    pub fn new(store: Store, files: Arc<dyn InstanceFiles>, snapshots: Arc<dyn Snapshots>) -> Self {
+    pub fn new(store: Store, backends: &Backends) -> Self {
         Self {
             store,
             typed: TypedObjects::default(),
-            files,
-            snapshots,
+            files: backends.instance_files.clone(),
+            snapshots: backends.snapshots.clone(),
+            moves: backends.moves.clone(),
             findings: Findings::default(),
             notes: NotesByApp::default(),
             settings: AppSettings::default(),
@@ -115,7 +119,8 @@ impl Controller for AppController {
         let granted = Watch::of::<App>(apps_that_may_call).if_changed(has_new_host);
         let holds = [Watch::of::<Backup>(hold::apps_of_run), Watch::of::<Restore>(hold::apps_of_run)];
         let holds = holds.map(|watch| watch.if_changed(hold::has_changed));
-        Watches { owned: Vec::new(), related: related.chain([granted]).chain(holds).collect() }
+        let disks = Watch::of::<Disk>(storage::apps_of_disk);
+        Watches { owned: Vec::new(), related: related.chain([granted, disks]).chain(holds).collect() }
     }
 
     fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
@@ -147,8 +152,8 @@ impl Controller for AppController {
         plan::preview(desired, observed)
     }
 
-    async fn act(&self, step: &AppStep, desired: &Desired<App>, _cx: &StepContext) -> Result<(), StepError> {
-        self.execute(step, desired).await
+    async fn act(&self, step: &AppStep, desired: &Desired<App>, cx: &StepContext) -> Result<(), StepError> {
+        self.execute(step, desired, cx).await
     }
 
     fn status(

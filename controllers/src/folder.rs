@@ -1,30 +1,32 @@
 //! The Folder controller makes directories of people's files available to containers and shares.
 //!
 //! - **Reads** the directory, its disk and its mounts, and which Containers and Shares use it.
-//! - **Owns** the mounts. It creates the directory of a Folder without `spec.path`, once.
-//! - **Triggered by** changes of the Folder and of the folders that they use. Disks are checked once a minute.
-//! - **Never** deletes files, changes owners at a `spec.path`, or replaces a missing directory by an empty one.
+//! - **Owns** the mounts. It creates the directory of a Folder without `spec.path`, once, and moves it between Disks.
+//! - **Triggered by** changes of the Folder, of Disks, and of its users. The machine is checked once a minute.
+//! - **Never** deletes a file that it has not copied and verified, changes owners at a `spec.path`, or replaces a missing directory by an empty one.
 //! - **When the directory or its disk is missing** the Folder is `Waiting`, and its apps are stopped until it is back.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use hearth_backends::Folders;
 use hearth_backends::folders::{FolderRef, FolderState, ObservedFolder};
+use hearth_backends::{Folders, Moves};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext, StepError,
     Unavailable, Watch, Watches,
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::folder::{STANDARD_FOLDERS, split_reference};
-use hearth_kinds::{Container, Folder, FolderStatus, HOUSEHOLD, Share};
+use hearth_kinds::{Container, Disk, Folder, FolderStatus, HOUSEHOLD, Share};
 use hearth_meta::{Reason, Summary, labels};
 
+use crate::disk::{all_keys, is_usable};
 use crate::errors::{step_error, unavailable};
 use crate::ready::ready_condition;
 use crate::typed::{ResourceExt, TypedObjects};
 
+mod moving;
 mod plan;
 
 pub use plan::FolderStep;
@@ -34,17 +36,20 @@ pub struct FolderController {
     store: Store,
     typed: TypedObjects,
     folders: Arc<dyn Folders>,
+    moves: Arc<dyn Moves>,
 }
 
 pub struct FolderObservation {
     /// Its subfolders are those that Containers and Shares use.
     folder: ObservedFolder,
     used_by: BTreeSet<String>,
+    /// The names of the mounted Disks.
+    usable_disks: BTreeSet<String>,
 }
 
 impl FolderController {
-    pub fn new(store: Store, folders: Arc<dyn Folders>) -> Self {
-        Self { store, typed: TypedObjects::default(), folders }
+    pub fn new(store: Store, folders: Arc<dyn Folders>, moves: Arc<dyn Moves>) -> Self {
+        Self { store, typed: TypedObjects::default(), folders, moves }
     }
 
     async fn observe_folder(&self, folder: &Folder) -> Result<FolderObservation, Unavailable> {
@@ -69,7 +74,10 @@ impl FolderController {
             }
         }
         let folder = self.folders.inspect(&folder_ref(folder), &subfolders).await.map_err(unavailable)?;
-        Ok(FolderObservation { folder, used_by })
+        let disks = self.store.list(&Query::of::<Disk>()).items;
+        let usable_disks =
+            disks.iter().map(|disk| disk.name().to_owned()).filter(|it| is_usable(&self.store, it));
+        Ok(FolderObservation { folder, used_by, usable_disks: usable_disks.collect() })
     }
 }
 
@@ -108,7 +116,10 @@ impl Controller for FolderController {
         let containers = containers.if_changed(|old, new| {
             used_folders(old).ne(used_folders(new)) || old.status()["reason"] != new.status()["reason"]
         });
-        Watches { owned: Vec::new(), related: vec![containers, Watch { kind: "Share", ..containers }] }
+        let disks = Watch::of::<Disk>(all_keys::<Folder>).if_changed(|old, new| {
+            old.status()["mountPoint"] != new.status()["mountPoint"] || old.spec() != new.spec()
+        });
+        Watches { owned: Vec::new(), related: vec![containers, Watch { kind: "Share", ..containers }, disks] }
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
@@ -136,24 +147,28 @@ impl Controller for FolderController {
     /// Neither a reboot, which ends all mounts, nor a missing disk is drift.
     fn diff(&self, desired: &Desired<Folder>, observed: &FolderObservation) -> Comparison {
         let is_absent = match desired.deleting {
-            true => observed.folder.mounts.is_empty(),
+            true => observed.folder.mounts.is_empty() && !moving::has_record(&observed.folder.placement),
             false => plan::is_new(&desired.object, &observed.folder),
         };
         if is_absent { Comparison::Absent } else { Comparison::Owned(Vec::new()) }
     }
 
     fn plan(&self, desired: &Desired<Folder>, observed: &FolderObservation) -> Plan<FolderStep> {
-        plan::plan(desired, &observed.folder)
+        plan::plan(desired, observed)
     }
 
     async fn act(
         &self,
         step: &FolderStep,
         desired: &Desired<Folder>,
-        _cx: &StepContext,
+        cx: &StepContext,
     ) -> Result<(), StepError> {
         let folder = folder_ref(&desired.object);
         match step {
+            FolderStep::Move(work) => {
+                let moved = hearth_backends::moves::Moved::Folder(folder);
+                return crate::moves::act(&*self.moves, &moved, work, cx, || false).await;
+            }
             FolderStep::Create(_) => self.folders.create(&folder, &first_subfolders(&folder.name)).await,
             FolderStep::HandOver(_) => self.folders.hand_over(&folder).await,
             FolderStep::Protect(_) => self.folders.protect(&folder).await,
@@ -175,7 +190,9 @@ impl Controller for FolderController {
         let conditions =
             vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
         let mut status = FolderStatus { common, ..desired.object.status.clone().unwrap_or_default() };
-        if let Ok(FolderObservation { folder, used_by }) = observed {
+        if let Ok(FolderObservation { folder, used_by, .. }) = observed {
+            status.storage =
+                folder.placement.place.disk().filter(|_| desired.object.spec.path.is_none()).map(Into::into);
             status.used_by = used_by.iter().cloned().collect();
             if let FolderState::Present { disk, .. } = &folder.state
                 && find_problem(&desired.object, folder).is_none()

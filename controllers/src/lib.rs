@@ -11,6 +11,7 @@
 pub mod naming;
 mod typed;
 mod errors;
+mod moves;
 mod backend_events;
 mod baseline;
 mod ready;
@@ -22,6 +23,8 @@ pub mod database;
 pub mod image;
 pub mod volume;
 pub mod snapshot;
+mod disk;
+pub mod erasure;
 pub mod folder;
 pub mod share;
 pub mod network;

@@ -1,16 +1,52 @@
 //! The controllers of the machine's own kinds. The agent runs them, or the server if it has no agent.
 
-use hearth_backends::Backends;
-use hearth_engine::{Engine, Store};
+use std::sync::Arc;
 
+use hearth_backends::{BackendError, Backends};
+use hearth_engine::controller::Unavailable;
+use hearth_engine::{Engine, Object, Store};
+use hearth_meta::Resource;
+
+use crate::disk::DiskController;
+use crate::erasure::ErasureController;
+use crate::errors::unavailable;
 use crate::{FolderController, HomeNetworkController, MdnsNameController, ShareController, host};
 
+type Check = dyn Fn(&Object) -> Result<(), BackendError> + Send + Sync;
+
+/// Asks the agent whether the grants of an object are approved. By default there is no agent, and they are.
+#[derive(Clone, Default)]
+pub struct CheckApproval(pub Option<Arc<Check>>);
+
+impl CheckApproval {
+    /// What a person has to do, if anything.
+    pub(crate) fn find_missing<K: Resource>(&self, object: &K) -> Result<Option<String>, Unavailable> {
+        match self.0.as_ref().map_or(Ok(()), |check| check(&Object::from_typed(object))) {
+            Err(BackendError::ApprovalRequired(message)) => Ok(Some(message)),
+            other => other.map(|()| None).map_err(unavailable),
+        }
+    }
+}
+
 /// `server_ports` are those that Docker publishes for the server, which only the packet filter can guard.
-pub fn add_controllers(engine: &mut Engine, store: &Store, backends: &Backends, server_ports: Vec<u16>) {
-    let Backends { folders, shares, names, host, perimeter, host_config, .. } = backends.clone();
-    engine.add(FolderController::new(store.clone(), folders.clone()));
+pub fn add_controllers(
+    engine: &mut Engine,
+    store: &Store,
+    backends: &Backends,
+    server_ports: Vec<u16>,
+    check_approval: CheckApproval,
+) {
+    let Backends { disks, folders, moves, shares, names, host, perimeter, host_config, .. } =
+        backends.clone();
+    engine.add(FolderController::new(store.clone(), folders.clone(), moves));
     engine.add(ShareController::new(store.clone(), shares, folders, "hearth.local".into()));
     engine.add(MdnsNameController::new(names.clone()));
     engine.add(HomeNetworkController::new(store.clone(), perimeter, host, names, server_ports));
     host::add_controllers(engine, store, &host_config);
+    engine.add(DiskController {
+        store: store.clone(),
+        disks: disks.clone(),
+        check_approval: check_approval.clone(),
+    });
+    engine.add(ErasureController { store: store.clone(), disks, check_approval });
 }

@@ -4,7 +4,8 @@
 //!   creates it, the Containers that mount it.
 //! - **Owns** the directory and its marker, which contains the uid of the Volume. A new directory starts as a
 //!   copy of the image's; after that the controller never changes files in it.
-//! - **Triggered by** changes of the Volume and of Containers that mount it, and by the periodic resync.
+//!   With `spec.folder`, that Folder takes the directory over.
+//! - **Triggered by** changes of the Volume, of Containers that mount it and of its Folder or Disk, and by the periodic resync.
 //! - **Never** creates a directory a second time: an empty directory must not replace lost data. It deletes
 //!   data only if the Volume is deleted with `dataPolicy: Delete`.
 //! - **When the directory is unusable** the status is `NeedsYou`: `DataMissing` if the data is lost,
@@ -12,37 +13,37 @@
 //!   its disk is nearly full. If the directory was replaced by a copy, the changed status makes its containers
 //!   mount the new one.
 
-use std::sync::Arc;
-
 use async_trait::async_trait;
 use disk_space::LowSpace;
 use first_owner::FirstOwner;
+use hearth_backends::Backends;
 use hearth_backends::volumes::{DataDir, DataDirState, ObservedDataDir};
-use hearth_backends::{FileSystems, Images, Volumes};
 use hearth_engine::accept_change::{CANNOT_ACCEPT, accept_field};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
     StepError, Unavailable, Watch, Watches,
 };
-use hearth_engine::{Key, Object, Store};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::folder::split_reference;
 use hearth_kinds::volume::Owner;
-use hearth_kinds::{Container, DataPolicy, Volume, VolumeStatus};
-use hearth_meta::{FieldDiff, Reason, Time};
+use hearth_kinds::{App, Container, DataPolicy, Disk, Folder, Volume, VolumeStatus};
+use hearth_meta::{FieldDiff, ObjectRef, Reason, Time};
 use serde_json::Value;
+use take_over::Destination;
 
 use crate::errors::{step_error, unavailable};
+use crate::folder::wait_for_machine;
 use crate::ready::ready_condition;
 
 pub use first_owner::ImageDirectory;
 
 mod disk_space;
 mod first_owner;
+mod take_over;
 
 pub struct VolumeController {
     store: Store,
-    volumes: Arc<dyn Volumes>,
-    images: Arc<dyn Images>,
-    file_systems: Arc<dyn FileSystems>,
+    backends: Backends,
 }
 
 /// Observed state of a data directory.
@@ -52,6 +53,8 @@ pub struct VolumeObservation {
     first_owner: FirstOwner,
     /// Set while the disk of the directory is nearly full.
     low_space: Option<LowSpace>,
+    /// Set if the Volume names a Folder.
+    destination: Option<Destination>,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -61,18 +64,15 @@ pub enum VolumeStep {
     Create { path: String, owner: Option<Owner>, mode: Option<u32>, sources: Vec<ImageDirectory> },
     /// Sets the declared owner and mode.
     SetPermissions { path: String },
+    /// Makes the directory a Folder, or a directory in one.
+    TakeOver { path: String, folder: String },
     /// Deletes the directory and all data in it.
     Delete { path: String },
 }
 
 impl VolumeController {
-    pub fn new(
-        store: Store,
-        volumes: Arc<dyn Volumes>,
-        images: Arc<dyn Images>,
-        file_systems: Arc<dyn FileSystems>,
-    ) -> Self {
-        Self { store, volumes, images, file_systems }
+    pub fn new(store: Store, backends: &Backends) -> Self {
+        Self { store, backends: backends.clone() }
     }
 }
 
@@ -95,13 +95,32 @@ impl Controller for VolumeController {
         };
         let containers =
             Watch::of::<Container>(mounted_volumes).if_changed(|old, new| old.spec() != new.spec());
-        Watches { owned: Vec::new(), related: vec![containers] }
+        let folders = Watch::of::<Folder>(|folder, store| {
+            let names_it = |volume: &Object| {
+                volume.spec()["folder"].as_str().is_some_and(|it| split_reference(it).0 == folder.name())
+            };
+            store
+                .list(&Query::of::<Volume>())
+                .items
+                .iter()
+                .filter(|it| names_it(it))
+                .map(|it| it.key())
+                .collect()
+        });
+        let of_app = |app: &Object, store: &Store| {
+            store.dependents(app.uid()).iter().filter(|it| it.is::<Volume>()).map(|it| it.key()).collect()
+        };
+        let apps = Watch::of::<App>(of_app)
+            .if_changed(|old, new| old.status()["storage"] != new.status()["storage"]);
+        let disks = Watch::of::<Disk>(crate::disk::all_keys::<Volume>)
+            .if_changed(|old, new| old.status()["mountPoint"] != new.status()["mountPoint"]);
+        Watches { owned: Vec::new(), related: vec![containers, folders, apps, disks] }
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let mut resources = Vec::new();
-        for listed in self.volumes.list().await.map_err(unavailable)? {
-            let state = self.volumes.inspect(&listed.data_dir).await.map_err(unavailable)?;
+        for listed in self.backends.volumes.list().await.map_err(unavailable)? {
+            let state = self.backends.volumes.inspect(&listed.data_dir).await.map_err(unavailable)?;
             let has_low_space = self.low_space(&state, false).await.is_some();
             // A directory without a Volume is retained data. Without a lineage it is never removed as an
             // orphan.
@@ -119,17 +138,25 @@ impl Controller for VolumeController {
     }
 
     async fn observe(&self, desired: &Desired<Volume>) -> Result<VolumeObservation, Unavailable> {
-        let data_dir = self.volumes.inspect(&data_dir(&desired.object)).await.map_err(unavailable)?;
-        let is_new = data_dir == DataDirState::Absent && !desired.deleting && !was_created(desired);
+        let data_dir =
+            self.backends.volumes.inspect(&data_dir(&desired.object)).await.map_err(unavailable)?;
+        let destination = self.observe_destination(desired, &data_dir).await?;
+        let is_new = data_dir == DataDirState::Absent
+            && !desired.deleting
+            && !was_created(desired)
+            && destination.is_none();
         let first_owner = if is_new { self.first_owner(desired).await? } else { FirstOwner::default() };
         let was_low =
             desired.object.status.as_ref().is_some_and(|s| s.common.reason == Some(Reason::DiskFull));
         let low_space = self.low_space(&data_dir, was_low).await;
-        Ok(VolumeObservation { data_dir, first_owner, low_space })
+        Ok(VolumeObservation { data_dir, first_owner, low_space, destination })
     }
 
     fn diff(&self, desired: &Desired<Volume>, observed: &VolumeObservation) -> Comparison {
-        compare(desired, &observed.data_dir)
+        match observed.destination {
+            Some(_) => Comparison::Owned(Vec::new()),
+            None => compare(desired, &observed.data_dir),
+        }
     }
 
     fn accept_change(&self, spec: &mut Value, difference: &FieldDiff) -> Result<(), String> {
@@ -154,13 +181,14 @@ impl Controller for VolumeController {
         match step {
             VolumeStep::Create { owner, mode, sources, .. } => {
                 let content = self.first_content(sources).await.map_err(step_error)?;
-                self.volumes.create(&data_dir, marker, owner.and_then(ids), *mode, content).await
+                self.backends.volumes.create(&data_dir, marker, owner.and_then(ids), *mode, content).await
             }
             VolumeStep::SetPermissions { .. } => {
                 let owner = spec.owner.and_then(ids);
-                self.volumes.set_permissions(&data_dir, marker, owner, spec.mode_bits()).await
+                self.backends.volumes.set_permissions(&data_dir, marker, owner, spec.mode_bits()).await
             }
-            VolumeStep::Delete { .. } => self.volumes.remove(&data_dir, marker).await,
+            VolumeStep::TakeOver { folder, .. } => self.take_over(desired, folder).await,
+            VolumeStep::Delete { .. } => self.backends.volumes.remove(&data_dir, marker).await,
         }
         .map_err(step_error)
     }
@@ -183,6 +211,20 @@ impl Controller for VolumeController {
             status.mode = Some(format!("{:04o}", dir.mode));
             status.made_at = status.made_at.or(Some(Time(desired.now)));
         }
+        if let Ok(VolumeObservation {
+            data_dir: DataDirState::Absent,
+            destination: Some(Destination::Present),
+            ..
+        }) = observed
+        {
+            let (common, made_at) = (status.common, status.made_at.or(Some(Time(desired.now))));
+            status = VolumeStatus {
+                common,
+                made_at,
+                folder: desired.object.spec.folder.clone(),
+                ..VolumeStatus::default()
+            };
+        }
         let is_ready = observed.map(|_| matches!(outcome, Outcome::InSync));
         let conditions = vec![ready_condition(is_ready, &status.common)];
         StatusReport { status, conditions }
@@ -195,6 +237,8 @@ fn compare(desired: &Desired<Volume>, data_dir: &DataDirState) -> Comparison {
     };
     match (data_dir, desired.deleting) {
         (DataDirState::Absent, _) => Comparison::Absent,
+        (DataDirState::DiskMissing(_), true) if is_retained(desired) => Comparison::Absent,
+        (DataDirState::DiskMissing(_), _) => Comparison::Owned(Vec::new()),
         (DataDirState::Present(dir), true) if may_delete(desired, dir) => Comparison::Owned(Vec::new()),
         // Retained data, and directories of others, do not keep the Volume from being deleted.
         (DataDirState::Present(_) | DataDirState::Unsafe(_), true) => Comparison::Absent,
@@ -215,10 +259,21 @@ const STILL_WRITING: &str =
     "containers that use it are not started, and running ones still write to the old directory";
 
 fn plan(desired: &Desired<Volume>, observed: &VolumeObservation) -> Plan<VolumeStep> {
+    let is_reachable = !matches!(observed.data_dir, DataDirState::DiskMissing(_));
+    if let Some(destination) = observed.destination.as_ref().filter(|_| is_reachable) {
+        return take_over::plan(&desired.object, destination, &observed.data_dir);
+    }
     let path = desired.object.spec.path.clone();
+    let taken_by = desired.object.status.as_ref().and_then(|status| status.folder.as_ref());
     match &observed.data_dir {
         DataDirState::Present(dir) if desired.deleting && may_delete(desired, dir) => {
             Plan::steps(vec![VolumeStep::Delete { path }])
+        }
+        DataDirState::DiskMissing(_) if desired.deleting && is_retained(desired) => Plan::nothing(),
+        DataDirState::DiskMissing(disk) => {
+            let wait =
+                wait_for_machine(Reason::DiskMissing, format!("Waiting for the disk {disk}"), desired.now);
+            Plan::wait(wait.on(vec![ObjectRef::cluster("Disk", disk)]))
         }
         _ if desired.deleting => Plan::nothing(),
         // In the following cases only a person can bring the data back or decide that it is lost.
@@ -226,9 +281,15 @@ fn plan(desired: &Desired<Volume>, observed: &VolumeObservation) -> Plan<VolumeS
             Reason::UnsafePath,
             format!("The data directory cannot be used: {found}; containers that use it are not started"),
         ),
-        DataDirState::Absent if was_created(desired) => {
-            Plan::blocked(Reason::DataMissing, format!("The data directory is missing; {STILL_WRITING}"))
-        }
+        DataDirState::Absent if was_created(desired) => Plan::blocked(
+            Reason::DataMissing,
+            match taken_by {
+                Some(folder) => {
+                    format!("Its files are in the folder {folder}; name that in spec.data of the app again")
+                }
+                None => format!("The data directory is missing; {STILL_WRITING}"),
+            },
+        ),
         DataDirState::Present(dir) if !has_marker(dir, desired) && was_created(desired) => Plan::blocked(
             Reason::DataMissing,
             format!("The data directory was replaced by another one; {STILL_WRITING}"),
@@ -252,6 +313,7 @@ impl Step for VolumeStep {
         match self {
             Self::Create { path, .. } => format!("Create data directory {path}"),
             Self::SetPermissions { path } => format!("Set owner and mode of data directory {path}"),
+            Self::TakeOver { path, folder } => format!("Move data directory {path} into folder {folder}"),
             Self::Delete { path } => format!("Delete data directory {path}"),
         }
     }
@@ -261,6 +323,9 @@ impl Step for VolumeStep {
             Self::Create { path, .. } => ("Created", format!("Created data directory {path}")),
             Self::SetPermissions { path } => {
                 ("PermissionsSet", format!("Set owner and mode of data directory {path}"))
+            }
+            Self::TakeOver { path, folder } => {
+                ("Moved", format!("Moved data directory {path} into folder {folder}"))
             }
             Self::Delete { path } => ("Deleted", format!("Deleted data directory {path}")),
         }
@@ -280,8 +345,12 @@ fn was_created(desired: &Desired<Volume>) -> bool {
     desired.object.status.as_ref().is_some_and(|status| status.made_at.is_some())
 }
 
+fn is_retained(desired: &Desired<Volume>) -> bool {
+    desired.object.spec.data_policy != DataPolicy::Delete
+}
+
 fn may_delete(desired: &Desired<Volume>, dir: &ObservedDataDir) -> bool {
-    desired.object.spec.data_policy == DataPolicy::Delete && has_marker(dir, desired)
+    !is_retained(desired) && has_marker(dir, desired)
 }
 
 fn permission_differences(volume: &Volume, dir: &ObservedDataDir) -> Vec<FieldDiff> {

@@ -277,6 +277,6 @@ async function restoreWithRestic(server: Box, key: string): Promise<void> {
   await server.run(`${restic} restore latest:/data --tag item=app/gitea --target /srv/gitea
     docker run --detach --name rescue --network none \\
       --volume $(dirname $(find /srv/gitea -maxdepth 2 -name PG_VERSION)):/var/lib/postgresql/data postgres:17`);
-  const dump = 'docker exec rescue pg_dumpall --username gitea | grep --count on-the-new-server';
-  await eventually(async () => expect(Number(await server.run(dump))).toBeGreaterThan(0));
+  const rows = 'docker exec rescue psql -At -U gitea forge -c "SELECT name FROM repository"';
+  await eventually(async () => expect(await server.run(rows)).toContain('on-the-new-server'));
 }

@@ -151,7 +151,7 @@ export function applyApp(server: Box, name: string, service: object = {}): Promi
 /** Waits until the object has this summary, and this reason if one follows. */
 export function expectStatus(server: Box, object: string, status: string): Promise<void> {
   const read = `hearth get ${object} -o 'jsonpath={.status.summary} {.status.reason}'`;
-  return eventually(async () => expect(await server.run(read)).toContain(status));
+  return eventually(async () => expect(await server.run(read)).toMatch(new RegExp(`^${status}`)));
 }
 
 /** For shell scripts: the IDs of the running containers of an app. */

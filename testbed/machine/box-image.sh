@@ -2,8 +2,8 @@
 # The images of testbed/box, from this machine's apt sources. A tag is the checksum of what the image is made from.
 
 BARE_PACKAGES=systemd,systemd-sysv,dbus,procps,iproute2
-# What Hearth's package depends on, and the clients that tests use.
-BOX_PACKAGES='docker.io avahi-daemon samba samba-vfs-modules zstd acl ca-certificates libnss-mdns smbclient curl'
+# What Hearth's package depends on or recommends for disks, and the clients that tests use.
+BOX_PACKAGES='docker.io avahi-daemon samba samba-vfs-modules zstd btrfs-progs mergerfs e2fsprogs acl ca-certificates libnss-mdns smbclient curl'
 
 # Debian's testing release moves, so no version is pinned. These need no newer library than Debian 13 has.
 NEWEST_DOCKER_PACKAGES='docker.io docker-cli containerd runc tini tini-static'

@@ -22,7 +22,7 @@ ensure_test_tools() {
     ensure_browser
     [ -z "$(new_python_files)" ] || ensure_python_environment linters "$TESTBED/machine/linters.txt"
     [ "$1" != long ] || ensure_protoc
-    { has mkfs.btrfs && has mkfs.xfs; } || [ "$1" != long ] || install_debian btrfs-progs xfsprogs
+    has mkfs.xfs || [ "$1" != long ] || install_debian xfsprogs
     if [ "$(uname -m)" = x86_64 ]; then
         ensure_tool docker-compose
         export HEARTH_COMPOSE_PROGRAM=$RUN_DIR/bin/docker-compose

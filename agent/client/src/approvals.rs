@@ -1,9 +1,10 @@
 //! The grants that come near root on the host, and the messages that approve them.
 
 use hearth_engine::Object;
-use hearth_kinds::RestoreSpec;
 use hearth_kinds::backup_target::Location;
+use hearth_kinds::disk::split_path;
 use hearth_kinds::permissions::{CapabilityGrant, DeviceGrant, HOST_NETWORK_SENTENCE};
+use hearth_kinds::{ErasureSpec, RestoreSpec};
 use hearth_meta::{APP_CAPABILITIES, DeviceClass, ObjectRef, canonical_capability};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -36,6 +37,14 @@ pub enum Privilege {
     BackupLocation(String),
     /// With the name of the target.
     RestoreHome(String),
+    /// With its UUID. It covers the Folders on it.
+    Disk(String),
+    /// `drives` describes what the fingerprints identify, and `uuid` is the file system that they get.
+    Erase {
+        drives: String,
+        fingerprints: Vec<String>,
+        uuid: String,
+    },
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -91,6 +100,14 @@ impl Grant {
             Privilege::RestoreHome(target) => {
                 format!("People and their passwords are restored from the backup target {target}.")
             }
+            Privilege::Disk(uuid) => {
+                format!(
+                    "The file system {uuid} is mounted, and apps and shares can be given everything on it."
+                )
+            }
+            Privilege::Erase { drives, .. } => {
+                format!("Everything on {drives} is erased, which cannot be undone.")
+            }
             Privilege::SshKey(key) => {
                 format!("This key gets a shell, which can take over the machine: {key}")
             }
@@ -110,7 +127,16 @@ fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
             all.extend(devices.map(|path| Privilege::UsbDevice(path.into())));
             all
         }
-        "Folder" => Vec::from_iter(spec["path"].as_str().map(|path| Privilege::HostPath(path.into()))),
+        "Folder" => {
+            let path = spec["path"].as_str().filter(|path| split_path(path).is_none());
+            Vec::from_iter(path.map(|path| Privilege::HostPath(path.into())))
+        }
+        "Disk" => Vec::from_iter(spec["uuid"].as_str().map(|uuid| Privilege::Disk(uuid.into()))),
+        "Erasure" => {
+            let erasure = ErasureSpec::deserialize(spec).unwrap_or_default();
+            let fingerprints = Vec::from_iter(erasure.drives.iter().map(|drive| drive.fingerprint.clone()));
+            vec![Privilege::Erase { drives: erasure.describe_drives(), fingerprints, uuid: erasure.uuid }]
+        }
         "User" if list("allow").any(|way| way == "SSH") => {
             list("sshKeys").map(|key| Privilege::SshKey(key.into())).collect()
         }

@@ -53,7 +53,7 @@ impl Agent {
         let store = open_store(state).await?;
         let approvals = Approvals::open(&state.directory, store.clone(), state.is_new_machine)?;
         let backends = policy::guard(backends, &approvals, &config);
-        let mirror = Mirror::new(store.clone(), &backends, &config);
+        let mirror = Mirror::new(store.clone(), &backends, approvals.clone(), &config);
         Ok(Arc::new(Self { config, launcher: Launcher::default(), store, mirror, backends, approvals }))
     }
 }
@@ -62,9 +62,10 @@ impl Agent {
 pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
     let docker = Arc::new(hearth_docker::Docker::connect(&config.docker)?);
     let volumes = hearth_linux::LinuxVolumes::new(config.instances_dir())?;
-    let volumes = Arc::new(volumes.with_former_paths(config.agent_dir().join("former-paths")));
+    let volumes = volumes.with_former_paths(config.agent_dir().join("former-paths"));
     let folders = hearth_linux::LinuxFolders::new(config.data_dir.clone(), config.folder_mounts());
     let folders = folders.without_system_directories();
+    let volumes = Arc::new(volumes.with_mounts_of(&folders));
     let state_dir = config.agent_dir().join("backups");
     let backups = Arc::new(hearth_linux::LinuxBackups::new(
         state_dir,
@@ -72,7 +73,12 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
         (*volumes).clone(),
         folders.clone(),
     ));
+    let disks =
+        Arc::new(hearth_linux::LinuxDisks::new(config.agent_dir().join("disks"), config.data_dir.clone()));
     Ok(Backends {
+        disks: disks.clone(),
+        disk_keys: disks,
+        moves: Arc::new(hearth_linux::LinuxMoves::new(folders.clone(), (*volumes).clone())),
         containers: docker.clone(),
         probes: docker.clone(),
         networks: docker,

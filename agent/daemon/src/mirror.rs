@@ -12,11 +12,13 @@ use std::time::Duration;
 
 use hearth_agent_client::mirror::messages::Metric;
 use hearth_backends::Backends;
+use hearth_controllers::machine::{CheckApproval, add_controllers};
 use hearth_engine::{Engine, Store};
 use hearth_meta::Timestamp;
 use tokio_util::sync::CancellationToken;
 
 use crate::Config;
+use crate::approvals::Approvals;
 
 mod store;
 mod apply;
@@ -52,12 +54,13 @@ struct State {
 }
 
 impl Mirror {
-    pub(crate) fn new(store: Store, backends: &Backends, config: &Config) -> Self {
+    pub(crate) fn new(store: Store, backends: &Backends, approvals: Approvals, config: &Config) -> Self {
         let published = [config.listen].into_iter().chain(config.lan_listen);
         let server_ports =
             published.filter(|address| !address.ip().is_loopback()).map(|address| address.port());
         let mut engine = Engine::new(store.clone(), store.epoch().unsigned_abs());
-        hearth_controllers::machine::add_controllers(&mut engine, &store, backends, server_ports.collect());
+        let check = CheckApproval(Some(Arc::new(move |object| approvals.check(object))));
+        add_controllers(&mut engine, &store, backends, server_ports.collect(), check);
         Self {
             engine,
             store,

@@ -78,7 +78,10 @@ backends! {
     instance_files: InstanceFiles, InstanceFilesRequest;
     snapshots: Snapshots, SnapshotsRequest;
     file_systems: FileSystems, FileSystemsRequest;
+    disks: Disks, DisksRequest;
+    disk_keys: DiskKeys, DiskKeysRequest;
     folders: Folders, FoldersRequest;
+    moves: Moves, MovesRequest;
     shares: Shares, SharesRequest;
     accounts: Accounts, AccountsRequest;
     host: Host, HostRequest;

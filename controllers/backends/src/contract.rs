@@ -33,6 +33,7 @@ pub mod proxy;
 pub mod names;
 pub mod volumes;
 pub mod snapshots;
+pub mod disks;
 pub mod folders;
 pub mod shares;
 pub mod host;

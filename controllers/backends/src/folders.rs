@@ -13,6 +13,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 use crate::layer::Observation;
+use crate::moves::Placement;
 
 /// The user and group that most apps run as. Only the owner of a file may set its mode and its times.
 pub const APP_USER: u32 = 1000;
@@ -94,6 +95,8 @@ pub struct ObservedFolder {
     /// Only known while the directory is present.
     #[serde(default)]
     pub file_system: FileSystem,
+    #[serde(default)]
+    pub placement: Placement,
 }
 
 impl Observation for ObservedFolder {}

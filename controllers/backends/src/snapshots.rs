@@ -127,7 +127,8 @@ impl Estimate {
     }
 }
 
-fn rounded_up(bytes: u64) -> String {
+/// A size for people, such as `1.3 GB`.
+pub fn rounded_up(bytes: u64) -> String {
     match bytes.div_ceil(100_000_000) {
         ..10 => format!("{} MB", bytes.div_ceil(1_000_000)),
         tenths => format!("{}.{} GB", tenths / 10, tenths % 10),

@@ -78,6 +78,8 @@ pub enum DataDirState {
     Absent,
     /// Something other than a directory, such as a link or a file; the text is for display.
     Unsafe(String),
+    /// The data of its app is on the Disk of this name, which is not mounted.
+    DiskMissing(String),
     Present(ObservedDataDir),
 }
 

@@ -3,7 +3,7 @@
 use futures::future::join_all;
 use hearth_backends::BackendError;
 use hearth_backends::snapshots::Creation;
-use hearth_engine::controller::{Desired, StepError};
+use hearth_engine::controller::{Desired, StepContext, StepError};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
 use hearth_kinds::App;
@@ -17,8 +17,14 @@ use super::{AppController, AppObservation, AppStep};
 use crate::errors::step_error;
 
 impl AppController {
-    pub(super) async fn execute(&self, step: &AppStep, desired: &Desired<App>) -> Result<(), StepError> {
+    pub(super) async fn execute(
+        &self,
+        step: &AppStep,
+        desired: &Desired<App>,
+        cx: &StepContext,
+    ) -> Result<(), StepError> {
         match step {
+            AppStep::Move(work) => self.move_data(work, desired.uid(), cx).await,
             AppStep::SaveFiles | AppStep::SaveRecord { .. } => {
                 let observed = self.observe_again(desired).await?;
                 self.files.save_files(desired.uid(), &observed.files).await.map_err(step_error)

@@ -5,7 +5,7 @@
 
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_engine::{Key, Object, Query, Store};
-use hearth_kinds::backup::ItemPhase;
+use hearth_kinds::backup::{Item, ItemPhase};
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::route::Splash;
 use hearth_kinds::{App, Backup, Container, Power, Restore};
@@ -51,8 +51,25 @@ fn preparing_instance(run: &Object) -> Option<&str> {
     run.status()["items"].as_array()?.iter().find(|item| item["phase"] == "Preparing")?["instance"].as_str()
 }
 
+/// The item that a Backup or a Restore is at. It may download before its phase changes.
+fn current_item(run: &Object) -> Option<&str> {
+    let is_finished =
+        |item: &&serde_json::Value| ItemPhase::deserialize(&item["phase"]).is_ok_and(ItemPhase::is_finished);
+    let mut items = run.status()["items"].as_array().filter(|_| run.status()["finishedAt"].is_null())?.iter();
+    items.find(|item| !is_finished(item))?["item"].as_str()
+}
+
+pub(super) fn is_in_use(store: &Store, instance: &str) -> bool {
+    let Some(Key { namespace, name, .. }) = store.by_uid(instance).map(|app| app.key()) else { return false };
+    let item = Item::App { namespace, name }.to_string();
+    let mut runs = [Query::of::<Restore>(), Query::of::<Backup>()]
+        .into_iter()
+        .flat_map(|query| store.list(&query).items);
+    runs.any(|run| current_item(&run) == Some(&item))
+}
+
 pub(super) fn has_changed(old: &Object, new: &Object) -> bool {
-    held_instance(old) != held_instance(new) || preparing_instance(old) != preparing_instance(new)
+    [held_instance, preparing_instance, current_item].iter().any(|read| read(old) != read(new))
 }
 
 /// Also those that it has just released.
@@ -107,11 +124,13 @@ fn is_running(container: &Container) -> bool {
 }
 
 fn is_out_of_the_way(container: &Container, holder: &ObjectRef) -> bool {
+    !is_restore(holder) && has_stopped(container)
+}
+
+pub(super) fn has_stopped(container: &Container) -> bool {
     let has_ended = |status: &hearth_kinds::ContainerStatus| {
         status.common.reason != Some(Reason::BackendUnavailable)
             && matches!(status.state.as_deref(), None | Some("exited" | "created" | "dead"))
     };
-    !is_restore(holder)
-        && container.spec.power == Power::Stopped
-        && container.current_status().is_some_and(has_ended)
+    container.spec.power == Power::Stopped && container.current_status().is_some_and(has_ended)
 }

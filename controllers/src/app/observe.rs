@@ -20,6 +20,7 @@ use super::children::Children;
 use super::image_volumes::image_mounts;
 use super::record::{RECORD, belongs_to_existing_app, has_same_source, read_app, reconcile_request, record};
 use super::render::Rendering;
+use super::storage::StorageObservation;
 use super::update::observe::UpdateObservation;
 use super::update::version::Version;
 use super::{AppController, AppSettings};
@@ -56,6 +57,7 @@ pub struct AppObservation {
     pub(super) holder: Option<ObjectRef>,
     /// The UID of the Backup that waits for the hook `beforeBackup`.
     pub(super) preparing_for: Option<String>,
+    pub(super) storage: StorageObservation,
 }
 
 /// An admitted source.
@@ -147,6 +149,7 @@ impl AppController {
         observed.holder =
             holder.filter(|it| super::update::yields(super::hold::is_restore(it), desired, &observed));
         observed.preparing_for = super::hold::find_preparing(&self.store, desired);
+        observed.storage = self.observe_storage(desired).await?;
         // Orphaned children keep using the files.
         observed.has_files &= !is_orphaning;
         if let Some(source) = &mut observed.source {
@@ -220,6 +223,7 @@ pub(super) fn evaluate(
         updates: UpdateObservation::default(),
         holder: None,
         preparing_for: None,
+        storage: StorageObservation::default(),
     };
     if desired.deleting {
         return without_source;

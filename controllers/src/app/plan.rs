@@ -1,9 +1,9 @@
 //! Plans the child objects of an app, one step at a time.
 //!
 //! In this order: apply who may open it and stop what should be stopped, whatever else is wrong;
-//! keep the app stopped for a backup or a restore; advance an update; save the app's files; delete unused
+//! keep the app stopped for its disk, a backup or a restore; advance an update; save the app's files; delete unused
 //! images, which cancels their pull; create the network and a page that says the app is starting; wait for
-//! every image; change the containers; switch the address to the app; save the recovery record.
+//! every image; change the containers; switch the address to the app; save the recovery record; move its data.
 
 use hearth_engine::Object;
 use hearth_engine::controller::{Comparison, Desired, Plan, Step, Wait, join_problems, spec_hash};
@@ -21,7 +21,7 @@ use super::render::{Rendering, versioned_spec};
 use super::step::{AppStep, delete};
 use super::stop::stop;
 use super::update::images::needed_images;
-use super::{hold, hooks, local_name, teardown, update};
+use super::{data_folders, hold, hooks, local_name, storage, teardown, update};
 use crate::image::History;
 use crate::typed::ResourceExt;
 
@@ -66,7 +66,8 @@ pub(super) fn desired_hash(desired: &Desired<App>, observed: &AppObservation) ->
         Some(children.iter().map(|child| (child.key().to_string(), child.spec().clone())).collect::<Vec<_>>())
     });
     match (&observed.updates.journal.transaction, hold::active(observed)) {
-        // What a transaction or a backup does to the children is no drift.
+        // What a move, a transaction or a backup does to the children is no drift.
+        _ if observed.storage.keeps_app_stopped() => spec_hash(&(&desired.object.spec, rendered, "stopped")),
         (Some(transaction), None) => spec_hash(&(&desired.object.spec, rendered, transaction)),
         (_, Some(holder)) => spec_hash(&(&desired.object.spec, rendered, holder)),
         (None, None) => spec_hash(&(&desired.object.spec, rendered)),
@@ -83,7 +84,8 @@ fn declared_children(rendering: &Rendering<'_>, pins: &ImagePins) -> Vec<Object>
 
 pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> {
     if desired.deleting {
-        return teardown::plan(desired, observed);
+        return storage::plan_deletion(desired, observed)
+            .unwrap_or_else(|| teardown::plan(desired, observed));
     }
     let mut plan = plan_app(desired, observed);
     plan.steps = merge_applies(plan.steps);
@@ -108,7 +110,7 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
         // An app must not stay open while it waits for an image or a decision.
         return Plan::steps(vec![AppStep::Apply(routes)]);
     }
-    if let Some(plan) = hold::plan(desired, observed) {
+    if let Some(plan) = storage::plan_urgent(desired, observed).or_else(|| hold::plan(desired, observed)) {
         return plan;
     }
     let stops = stop(desired, &observed.children);
@@ -118,7 +120,7 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
     }
     update::plan(desired, observed)
         .or_else(|| hooks::plan_due(desired, observed))
-        .unwrap_or_else(|| plan_source(observed))
+        .unwrap_or_else(|| storage::plan_idle(desired, observed, plan_source(observed)))
 }
 
 /// Makes the children match the source that should run now.
@@ -158,6 +160,9 @@ fn plan_children(rendering: &Rendering<'_>, observed: &AppObservation) -> Plan<A
             return if page.is_empty() { Plan::wait(wait) } else { Plan::steps(page) };
         }
     };
+    if let Some(plan) = data_folders::plan(rendering, children) {
+        return plan;
+    }
     let containers = rendering.containers(&pins);
     if local_name::is_awaited(rendering, children, &containers) {
         // Many apps save their address at their first start.

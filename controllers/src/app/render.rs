@@ -151,6 +151,7 @@ impl<'a> Rendering<'a> {
             let spec = VolumeSpec {
                 instance: self.desired.uid().to_owned(),
                 path: path.to_owned(),
+                folder: super::data_folders::find(self.app(), path).cloned(),
                 // Removing a service must not delete its data; only deleting the App may.
                 data_policy: DataPolicy::Retain,
                 drift_policy: self.app().spec.drift_policy,

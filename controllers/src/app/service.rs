@@ -12,7 +12,8 @@ use hearth_charts::admit::{
 };
 use hearth_kinds::container::{
     AppFile, ContainerType, Dependency, DependencyCondition, EnvPart, EnvSource, EnvVar, ExtraHost,
-    HealthCheck, ImagePin, Mount, MountedFile, NetworkLink, Restart, RuntimeOptions, Stop, Tmpfs, Ulimit,
+    FolderMount, HealthCheck, ImagePin, Mount, MountedFile, NetworkLink, Restart, RuntimeOptions, Stop,
+    Tmpfs, Ulimit,
 };
 use hearth_kinds::fields::{Label, Limits, SecretKeyRef};
 use hearth_kinds::network::Subnet;
@@ -34,7 +35,6 @@ pub(super) fn container(rendering: &Rendering<'_>, service: &Service, pin: Strin
         working_dir: service.working_dir.clone(),
         user: service.user.clone(),
         env: service.environment.iter().map(|variable| env(app, variable)).collect(),
-        mounts: mounts(rendering, service),
         tmpfs: service
             .tmpfs
             .iter()
@@ -79,6 +79,7 @@ pub(super) fn container(rendering: &Rendering<'_>, service: &Service, pin: Strin
         drift_policy: app.spec.drift_policy,
         ..ContainerSpec::default()
     };
+    add_data_mounts(rendering, service, &mut spec);
     super::grants::apply(rendering, service, &mut spec);
     super::time_zone::add_zone_files(&mut spec, &service.local_time_paths, rendering.settings);
     Container::new(&rendering.container_name(&service.name), spec)
@@ -116,13 +117,14 @@ fn aliases(service: &Service) -> Vec<String> {
     aliases
 }
 
-fn mounts(rendering: &Rendering<'_>, service: &Service) -> Vec<Mount> {
-    let mount = |mount: &hearth_charts::admit::DataMount| Mount {
-        volume: rendering.volume_name(&mount.source),
-        path: mount.target.clone(),
-        read_only: mount.read_only,
-    };
-    rendering.data_mounts(service).map(mount).collect()
+fn add_data_mounts(rendering: &Rendering<'_>, service: &Service, spec: &mut ContainerSpec) {
+    for mount in rendering.data_mounts(service) {
+        let (path, read_only) = (mount.target.clone(), mount.read_only);
+        match super::data_folders::find(rendering.app(), &mount.source) {
+            Some(folder) => spec.folders.push(FolderMount { folder: folder.clone(), path, read_only }),
+            None => spec.mounts.push(Mount { volume: rendering.volume_name(&mount.source), path, read_only }),
+        }
+    }
 }
 
 fn env_part(app: &App, part: &ValuePart) -> EnvPart {

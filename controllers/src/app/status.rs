@@ -67,7 +67,9 @@ pub(super) fn report(
             status.revision = current_revision(&rendering, children, version).or(status.revision);
         }
         match outcome {
-            Outcome::Waiting(_) if hold::active(observed).is_some() => {}
+            Outcome::Waiting(_)
+                if hold::active(observed).is_some() || observed.storage.keeps_app_stopped() => {}
+            Outcome::Waiting(_) if common.reason == Some(Reason::DiskMissing) => {}
             Outcome::Waiting(_) => match observed.updates.journal.transaction.as_ref().map(|it| it.stage) {
                 None => summarize(&mut common, &rendering, children),
                 Some(stage) => summarize_update(&mut common, stage, observed),
@@ -79,6 +81,7 @@ pub(super) fn report(
             _ => {}
         }
     }
+    status.storage = observed.storage.placement.place.disk().map(str::to_owned);
     status.stopped_for = hold::stopped_for(observed);
     update::report::add_to_status(&mut status, observed);
     if desired.deleting && !must_revert_update(desired, observed) {

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use hearth_backends::moves::MoveWork;
 use hearth_engine::Object;
 use hearth_engine::controller::{DEFAULT_STEP_TIMEOUT, Step};
 use hearth_meta::{ObjectMeta, Resource};
@@ -34,6 +35,8 @@ pub enum AppStep {
     Delete { kind: String, name: String, uid: String },
     /// Deletes the app's files from its instance folder.
     RemoveFiles,
+    /// A step of the move of its data to another disk.
+    Move(MoveWork),
 }
 
 pub(super) fn delete(kind: &str, metadata: &ObjectMeta) -> AppStep {
@@ -64,15 +67,20 @@ impl Step for AppStep {
             Self::Apply(children) => format!("Apply {}", names(children)),
             Self::Delete { kind, name, .. } => format!("Delete {kind} {name}"),
             Self::RemoveFiles => "Delete the app's files".into(),
+            Self::Move(work) => crate::moves::describe(work).0,
         }
     }
 
     fn is_slow(&self) -> bool {
-        matches!(self, Self::CheckSpace { .. })
+        matches!(self, Self::CheckSpace { .. } | Self::Move(_))
     }
 
     fn timeout(&self) -> Duration {
-        if self.is_slow() { MEASURE_TIMEOUT } else { DEFAULT_STEP_TIMEOUT }
+        match self {
+            Self::CheckSpace { .. } => MEASURE_TIMEOUT,
+            Self::Move(_) => crate::moves::TIMEOUT,
+            _ => DEFAULT_STEP_TIMEOUT,
+        }
     }
 
     fn writes(&self) -> &[Object] {
@@ -106,6 +114,10 @@ impl Step for AppStep {
             Self::Apply(children) => ("Applied", format!("Applied {}", names(children))),
             Self::Delete { kind, name, .. } => ("Deleted", format!("Deleted {kind} {name}")),
             Self::RemoveFiles => ("FilesDeleted", "Deleted the app's files".into()),
+            Self::Move(work) => {
+                let (_, reason, message) = crate::moves::describe(work);
+                (reason, message)
+            }
         }
     }
 }

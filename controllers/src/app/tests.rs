@@ -62,6 +62,7 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
         updates: Default::default(),
         holder: None,
         preparing_for: None,
+        storage: Default::default(),
         children: read(children),
         settings: super::AppSettings::default(),
         granted_hosts: desired

@@ -21,7 +21,7 @@ use journal::{Journal, Transaction};
 use machine::{Event, Stage};
 use stages::Work;
 
-mod data;
+pub(super) mod data;
 mod databases;
 mod health;
 pub(super) mod images;

@@ -29,6 +29,7 @@ mod app;
 mod copy;
 mod files;
 mod secrets;
+mod storage;
 mod start;
 
 /// The first item of a test.

@@ -150,7 +150,10 @@ impl ContainerController {
         // Until the status has the path, a lost directory would be created again.
         let is_recorded =
             folder.status.as_ref().is_some_and(|status| status.path.as_ref() == Some(&observed.path));
-        let reason = if find_problem(folder, &observed).is_some() || folder.is_terminating() {
+        let problem = find_problem(folder, &observed).map(|problem| problem.reason);
+        let reason = if problem == Some(Reason::DependencyNotReady) {
+            Reason::DependencyNotReady
+        } else if problem.is_some() || folder.is_terminating() {
             Reason::FolderMissing
         } else if is_recorded && observed.mounts.get(subfolder) == Some(&true) {
             return Ok(None);

@@ -290,6 +290,7 @@ impl ContainerController {
             DataDirState::Present(_) | DataDirState::Absent => {
                 Err(format!("The data directory of volume {name} is missing"))
             }
+            DataDirState::DiskMissing(disk) => Err(format!("Waiting for the disk {disk}")),
             DataDirState::Unsafe(found) => {
                 Err(format!("The data directory of volume {name} is unsafe: {found} is in its place"))
             }

@@ -7,15 +7,18 @@ use std::path::Path;
 use std::time::Duration;
 
 use hearth_backends::folders::{APP_USER, FolderState, ObservedFolder};
+use hearth_backends::moves::{MoveWork, Place};
 use hearth_engine::controller::{Blocked, DEFAULT_STEP_TIMEOUT, Desired, Plan, Step, Wait};
+use hearth_kinds::disk::split_path;
 use hearth_kinds::{Folder, FolderStatus};
-use hearth_meta::{Reason, SignedDuration, Timestamp};
+use hearth_meta::{ObjectRef, Reason, SignedDuration, Timestamp};
 
+use super::{FolderObservation, moving};
 use crate::typed::ResourceExt;
 
 const RECHECK_INTERVAL: SignedDuration = SignedDuration::from_secs(10);
 /// Enough for millions of files on a slow disk. The next attempt continues the work.
-const HAND_OVER_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
+const SLOW_TIMEOUT: Duration = Duration::from_secs(2 * 3600);
 
 #[derive(Clone, Debug, PartialEq)]
 pub enum FolderStep {
@@ -28,9 +31,11 @@ pub enum FolderStep {
     /// Mounts `media` or `media/movies` for containers and shares.
     Mount(String),
     Unmount(String),
+    Move(MoveWork),
 }
 
-pub(super) fn plan(desired: &Desired<Folder>, observed: &ObservedFolder) -> Plan<FolderStep> {
+pub(super) fn plan(desired: &Desired<Folder>, observation: &FolderObservation) -> Plan<FolderStep> {
+    let observed = &observation.folder;
     let reference =
         |subfolder: &String| format!("{}/{subfolder}", desired.name()).trim_end_matches('/').to_owned();
     let problem = find_problem(&desired.object, observed);
@@ -41,11 +46,18 @@ pub(super) fn plan(desired: &Desired<Folder>, observed: &ObservedFolder) -> Plan
         observed.mounts.iter().filter(|(subfolder, is_current)| !(**is_current && is_needed(subfolder)));
     let mut steps: Vec<_> =
         obsolete.map(|(subfolder, _)| FolderStep::Unmount(reference(subfolder))).collect();
-    if desired.deleting || !steps.is_empty() {
+    if !steps.is_empty() {
         return Plan::steps(steps);
     }
+    let moving = moving::plan(desired, observation);
+    // A move may be the reason why it cannot be used.
+    if desired.deleting || problem.is_some() && moving != Plan::nothing() {
+        return moving;
+    }
     if let Some(problem) = problem {
-        return Plan::wait(wait_for_machine(problem.reason, problem.message, desired.now));
+        let disk = find_disk(observed).filter(|disk| !observation.usable_disks.contains(*disk));
+        let wait = wait_for_machine(problem.reason, problem.message, desired.now);
+        return Plan::wait(wait.on(disk.map(|name| ObjectRef::cluster("Disk", name)).into_iter().collect()));
     }
     match observed.state {
         FolderState::Absent => steps.push(FolderStep::Create(observed.path.clone())),
@@ -58,7 +70,12 @@ pub(super) fn plan(desired: &Desired<Folder>, observed: &ObservedFolder) -> Plan
     steps.extend(unmounted.chain(&observed.incomplete_mounts).map(reference).map(FolderStep::Mount));
     // Last, because it may take long and no app has to wait for it.
     steps.extend(observed.needs_hand_over.then(|| FolderStep::HandOver(observed.path.clone())));
-    Plan::steps(steps)
+    if steps.is_empty() { moving } else { Plan::steps(steps) }
+}
+
+/// The name of the Disk that it is on.
+fn find_disk(observed: &ObservedFolder) -> Option<&str> {
+    split_path(&observed.path).map(|(name, _)| name)
 }
 
 /// No event reports that a disk, a device or a port is available again.
@@ -70,6 +87,7 @@ pub(crate) fn wait_for_machine(reason: Reason, message: String, now: Timestamp) 
 pub(super) fn is_new(folder: &Folder, observed: &ObservedFolder) -> bool {
     observed.state == FolderState::Absent
         && folder.spec.path.is_none()
+        && observed.placement.place == Place::DataDirectory
         && last_found(folder, observed).is_none()
 }
 
@@ -80,6 +98,7 @@ fn last_found<'a>(folder: &'a Folder, observed: &ObservedFolder) -> Option<&'a F
 
 /// Why apps must not use the directory.
 pub(crate) fn find_problem(folder: &Folder, observed: &ObservedFolder) -> Option<Blocked> {
+    let placement = &observed.placement;
     let missing = match &observed.state {
         FolderState::Unsafe(message) => {
             return Some(Blocked { reason: Reason::UnsafePath, message: message.clone() });
@@ -88,7 +107,18 @@ pub(crate) fn find_problem(folder: &Folder, observed: &ObservedFolder) -> Option
             return Some(Blocked { reason: Reason::ApprovalRequired, message: message.clone() });
         }
         FolderState::Absent if is_new(folder, observed) => return None,
-        FolderState::Absent => format!("the directory {}", observed.path),
+        FolderState::Absent => match find_disk(observed) {
+            Some(disk) => format!("its directory on the disk {disk}"),
+            None => format!("the directory {}", observed.path),
+        },
+        // The files of an empty Folder may be on that Disk already, as after a new installation.
+        FolderState::Present { .. }
+            if placement.closed_for.is_some()
+                || placement.is_empty && moving::is_misplaced(folder, placement) =>
+        {
+            let message = format!("Waiting for its move to {}", moving::desired_place(folder));
+            return Some(Blocked { reason: Reason::DependencyNotReady, message });
+        }
         FolderState::Present { disk, .. } => {
             let before = last_found(folder, observed)?.disk.as_ref()?;
             // The mount point of a missing disk is a directory of the disk above it.
@@ -110,15 +140,20 @@ impl Step for FolderStep {
             Self::Protect(path) => format!("Disable setuid programs in {path}"),
             Self::Mount(folder) => format!("Mount folder {folder}"),
             Self::Unmount(folder) => format!("Unmount folder {folder}"),
+            Self::Move(work) => crate::moves::describe(work).0,
         }
     }
 
     fn is_slow(&self) -> bool {
-        matches!(self, Self::HandOver(_))
+        matches!(self, Self::HandOver(_) | Self::Move(_))
     }
 
     fn timeout(&self) -> Duration {
-        if self.is_slow() { HAND_OVER_TIMEOUT } else { DEFAULT_STEP_TIMEOUT }
+        match self {
+            Self::HandOver(_) => SLOW_TIMEOUT,
+            Self::Move(_) => crate::moves::TIMEOUT,
+            _ => DEFAULT_STEP_TIMEOUT,
+        }
     }
 
     fn event(&self) -> (&'static str, String) {
@@ -130,6 +165,10 @@ impl Step for FolderStep {
             Self::Protect(path) => ("Protected", format!("Disabled setuid programs in {path}")),
             Self::Mount(folder) => ("Mounted", format!("Mounted folder {folder}")),
             Self::Unmount(folder) => ("Unmounted", format!("Unmounted folder {folder}")),
+            Self::Move(work) => {
+                let (_, reason, message) = crate::moves::describe(work);
+                (reason, message)
+            }
         }
     }
 }

@@ -18,7 +18,7 @@ impl VolumeController {
     /// `None` if there is enough space, and if nobody knows.
     pub(super) async fn low_space(&self, data_dir: &DataDirState, was_low: bool) -> Option<LowSpace> {
         let DataDirState::Present(dir) = data_dir else { return None };
-        let space = self.file_systems.space(&dir.host_path).await.ok()?;
+        let space = self.backends.file_systems.space(&dir.host_path).await.ok()?;
         is_low(space, was_low).then(|| LowSpace { host_path: dir.host_path.clone() })
     }
 }

@@ -51,7 +51,8 @@ impl VolumeController {
         sources: &[ImageDirectory],
     ) -> Result<Option<Archive>, BackendError> {
         for source in sources {
-            if let Some(archive) = self.images.read_directory(&source.image_id, &source.path).await? {
+            if let Some(archive) = self.backends.images.read_directory(&source.image_id, &source.path).await?
+            {
                 return Ok(Some(archive));
             }
         }
@@ -77,11 +78,12 @@ impl VolumeController {
         for container in &containers {
             let mut mounts = container.spec.mounts.iter();
             let Some(mount) = mounts.find(|mount| is_this(mount) && !mount.read_only) else { continue };
-            let (image, _) = find_image(&self.store, self.images.as_ref(), &container.spec.image).await?;
+            let (image, _) =
+                find_image(&self.store, self.backends.images.as_ref(), &container.spec.image).await?;
             let Some(image) = image else {
                 return Ok(FirstOwner::ImageAbsent(container.reference()));
             };
-            let user = match self.images.run_user(&image.id, container.spec.user.as_deref()).await {
+            let user = match self.backends.images.run_user(&image.id, container.spec.user.as_deref()).await {
                 Ok(Some(user)) => user,
                 Ok(None) => return Ok(FirstOwner::ImageAbsent(container.reference())),
                 // The same question gets the same answer until the spec or the image changes.

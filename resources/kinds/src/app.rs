@@ -13,6 +13,7 @@ use serde_json::Value;
 
 use crate::Settings;
 use crate::access::{Access, keep_access};
+use crate::disk;
 use crate::fields::{Limits, SecretKeyRef, check_unique};
 use crate::health_issue::gates;
 use crate::kind::{Kind, Placement, Rights};
@@ -118,6 +119,10 @@ pub struct AppSpec {
     /// Classes of the data directories. One that is not listed has the class that its package gives it, or else State.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub data: Vec<AppData>,
+    /// Name of the Disk for all data of the app, which may not be a combined one. Defaults to the disk of Hearth's own
+    /// data. Changing it moves the data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storage: Option<String>,
     /// Files and directories of the class Files without which the app does not start, such as `./photos/.marker`. A restore
     /// test and a copy beside the original get only these.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
@@ -140,7 +145,9 @@ pub struct AppSpec {
 }
 
 /// Fields that give access to resources outside the app, so that only an admin may set them.
-pub(crate) const PRIVILEGED_FIELDS: [&str; 9] = [
+pub(crate) const PRIVILEGED_FIELDS: [&str; 11] = [
+    "spec.storage",
+    "spec.data[].folder",
     "spec.hostNames",
     "spec.webPort",
     "spec.package",
@@ -222,6 +229,9 @@ pub struct AppStatus {
     /// The last value of each request annotation that was accepted. From then on `update` shows its progress.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub observed_requests: BTreeMap<String, String>,
+    /// Name of the Disk that holds the data. It differs from `spec.storage` until a move is complete.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storage: Option<String>,
     /// Class of each data directory, by the path of its Volume.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub data: Vec<AppData>,
@@ -307,7 +317,9 @@ pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
 impl Kind for App {
     const RIGHTS: Rights = Rights::Write;
     const PLACEMENT: Placement = Placement::Server;
-    const GATE: Option<Gate> = Some(gates::check_app);
+    const GATE: Option<Gate> = Some(|new, old, list| {
+        disk::gates::check_app(new, old, list).or_else(|| gates::check_app(new, old, list))
+    });
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
         validate(new, old)
@@ -377,6 +389,8 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
     problems.extend(address::validate(spec));
     problems.extend(spec.access.iter().flat_map(Access::check));
     problems.extend(data::validate(&spec.data));
+    let disk = spec.storage.as_deref().and_then(|disk| hearth_meta::name::check_dns_label(disk).err());
+    problems.extend(disk.map(|message| Problem::new("spec.storage", message)));
     problems.extend(hooks::validate(&spec.hooks));
     problems.extend(spec.updates.iter().flat_map(|updates| &updates.window).flat_map(UpdateWindow::check));
     problems.extend(check_values(&spec.values));

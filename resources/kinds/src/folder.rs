@@ -7,6 +7,7 @@ use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::disk;
 use crate::health_issue::gates;
 use crate::kind::{Kind, Placement, Rights};
 
@@ -61,6 +62,10 @@ pub struct FolderSpec {
     /// above it must belong to root. Defaults to a directory that Hearth creates. Changing it moves no files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub path: Option<String>,
+    /// Name of the Disk for the directory that Hearth creates. Defaults to the disk of Hearth's own data. Changing it
+    /// moves the files.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storage: Option<String>,
 }
 
 /// Observed state of a Folder.
@@ -76,6 +81,9 @@ pub struct FolderStatus {
     /// Mount point of the disk on which the directory was last found. Apps wait while nothing is mounted there.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub disk: Option<String>,
+    /// Name of the Disk that holds the files. It differs from `spec.storage` until a move is complete.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storage: Option<String>,
     /// Apps and Shares of the same namespace that use it, such as `app/jellyfin` and `share/movies`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub used_by: Vec<String>,
@@ -99,14 +107,23 @@ impl Kind for Folder {
     const RIGHTS: Rights = Rights::Read;
     /// An agent that lost its store must not replace a missing directory by an empty one.
     const PLACEMENT: Placement = Placement::Agent { status_fields: &["path", "disk"] };
-    const GATE: Option<Gate> = Some(gates::check_folder);
+    const GATE: Option<Gate> = Some(|new, old, list| {
+        disk::gates::check_folder(new, old, list).or_else(|| gates::check_folder(new, old, list))
+    });
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
         let name = new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err());
         let path =
             new.spec.path.as_deref().and_then(|path| check_path(path, SYSTEM_DIRECTORIES, "/mnt/disk/media"));
         let name = name.map(|message| Problem::new("metadata.name", message));
-        name.into_iter().chain(path.map(|message| Problem::new("spec.path", message))).collect()
+        let storage = new.spec.storage.as_deref().and_then(|disk| match new.spec.path {
+            Some(_) => Some("cannot be combined with spec.path, whose files Hearth never moves".to_owned()),
+            None => check_dns_label(disk).err(),
+        });
+        let others = [("spec.path", path), ("spec.storage", storage)].into_iter();
+        name.into_iter()
+            .chain(others.filter_map(|(field, message)| Some(Problem::new(field, message?))))
+            .collect()
     }
 }
 

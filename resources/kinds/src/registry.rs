@@ -57,6 +57,8 @@ pub static KINDS: &[Entry] = &[
     Entry::of::<crate::restore::Restore>(),
     Entry::of::<crate::health_issue::HealthIssue>(),
     Entry::of::<crate::notification_channel::NotificationChannel>(),
+    Entry::of::<crate::disk::Disk>(),
+    Entry::of::<crate::erasure::Erasure>(),
 ];
 
 /// What a kind declares about itself.

@@ -5,6 +5,7 @@ use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::folder::check_reference;
 use crate::kind::{AppPart, Kind, Placement, Rights};
 use crate::policy::{DataPolicy, DriftPolicy};
 
@@ -34,6 +35,9 @@ pub struct VolumeSpec {
     /// Path under `data/` in that directory.
     #[schemars(length(min = 1))]
     pub path: String,
+    /// A Folder, or a directory in one, that takes over the data and the place of this directory.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub folder: Option<String>,
     /// Whether the data is included in snapshots and backups.
     #[serde(default)]
     pub class: VolumeClass,
@@ -90,6 +94,9 @@ pub struct VolumeStatus {
     /// Identifies the directory on the disk. It changes when the directory is replaced, even by an exact copy.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub directory_id: Option<String>,
+    /// The Folder that has taken over the data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub folder: Option<String>,
     /// Current owner of the directory.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub owner: Option<Owner>,
@@ -129,12 +136,13 @@ impl Kind for Volume {
     const RIGHTS: Rights = Rights::DecideDrift;
     const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
     const APP_PART: Option<AppPart> =
-        Some(AppPart { restore_order: 3, is_running: false, recorded_status: Some(&["madeAt"]) });
+        Some(AppPart { restore_order: 3, is_running: false, recorded_status: Some(&["madeAt", "folder"]) });
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
         let spec = &new.spec;
         let mut problems = path_problems("spec.path", &spec.path);
         problems.extend(instance_problem(&spec.instance));
+        problems.extend(spec.folder.as_ref().and_then(|folder| check_reference("spec", folder)));
         if let Some(mode) = &spec.mode
             && spec.mode_bits().is_none_or(|bits| bits > 0o7777)
         {

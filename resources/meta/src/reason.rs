@@ -60,6 +60,8 @@ reasons! {
     Stopped was "StoppedAsWanted": Normal, "";
     /// The job completed successfully.
     Completed: Normal, "";
+    /// The disk is unmounted, as its spec requests, and can be unplugged.
+    Ejected: Normal, "";
     /// Changes are being applied.
     Applying: Waiting, "";
     /// The image is being pulled.
@@ -74,6 +76,8 @@ reasons! {
     DeviceMissing: Waiting, "Plug the device in, or remove it from spec.permissions.devices of the app";
     /// A shared folder is missing. Its disk may not be mounted.
     FolderMissing: Waiting, "Mount the disk, or create the folder named in the message; `hearth get folders` lists the folders";
+    /// A disk is not plugged in, or not mounted.
+    DiskMissing: Waiting, "Plug the disk in, and check its cable and its power; `hearth disk list` shows what is connected";
     /// It is being deleted.
     Removing: Waiting, "";
     /// A step failed and will be retried.
@@ -118,6 +122,18 @@ reasons! {
     DataNotWritable: NeedsInput, "Run the command in the message, or set `user` of the service to the owner of the data. If the service only reads the data, mount it with `:ro`";
     /// The disk that holds the data is nearly full.
     DiskFull: NeedsInput, "Delete files on the disk named in the message, or use a larger one";
+    /// The disk is plugged in, but mounting it could harm its data.
+    DiskUnusable: NeedsInput, "Correct what the message names; Hearth then mounts it by itself";
+    /// The disk is encrypted, and no TPM has unlocked it.
+    DiskLocked: NeedsInput, "Enter its passphrase or its recovery key with `hearth disk mount KIND/NAME`";
+    /// Nobody has proved that the recovery key of a new encrypted disk exists outside this machine.
+    DiskKeyUnconfirmed: NeedsInput, "Print and confirm the key with `hearth disk mount KIND/NAME` before the machine restarts";
+    /// A mirror lacks one of its drives, so its data has no second copy.
+    MirrorDegraded: NeedsInput, "Plug the drive in again, or plug in a new one and run `hearth disk replace KIND/NAME DEVICE`";
+    /// The last check of a mirror found data that is damaged on both drives.
+    MirrorDamaged: NeedsInput, "`dmesg` names the files; restore them from a backup, and check the drives and the memory of the machine";
+    /// Erasing a drive was refused, has failed or was interrupted. It is never repeated by itself.
+    EraseFailed: NeedsInput, "Remove this attempt with `hearth delete KIND/NAME`, and a new Disk too; then see what is on the drive with `hearth disk list`, and start again";
     /// The path leads outside its directory, for example through a symbolic link.
     UnsafePath: NeedsInput, "Replace the link with a regular directory";
     /// Docker gave a new container or network more access than declared, so Hearth does not use it.

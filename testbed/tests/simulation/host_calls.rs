@@ -20,6 +20,7 @@ use crate::settling::settled;
 fn objects() -> Vec<Value> {
     vec![
         object("Folder", "films", &json!({})),
+        object("Disk", "tank", &json!({ "uuid": hearth_fake::FILMS_UUID })),
         object("Share", "films", &json!({ "folder": "films" })),
         object("HomeNetwork", "home", &json!({ "reach": "Home" })),
         object("HostFile", "journal-size", &json!({ "maxMebibytes": 100 })),
@@ -45,7 +46,14 @@ fn host_kinds_become_ready_despite_failing_calls() {
         objects().iter().chain([&radio()]).for_each(|object| simulation.apply(object));
         simulation.settle();
         simulation.check_all_ready();
-        let writes = [Op::CreateFolder, Op::MountFolder, Op::WriteShare, Op::WriteFilter, Op::WriteHostFile];
+        let writes = [
+            Op::MountDisk,
+            Op::CreateFolder,
+            Op::MountFolder,
+            Op::WriteShare,
+            Op::WriteFilter,
+            Op::WriteHostFile,
+        ];
         for op in writes.into_iter().chain(CALLS_OF_RADIO) {
             assert!(calls.borrow().contains_key(&op), "{op:?} was never called");
         }

@@ -30,6 +30,7 @@ mod budgets;
 mod case_file;
 mod case_steps;
 mod crash;
+mod disks;
 mod edits;
 mod expectations;
 mod faults;

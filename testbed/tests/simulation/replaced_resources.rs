@@ -86,8 +86,7 @@ fn delete_step_with_old_uid_keeps_recreated_child() {
         |uid: &str| AppStep::Delete { kind: "Container".into(), name: "shop-web".into(), uid: uid.into() };
     let mut act = |step: AppStep| {
         let (store, desired) = (store.clone(), desired.clone());
-        let controller =
-            AppController::new(store.clone(), Arc::new(machine.clone()), Arc::new(machine.clone()));
+        let controller = AppController::new(store.clone(), &hearth_backends::Backends::of(machine.clone()));
         let cx = StepContext { store, cancel: Default::default(), progress: Arc::new(|_| {}) };
         simulation.run_task(async move { controller.act(&step, &desired, &cx).await }).unwrap().unwrap();
         simulation.settle();

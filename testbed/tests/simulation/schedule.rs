@@ -75,9 +75,21 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::ListInstances, "called only when the server starts, and for users"),
 ];
 
-/// Backends that the random households do not use. `host_calls`, `people` and `backups` make their calls fail.
-const UNUSED_BACKENDS: [&str; 7] =
-    ["Accounts", "Folders", "HostConfig", "Perimeter", "Repositories", "Shares", "Transfers"];
+/// Backends that the random households do not use. `host_calls`, `people`, `backups` and `disks` make their calls fail.
+/// No controller reads `Sensors` or uses `DiskKeys`.
+const UNUSED_BACKENDS: &[&str] = &[
+    "Accounts",
+    "DiskKeys",
+    "Disks",
+    "Folders",
+    "HostConfig",
+    "Moves",
+    "Perimeter",
+    "Repositories",
+    "Sensors",
+    "Shares",
+    "Transfers",
+];
 
 /// Calls that only an app with grants or without a health check causes. `host_calls` makes them fail.
 pub(crate) const CALLS_OF_RADIO: [Op; 6] = [
@@ -92,7 +104,7 @@ pub(crate) const CALLS_OF_RADIO: [Op; 6] = [
 /// Calls that may fail.
 pub(crate) fn calls() -> Vec<Op> {
     let is_excluded = |op: &Op| {
-        UNUSED_BACKENDS.contains(&op.trait_name())
+        UNUSED_BACKENDS.contains(&op.trait_name()) && *op != Op::FindPlacement
             || CALLS_OF_RADIO.contains(op)
             || EXCLUDED.iter().any(|(excluded, _)| excluded == op)
     };

@@ -38,6 +38,9 @@ pub struct PlanRequest {
     pub grants: BTreeMap<String, bool>,
     /// Who may open the app; by default it follows from the package and the namespace.
     pub access: Option<Access>,
+    /// Name of the Disk for the app's data; by default the disk of Hearth's own data, or that of data that was kept.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storage: Option<String>,
     /// The digest of the plan that a person has approved. The request fails if the package has changed since.
     pub digest: Option<String>,
     /// Plans a new version of the installed app `name`. The caller writes the Secret and the App itself.

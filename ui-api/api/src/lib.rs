@@ -16,6 +16,7 @@ pub mod people;
 pub mod recover;
 pub mod schema;
 pub mod shares;
+pub mod storage;
 pub mod update;
 pub mod usage;
 

@@ -6,7 +6,8 @@ use schemars::{Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value};
 
 use crate::{
-    backups, changes, doctor, install, notifications, overview, people, recover, shares, update, usage,
+    backups, changes, doctor, install, notifications, overview, people, recover, shares, storage, update,
+    usage,
 };
 
 /// The schemas of requests and of responses, each by the name of its type. A type that others contain needs no line.
@@ -20,6 +21,8 @@ pub fn schemas() -> Value {
     requests.subschema_for::<backups::SetupCode>();
     requests.subschema_for::<backups::SetupRestore>();
     requests.subschema_for::<backups::SetupTarget>();
+    requests.subschema_for::<storage::DiskKey>();
+    requests.subschema_for::<storage::EraseRequest>();
 
     let mut responses = generator(SchemaSettings::for_serialize, "responses");
     responses.subschema_for::<backups::BackupDisk>();
@@ -44,6 +47,7 @@ pub fn schemas() -> Value {
     responses.subschema_for::<recover::StoreCopies>();
     responses.subschema_for::<shares::ShareConnection>();
     responses.subschema_for::<shares::SharedWithMe>();
+    responses.subschema_for::<storage::Storage>();
     responses.subschema_for::<update::RollbackPlan>();
     responses.subschema_for::<update::UpdatePlan>();
     responses.subschema_for::<usage::AppUsage>();

@@ -43,6 +43,9 @@ pub struct Item {
     /// That of the app or the Folder. Absent for data of no known app, whose name is that of its directory.
     pub namespace: Option<String>,
     pub name: String,
+    /// Name of the Disk that it is on. Absent on the disk of Hearth's own data.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disk: Option<String>,
     pub bytes: u64,
     pub files: u64,
     /// Not all of it was read, so it is at least this large.

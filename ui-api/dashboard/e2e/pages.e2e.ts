@@ -15,6 +15,7 @@ const PAGES = {
   '/open?route=a&to=b&browser=c': /cannot open/,
   '/health': /need/,
   '/usage': /busy/,
+  '/disks': /own disk/,
   '/notifications': /goes wrong/,
   '/account': /Hello/,
   '/advanced': /Everything/,

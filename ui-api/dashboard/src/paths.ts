@@ -15,6 +15,7 @@ export const paths = {
   shares: '/shares',
   backups: '/backups',
   newBackupTarget: '/backups?add=true',
+  disks: '/disks',
   addresses: '/names',
   people: '/people',
   activity: '/activity',
@@ -34,6 +35,7 @@ export const paths = {
     `/apps/${encode(namespace)}/${encode(name)}${tab === 'overview' ? '' : `/${tab}`}`,
   share: ({ namespace = 'household', name }: Name) => `/shares/${encode(namespace)}/${encode(name)}`,
   backupKey: (target: string) => `/backups/${encode(target)}/key`,
+  diskKey: (disk: string) => `/disks/${encode(disk)}/key`,
   /** The backups on a target, or only those of one item, such as `app/immich`. */
   restore: (target: string, item?: string) =>
     `/backups/${encode(target)}/restore${item ? `?item=${encode(item)}` : ''}`,
@@ -43,7 +45,7 @@ export const paths = {
     `/advanced/${plural}/${encode(namespace)}/${encode(name)}`,
 };
 
-const FOR_ADMINS = [paths.health, paths.usage, paths.advanced, paths.people, paths.backups];
+const FOR_ADMINS = [paths.health, paths.usage, paths.advanced, paths.people, paths.backups, paths.disks];
 
 export function canVisit(path: string): boolean {
   return !isMember() || !FOR_ADMINS.some((place) => path.startsWith(place));

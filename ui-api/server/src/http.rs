@@ -52,6 +52,7 @@ mod overview;
 mod recover;
 mod refusals;
 mod resync;
+mod storage;
 mod support;
 mod new_token;
 mod usage;

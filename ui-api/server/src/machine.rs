@@ -62,8 +62,9 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         return Ok(backends_of_agent(config, Client::new(socket), docker, caddy));
     }
     let host = Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses });
-    let volumes = Arc::new(hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?);
     let folders = hearth_linux::LinuxFolders::new(config.data_dir.clone(), folder_mounts(config));
+    let volumes =
+        Arc::new(hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?.with_mounts_of(&folders));
     let state_dir = config.data_dir.join("backups");
     let backups = Arc::new(hearth_linux::LinuxBackups::new(
         state_dir,
@@ -71,7 +72,12 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         (*volumes).clone(),
         folders.clone(),
     ));
+    let disks =
+        Arc::new(hearth_linux::LinuxDisks::new(config.data_dir.join("disks"), config.data_dir.clone()));
     Ok(Backends {
+        disks: disks.clone(),
+        disk_keys: disks,
+        moves: Arc::new(hearth_linux::LinuxMoves::new(folders.clone(), (*volumes).clone())),
         containers: Arc::new(docker.clone()),
         probes: Arc::new(docker.clone()),
         networks: Arc::new(docker.clone()),

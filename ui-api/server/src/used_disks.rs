@@ -108,6 +108,7 @@ fn group(store: &Store, mounts: &[Mount]) -> Vec<UsedDisk> {
 fn add_apps_of_folders(store: &Store, disks: &mut [UsedDisk]) {
     for app in store.list(&Query::of::<App>()).items {
         let grants = app.spec()["permissions"]["folders"].as_array().into_iter().flatten();
+        let grants = grants.chain(app.spec()["data"].as_array().into_iter().flatten());
         let names = grants.filter_map(|grant| grant["folder"].as_str()).map(|it| split_reference(it).0);
         for folder in names.filter_map(|name| find_folder(store, &app.key().namespace, name)) {
             let disk = disks.iter_mut().find(|disk| disk.users.contains(&folder.key().reference()));

@@ -181,8 +181,11 @@ impl Scheduler {
     /// Chooses a pending operation by weight and a random number.
     pub fn choose(&self, random: u64, mut weigh: impl FnMut(&Operation) -> u64) -> Option<(u64, Operation)> {
         let mut pending = self.lock();
+        let mut active = Vec::from_iter(pending.active());
+        // The store's writer awaits a thread, so it may arrive before or after the tasks that it has woken.
+        active.sort_by_key(|(_, operation)| matches!(operation, Operation::Commit | Operation::Committed(_)));
         let weights: Vec<(u64, u64)> =
-            pending.active().map(|(id, operation)| (id, weigh(operation))).collect();
+            active.into_iter().map(|(id, operation)| (id, weigh(operation))).collect();
         let total: u64 = weights.iter().map(|(_, weight)| weight).sum();
         let mut left = random.checked_rem(total)?;
         let chosen = weights.into_iter().find(|(_, weight)| match left.checked_sub(*weight) {

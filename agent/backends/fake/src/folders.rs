@@ -5,7 +5,9 @@ use std::path::Path;
 
 use async_trait::async_trait;
 use hearth_backends::folders::{FileSystem, FolderRef, FolderState, ObservedFolder};
+use hearth_backends::moves::{Place, Placement};
 use hearth_backends::{Backend, BackendError, Folders};
+use hearth_kinds::disk::{mount_point, split_path};
 use serde::{Deserialize, Serialize};
 
 use crate::machine::Machine;
@@ -15,7 +17,11 @@ pub(crate) const MOUNT_DIR: &str = "/run/hearth-folders/";
 #[derive(Clone, Default, Serialize, Deserialize)]
 #[serde(default)]
 pub(crate) struct SharedFolders {
-    directories: BTreeSet<String>,
+    pub(crate) directories: BTreeSet<String>,
+    /// Their texts by their paths.
+    pub(crate) files: BTreeMap<String, String>,
+    /// By the name of the folder's mount.
+    pub(crate) placements: BTreeMap<String, Placement>,
     links: BTreeSet<String>,
     /// Mount points of further disks.
     pub(crate) disks: BTreeSet<String>,
@@ -35,21 +41,46 @@ impl SharedFolders {
         self.directories = self.directories.iter().map(|path| path.replacen(&from, &to, 1)).collect();
     }
 
+    pub(crate) fn placement(&mut self, folder: &FolderRef) -> &mut Placement {
+        self.placements.entry(folder.mount_name("")).or_default()
+    }
+
+    pub(crate) fn path_of(&self, folder: &FolderRef, subfolder: &str) -> String {
+        let place =
+            self.placements.get(&folder.mount_name("")).map(|it| it.place.clone()).unwrap_or_default();
+        let top = folder.path.clone().unwrap_or_else(|| own_path(folder, &place));
+        format!("{top}/{subfolder}").trim_end_matches('/').to_owned()
+    }
+
+    /// What is on a Disk stays while that is not mounted.
+    pub(crate) fn is_reachable(&self, path: &str) -> bool {
+        split_path(path).is_none_or(|(disk, _)| self.disks.contains(&mount_point(disk)))
+    }
+
+    /// Mounts a Disk that has these directories at its top.
+    pub(crate) fn attach(&mut self, point: &str, directories: &[String]) {
+        self.disks.insert(point.to_owned());
+        self.directories
+            .extend(directories.iter().map(|name| format!("{point}/{name}")).chain([point.to_owned()]));
+    }
+
     fn disk(&self, path: &str) -> &str {
         self.disks.iter().rfind(|disk| Path::new(path).starts_with(disk)).map_or("/", String::as_str)
     }
 
     fn directory_id(&self, folder: &FolderRef, subfolder: &str) -> Option<String> {
-        let path = path_of(folder, subfolder);
-        self.directories.contains(&path).then(|| format!("{path} on {}", self.disk(&path)))
+        let path = self.path_of(folder, subfolder);
+        (self.directories.contains(&path) && self.is_reachable(&path))
+            .then(|| format!("{path} on {}", self.disk(&path)))
     }
 
     fn observe(&self, folder: &FolderRef, subfolders: &BTreeSet<String>) -> ObservedFolder {
-        let path = path_of(folder, "");
+        let path = self.path_of(folder, "");
         let state = if self.links.contains(&path) {
             FolderState::Unsafe(format!("{path} is a link"))
-        } else if self.directories.contains(&path) {
-            let is_protected = folder.path.is_none() || self.protected.contains(&path);
+        } else if self.directory_id(folder, "").is_some() {
+            let is_protected =
+                folder.path.is_none() || split_path(&path).is_some() || self.protected.contains(&path);
             FolderState::Present { disk: self.disk(&path).to_owned(), is_protected }
         } else {
             FolderState::Absent
@@ -62,7 +93,13 @@ impl SharedFolders {
         let incomplete =
             self.incomplete_mounts.iter().filter_map(|name| name.strip_prefix(&folder.mount_name("")));
         let is_fat = self.fat_disks.contains(self.disk(&path));
+        let mut placement = self.placements.get(&folder.mount_name("")).cloned().unwrap_or_default();
+        placement.is_empty = folder.path.is_none()
+            && placement.place == Place::DataDirectory
+            && state != FolderState::Absent
+            && !self.files.keys().any(|file| Path::new(file).starts_with(&path));
         ObservedFolder {
+            placement,
             subfolders: subfolders.cloned().collect(),
             mounts: mounts.collect(),
             incomplete_mounts: incomplete.map(str::to_owned).collect(),
@@ -74,9 +111,9 @@ impl SharedFolders {
     }
 }
 
-fn path_of(folder: &FolderRef, subfolder: &str) -> String {
-    let own = format!("/var/lib/hearth/folders/{}/{}", folder.namespace, folder.name);
-    format!("{}/{subfolder}", folder.path.as_ref().unwrap_or(&own)).trim_end_matches('/').to_owned()
+pub(crate) fn own_path(folder: &FolderRef, place: &Place) -> String {
+    let top = place.disk().map_or("/var/lib/hearth".into(), |disk| format!("{}/hearth", mount_point(disk)));
+    format!("{top}/folders/{}/{}", folder.namespace, folder.name)
 }
 
 impl Machine {
@@ -120,6 +157,18 @@ impl Machine {
         });
     }
 
+    /// Writes a file, as an app or a person would, into the directory that a folder has now.
+    pub fn write_to_folder(&self, folder: &FolderRef, name: &str, text: &str) {
+        self.update(|state| {
+            state.disk.shared.files.insert(state.disk.shared.path_of(folder, name), text.to_owned())
+        });
+    }
+
+    /// The texts of the files in all folders and in all copies of them, by their paths.
+    pub fn folder_files(&self) -> BTreeMap<String, String> {
+        self.read_state(|state| state.disk.shared.files.clone())
+    }
+
     pub fn replace_folder_with_link(&self, path: &str) {
         self.update(|state| {
             state.disk.shared.directories.remove(path);
@@ -146,25 +195,28 @@ impl Folders for Machine {
 
     async fn create(&self, folder: &FolderRef, subfolders: &[String]) -> Result<(), BackendError> {
         self.update_folders(|folders| {
-            if folders.directories.insert(path_of(folder, "")) {
-                folders.directories.extend(subfolders.iter().map(|name| path_of(folder, name)));
+            if folders.directories.insert(folders.path_of(folder, "")) {
+                folders
+                    .directories
+                    .extend(Vec::from_iter(subfolders.iter().map(|name| folders.path_of(folder, name))));
             }
         })
     }
 
     async fn hand_over(&self, folder: &FolderRef) -> Result<(), BackendError> {
         self.update_folders(|folders| {
-            folders.owned_by_root.remove(&path_of(&FolderRef { path: None, ..folder.clone() }, ""));
+            folders.owned_by_root.remove(&own_path(folder, &Place::DataDirectory));
         })
     }
 
     async fn protect(&self, folder: &FolderRef) -> Result<(), BackendError> {
-        self.update_folders(|folders| folders.protected.extend([path_of(folder, "")]))
+        self.update_folders(|folders| folders.protected.extend([folders.path_of(folder, "")]))
     }
 
     async fn mount(&self, folder: &FolderRef, subfolder: &str) -> Result<(), BackendError> {
         self.update_folders(|folders| {
-            let absent = || BackendError::NotFound(format!("{} is no directory", path_of(folder, subfolder)));
+            let absent =
+                || BackendError::NotFound(format!("{} is no directory", folders.path_of(folder, subfolder)));
             let id = folders.directory_id(folder, subfolder).ok_or_else(absent)?;
             folders.mounts.insert(folder.mount_name(subfolder), id);
             folders.incomplete_mounts.remove(&folder.mount_name(subfolder));

@@ -48,7 +48,9 @@ mod names;
 mod volumes;
 mod snapshots;
 mod file_systems;
+mod disks;
 mod folders;
+mod moves;
 mod sensors;
 mod shares;
 mod host;
@@ -56,6 +58,7 @@ mod host_config;
 mod mounted_files;
 mod persistence;
 
+pub use disks::FILMS_UUID;
 pub use faults::Latency;
 pub use hearth_backends::{Backend, Op};
 pub use http::HttpResponse;

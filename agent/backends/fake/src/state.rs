@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 use crate::accounts::AccountTable;
 use crate::backups::BackupState;
 use crate::containers::record::Container;
+use crate::disks::Storage;
 use crate::host::HostState;
 use crate::host_config::System;
 use crate::images::{Image, ImageStore, Registry};
@@ -37,6 +38,7 @@ pub(crate) struct State {
     pub(crate) local_network: LocalNetwork,
     pub(crate) samba: Samba,
     pub(crate) disk: Disk,
+    pub(crate) storage: Storage,
     pub(crate) accounts: AccountTable,
     pub(crate) backups: BackupState,
     pub(crate) host: HostState,

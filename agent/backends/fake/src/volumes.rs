@@ -6,6 +6,7 @@ use async_trait::async_trait;
 use futures::TryStreamExt as _;
 use hearth_backends::archive::{Archive, owner_and_mode};
 use hearth_backends::instance_files::{InstanceFiles, MountedFiles};
+use hearth_backends::moves::{Place, Placement};
 use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, ObservedDataDir, Volumes};
 use hearth_backends::{BackendError, Op};
 use serde::{Deserialize, Serialize};
@@ -52,6 +53,9 @@ pub(crate) struct Instance {
     mounted_files: mounted_files::Files,
     /// The entries of `data/` by path, without parent directories.
     data: BTreeMap<String, Node>,
+    /// Its paths are the same on every disk.
+    #[serde(default)]
+    pub(crate) placement: Placement,
 }
 
 /// An entry of the disk.
@@ -173,7 +177,36 @@ impl Disk {
         })
     }
 
+    /// The name of the Disk that has the data of an instance, if that is not mounted.
+    pub(crate) fn find_missing_disk(&self, instance: &str) -> Option<&str> {
+        let disk = self.instances.get(instance)?.placement.place.disk()?;
+        (!self.shared.is_reachable(&hearth_kinds::disk::mount_point(disk))).then_some(disk)
+    }
+
+    /// Gives each directory of an instance a new id.
+    pub(crate) fn switch(&mut self, instance: &str, to: &Place) {
+        let entry = self.instances.entry(instance.to_owned()).or_default();
+        entry.placement.place = to.clone();
+        for (path, node) in entry.data.clone() {
+            self.set_node(&DataDir { instance: instance.to_owned(), path }, Some(node));
+        }
+    }
+
+    pub(crate) fn has_data(&self, instance: &str) -> bool {
+        self.instances.get(instance).is_some_and(|entry| !entry.data.is_empty())
+    }
+
+    /// Leaves the data on its Disk, which nothing reads again.
+    pub(crate) fn forget(&mut self, instance: &str) {
+        let entry = self.instances.entry(instance.to_owned()).or_default();
+        entry.data.retain(|_, _| entry.placement.place == Place::DataDirectory);
+        entry.placement = Placement::default();
+    }
+
     pub(crate) fn state(&self, data_dir: &DataDir) -> DataDirState {
+        if let Some(disk) = self.find_missing_disk(&data_dir.instance) {
+            return DataDirState::DiskMissing(disk.to_owned());
+        }
         if let Some(why) = self.parent_problem(data_dir) {
             return DataDirState::Unsafe(why);
         }
@@ -212,6 +245,9 @@ impl Disk {
         }
         match self.state(data_dir) {
             DataDirState::Absent => return Ok(None),
+            DataDirState::DiskMissing(disk) => {
+                return Err(BackendError::Unavailable(format!("the disk {disk} is not mounted")));
+            }
             DataDirState::Unsafe(why) => return Err(BackendError::Conflict(format!("{data_dir:?}: {why}"))),
             DataDirState::Present(observed) if observed.marker.as_deref() == Some(marker) => {}
             DataDirState::Present(_) => {
@@ -336,7 +372,9 @@ impl Volumes for Machine {
     async fn list(&self) -> Result<Vec<ListedDataDir>, BackendError> {
         self.call(Op::ListDataDirs, "", |state| {
             let mut data_dirs = Vec::new();
-            for (name, instance) in &state.disk.instances {
+            for (name, instance) in
+                state.disk.instances.iter().filter(|(it, _)| state.disk.find_missing_disk(it).is_none())
+            {
                 for (path, node) in &instance.data {
                     if let Node::Directory { marker: Some(marker), .. } = node {
                         let data_dir = DataDir { instance: name.clone(), path: path.clone() };

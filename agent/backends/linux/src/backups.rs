@@ -7,7 +7,6 @@
 //! - [`restic`] runs the program, and [`diagnosis`] names the cause of its failures.
 //! - [`keys`] is what the machine remembers of a target, [`target`] reaches it, and [`disks`] finds disks.
 //! - [`catalog`] reads a repository, [`upload`] adds to it, and [`download`] and [`merge`] restore from it.
-//! - [`lanes`] runs that work in the background.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -20,6 +19,7 @@ use hearth_backends::{BackendError, Repositories, Transfers};
 use hearth_meta::Time;
 
 use crate::file_systems::run_blocking;
+use crate::lanes::{Lanes, Polled};
 use crate::volumes::snapshots::CopyResult;
 use crate::volumes::snapshots::job::Job;
 use crate::{LinuxFolders, LinuxVolumes};
@@ -28,8 +28,7 @@ mod catalog;
 mod diagnosis;
 mod disks;
 mod download;
-mod keys;
-mod lanes;
+pub(crate) mod keys;
 mod merge;
 mod restic;
 mod target;
@@ -38,13 +37,12 @@ mod view;
 
 use diagnosis::Failure;
 use keys::TargetFiles;
-use lanes::Lanes;
 use view::Views;
 
 #[derive(Clone)]
 pub struct LinuxBackups {
     machine: Arc<Machine>,
-    lanes: Lanes,
+    lanes: Arc<Lanes<Lane, Work, Transfer>>,
 }
 
 struct Machine {
@@ -62,7 +60,7 @@ impl LinuxBackups {
     pub fn new(state_dir: PathBuf, name_prefix: &str, volumes: LinuxVolumes, folders: LinuxFolders) -> Self {
         let views = Views::new(Path::new("/run/hearth-backups").join(name_prefix));
         let machine = Machine { state_dir, volumes, folders, views, verified: Mutex::default() };
-        Self { machine: Arc::new(machine), lanes: Lanes::default() }
+        Self { machine: Arc::new(machine), lanes: Arc::default() }
     }
 
     async fn call<T: Send + 'static>(
@@ -122,15 +120,16 @@ impl Repositories for LinuxBackups {
 impl Transfers for LinuxBackups {
     async fn run(&self, lane: Lane, work: &Work) -> Result<Transfer, BackendError> {
         let machine = self.machine.clone();
-        self.lanes
-            .poll(lane, work, move |work, job| {
-                machine.execute(work, job).unwrap_or_else(Failure::into_transfer)
-            })
-            .await
+        let execute =
+            move |work: &Work, job: &Job| machine.execute(work, job).unwrap_or_else(Failure::into_transfer);
+        Ok(match self.lanes.poll(&lane, work, execute).await? {
+            Polled::Running(progress) => Transfer::Running(progress),
+            Polled::Ended(result) => result,
+        })
     }
 
     async fn cancel(&self, lane: Lane) -> Result<(), BackendError> {
-        self.lanes.cancel(lane).await;
+        self.lanes.cancel(&lane).await;
         Ok(())
     }
 }

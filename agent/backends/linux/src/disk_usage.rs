@@ -1,4 +1,4 @@
-//! Measures what takes up the space in the data directory: the data and the snapshots of each app, and each folder.
+//! Measures what takes up the space in the data directory and on Disks: the data and the snapshots of each app, and each folder.
 //!
 //! Apps and people own these trees, so no link is followed and no other disk is entered. The trees take turns within one
 //! time limit, so that a huge one does not hide the others.
@@ -11,9 +11,13 @@ use std::time::{Duration, Instant};
 
 use hearth_backends::BackendError;
 use hearth_backends::file_systems::{SpaceUse, SpaceUser};
+use hearth_backends::folders::FolderRef;
 use rustix::fs::{AtFlags, Dir, FileType, Mode, OFlags};
 
 use crate::file_systems::run_blocking;
+use crate::place::{self, Closed, Movable};
+use crate::transient::host_path;
+use crate::volumes::directory::Directory;
 use crate::volumes::snapshots::COPY_DIR;
 
 const TIME_LIMIT: Duration = Duration::from_secs(10);
@@ -77,21 +81,36 @@ fn measure_until(data_dir: &Path, deadline: Instant) -> Vec<SpaceUse> {
     finished.into_iter().chain(unfinished).chain(unstarted).collect()
 }
 
-/// Only root can change the directories that this lists.
+/// On a Disk, only what the records of this machine name is listed.
 fn list_trees(data_dir: &Path) -> Vec<(SpaceUser, PathBuf)> {
     let mut trees = Vec::new();
     for (namespace, parent) in subdirectories(&data_dir.join("folders")) {
         for (name, path) in subdirectories(&parent) {
             trees.push((SpaceUser::Folder { namespace: namespace.clone(), name }, path));
         }
+        for name in place::list_moved(&parent) {
+            let folder = FolderRef { namespace: namespace.clone(), name: name.clone(), path: None };
+            let path = find_on_disk(&Movable::of_folder(parent.clone(), &folder, Closed::default()));
+            trees.extend(path.map(|it| {
+                (SpaceUser::Folder { namespace: namespace.clone(), name: name.clone() }, it.join(name))
+            }));
+        }
     }
-    for (instance, path) in subdirectories(&data_dir.join("instances")) {
+    let instances = data_dir.join("instances");
+    for (instance, path) in subdirectories(&instances) {
+        let path = find_on_disk(&Movable::of_app(&instances, &instance, Closed::default())).unwrap_or(path);
         trees.push((SpaceUser::Data { instance: instance.clone() }, path.join("data")));
         trees.push((SpaceUser::BackupCopy { instance: instance.clone() }, path.join(COPY_DIR)));
         trees.push((SpaceUser::Snapshots { instance }, path.join("snapshots")));
     }
     trees.retain(|(_, path)| path.is_dir());
     trees
+}
+
+/// The parent of a directory that has moved to a Disk.
+fn find_on_disk(movable: &Movable) -> Option<PathBuf> {
+    let place = movable.find_place().ok().filter(|place| place.disk().is_some())?;
+    Some(host_path(movable.find_parent(&place, Directory::find).ok()??.path()))
 }
 
 fn subdirectories(parent: &Path) -> Vec<(String, PathBuf)> {

@@ -1,8 +1,8 @@
 //! [`Folders`] on this machine.
 //!
-//! Hearth's own folders are `folders/NAMESPACE/NAME` in the data directory. Only root may enter their parents; inside, a
-//! default ACL lets every app change and hard-link the files of the others, whichever user it runs as. They belong to
-//! the user that most apps run as, which Samba passes on to new files.
+//! Hearth's own folders are in the data directory or on a Disk; a [`Movable`] says where. Only root may enter their parents;
+//! inside, a default ACL lets every app change and hard-link the files of the others, whichever user it runs as. They
+//! belong to the user that most apps run as, which Samba passes on to new files.
 
 use std::collections::BTreeSet;
 use std::os::unix::fs::MetadataExt;
@@ -11,19 +11,23 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use hearth_backends::folders::{FileSystem, FolderRef, FolderState, ObservedFolder};
+use hearth_backends::moves::{Place, Placement};
 use hearth_backends::{BackendError, Folders};
+use hearth_kinds::disk::split_path;
 use hearth_meta::name::check_dns_label;
-use rustix::fs::{Mode, XattrFlags};
+use rustix::fs::{FlockOperation, Mode, XattrFlags};
 use rustix::io::Errno;
 
 use crate::file_systems::run_blocking;
+use crate::place::{Closed, Movable};
 use crate::volumes::create_root;
 use crate::volumes::directory::{Directory, Lookup};
 use crate::volumes::error::{ReadResultExt, WriteResultExt};
+use crate::{disks, tree};
 
 pub(crate) mod mounts;
 mod owner;
-mod system_directories;
+pub(crate) mod system_directories;
 
 use mounts::Mounts;
 
@@ -31,11 +35,15 @@ use mounts::Mounts;
 const OPEN_ACL: &[u8] =
     b"\x02\0\0\0\x01\0\x07\0\xff\xff\xff\xff\x04\0\x07\0\xff\xff\xff\xff\x20\0\x07\0\xff\xff\xff\xff";
 
+/// The type of the file systems that a program serves, such as mergerfs.
+pub(crate) const FUSE: u32 = 0x6573_5546;
+
 #[derive(Clone)]
 pub struct LinuxFolders {
     data_dir: PathBuf,
-    mounts: Arc<Mounts>,
+    pub(crate) mounts: Arc<Mounts>,
     allows_system_directories: bool,
+    closed: Closed,
 }
 
 /// The directory of a folder, or why there is none.
@@ -45,7 +53,12 @@ impl LinuxFolders {
     /// `mount_dir` gets the mounts for containers. It must be outside of `data_dir`, so that deleting or copying that
     /// never reaches people's disks.
     pub fn new(data_dir: PathBuf, mount_dir: PathBuf) -> Self {
-        Self { data_dir, mounts: Arc::new(Mounts::new(mount_dir)), allows_system_directories: true }
+        Self {
+            data_dir,
+            mounts: Arc::new(Mounts::new(mount_dir)),
+            allows_system_directories: true,
+            closed: Arc::default(),
+        }
     }
 
     /// For a caller that is not trusted: a folder is unsafe if a directory of the system was moved or mounted into it.
@@ -67,15 +80,34 @@ impl LinuxFolders {
         self.data_dir.join("folders").join(&folder.namespace)
     }
 
+    pub(crate) fn movable(&self, folder: &FolderRef) -> Movable {
+        Movable::of_folder(self.parent(folder), folder, self.closed.clone())
+    }
+
+    fn open_own(&self, folder: &FolderRef, place: &Place) -> Result<Opened, BackendError> {
+        match place {
+            Place::DataDirectory => open_below(&self.parent(folder), &folder.name),
+            Place::Disk(_) => {
+                descend(self.movable(folder).find_parent(place, Directory::find)?, &folder.name, |_| Ok(None))
+            }
+        }
+    }
+
     fn open(&self, folder: &FolderRef) -> Result<Opened, BackendError> {
-        let Some(path) = &folder.path else { return open_below(&self.parent(folder), &folder.name) };
+        let Some(path) = &folder.path else {
+            return self.open_own(folder, &self.movable(folder).find_place()?);
+        };
         let data_dir = canonical(&self.data_dir)?;
         if data_dir.starts_with(path) || Path::new(path).starts_with(&data_dir) {
             let message = format!("{path} overlaps Hearth's data directory; choose another spec.path");
             return Ok(Err(FolderState::Unsafe(message)));
         }
         // First, because opening may mount the disk.
-        let opened = open_below(Path::new("/"), path.trim_start_matches('/'))?;
+        let opened = match split_path(path) {
+            // All of a Disk is approved, and no account can reach it, so it does not matter who owns its directories.
+            Some((disk, rest)) => descend(disks::open_top(disk)?, rest, |_| Ok(None))?,
+            None => open_below(Path::new("/"), path.trim_start_matches('/'))?,
+        };
         if opened.is_ok()
             && !self.allows_system_directories
             && let Some(system) = system_directories::find(Path::new(path), &data_dir)?
@@ -88,15 +120,29 @@ impl LinuxFolders {
         Ok(opened)
     }
 
-    /// The directory of a folder, opened so that it can be written to.
+    /// The directory of a folder, opened so that it can be written to. No move switches while it is open.
     pub(crate) fn open_for_backup(&self, folder: &FolderRef) -> Result<Directory, BackendError> {
         check_names(folder)?;
+        let movable = self.movable(folder);
+        let closed = movable.all_closed();
+        if closed.contains_key(&movable.key()) {
+            return Err(BackendError::Unavailable(format!("the folder {} is being moved", folder.name)));
+        }
         let directory = self.open_existing(folder, "")?;
-        // In the agent's own mount namespace, only its data directory is writable.
-        if folder.path.is_none() { Ok(directory) } else { mounts::open_on_host(&directory) }
+        match folder.path {
+            None => rustix::fs::flock(directory.fd(), FlockOperation::NonBlockingLockShared)
+                .map_read_error("lock", directory.path())
+                .map(|()| directory),
+            // In the agent's own mount namespace, only its data directory is writable.
+            Some(_) => mounts::open_on_host(&directory),
+        }
     }
 
-    fn open_existing(&self, folder: &FolderRef, subfolder: &str) -> Result<Directory, BackendError> {
+    pub(crate) fn open_existing(
+        &self,
+        folder: &FolderRef,
+        subfolder: &str,
+    ) -> Result<Directory, BackendError> {
         let found = find_subfolder(&self.open(folder)?, subfolder)?;
         found.ok_or_else(|| BackendError::NotFound(format!("{}/{subfolder} is no directory", folder.name)))
     }
@@ -106,14 +152,18 @@ impl LinuxFolders {
         folder: &FolderRef,
         requested: BTreeSet<String>,
     ) -> Result<ObservedFolder, BackendError> {
-        let opened = self.open(folder)?;
+        let movable = self.movable(folder);
+        let placement = movable.placement()?;
+        let place = placement.place.clone();
+        let opened = if folder.path.is_none() { self.open_own(folder, &place)? } else { self.open(folder)? };
         let state = match &opened {
             Ok(directory) => state_of(directory, folder)?,
             Err(state) => state.clone(),
         };
-        let own_path = || self.parent(folder).join(&folder.name).display().to_string();
-        let path = folder.path.clone().unwrap_or_else(own_path);
         let directory = opened.as_ref().ok();
+        let own_path = || directory.map_or_else(|| movable.path_in(&place), |it| it.path().to_owned());
+        let path = folder.path.clone().unwrap_or_else(|| own_path().display().to_string());
+        let is_empty = placement.is_empty && directory.is_some() && folder.path.is_none();
         let mut observed = ObservedFolder {
             path,
             state,
@@ -122,6 +172,7 @@ impl LinuxFolders {
             incomplete_mounts: [].into(),
             needs_hand_over: folder.path.is_none() && directory.map_or(Ok(false), owner::needs_hand_over)?,
             file_system: directory.map(file_system_of).transpose()?.unwrap_or_default(),
+            placement: Placement { is_empty, ..placement },
         };
         for subfolder in requested {
             observed.subfolders.extend(find_subfolder(&opened, &subfolder)?.map(|_| subfolder));
@@ -186,6 +237,9 @@ impl Folders for LinuxFolders {
     async fn mount(&self, folder: &FolderRef, subfolder: &str) -> Result<(), BackendError> {
         let subfolder = subfolder.to_owned();
         self.run(folder, move |folders, folder| {
+            if folders.movable(folder).closed_for().is_some() {
+                return Err(BackendError::Conflict(format!("the folder {} is being moved", folder.name)));
+            }
             folders.mounts.ensure(&folder.mount_name(&subfolder), &folders.open_existing(folder, &subfolder)?)
         })
         .await
@@ -201,7 +255,7 @@ impl Folders for LinuxFolders {
     }
 }
 
-fn check_names(folder: &FolderRef) -> Result<(), BackendError> {
+pub(crate) fn check_names(folder: &FolderRef) -> Result<(), BackendError> {
     check_dns_label(&folder.namespace).and(check_dns_label(&folder.name)).map_err(BackendError::Rejected)?;
     match &folder.path {
         Some(path) if !path.starts_with('/') || path.split('/').any(|name| name == "..") => {
@@ -213,19 +267,33 @@ fn check_names(folder: &FolderRef) -> Result<(), BackendError> {
 
 /// Opens a path without following links. An account that may change a parent could put another directory there.
 fn open_below(root: &Path, path: &str) -> Result<Opened, BackendError> {
-    let mut directory = match Directory::open_root(root) {
-        Err(Errno::NOENT) => return Ok(Err(FolderState::Absent)),
-        other => other.map_read_error("open", root)?,
+    let top = match Directory::open_root(root) {
+        Err(Errno::NOENT) => None,
+        other => Some(other.map_read_error("open", root)?),
     };
-    for name in path.split('/') {
+    descend(top, path, |directory| {
         let (stat, parent) = (directory.stat()?, directory.path().display().to_string());
         // With the sticky bit, others can only rename their own entries.
         let is_open = stat.st_mode & 0o022 != 0 && stat.st_mode & 0o1000 == 0;
-        if is_open || ![0, rustix::process::geteuid().as_raw()].contains(&stat.st_uid) {
-            return Ok(Err(FolderState::Unsafe(format!(
+        Ok((is_open || ![0, rustix::process::geteuid().as_raw()].contains(&stat.st_uid)).then(|| {
+            format!(
                 "Accounts other than root can change {parent}; use that directory itself as spec.path, or run \
                  `chown root {parent}` and `chmod go-w {parent}`"
-            ))));
+            )
+        }))
+    })
+}
+
+/// `check_parent` returns why the directories in one are unsafe.
+fn descend(
+    top: Option<Directory>,
+    path: &str,
+    check_parent: fn(&Directory) -> Result<Option<String>, BackendError>,
+) -> Result<Opened, BackendError> {
+    let Some(mut directory) = top else { return Ok(Err(FolderState::Absent)) };
+    for name in path.split('/').filter(|name| !name.is_empty()) {
+        if let Some(problem) = check_parent(&directory)? {
+            return Ok(Err(FolderState::Unsafe(problem)));
         }
         directory = match directory.find(name)? {
             Lookup::Directory(next) => next,
@@ -269,20 +337,29 @@ fn state_of(directory: &Directory, folder: &FolderRef) -> Result<FolderState, Ba
     Ok(FolderState::Present { disk: disk.display().to_string(), is_protected })
 }
 
+/// Whether there is anything but directories in it.
+pub(crate) fn has_files(directory: &Directory) -> Result<bool, BackendError> {
+    tree::has_files(directory.fd(), 0).map_read_error("list", directory.path())
+}
+
+pub(crate) fn file_system_type(directory: &Directory) -> Result<u32, BackendError> {
+    let found = rustix::fs::fstatfs(directory.fd()).map_read_error("stat", directory.path())?;
+    Ok(u32::try_from(found.f_type).unwrap_or_default())
+}
+
 fn file_system_of(directory: &Directory) -> Result<FileSystem, BackendError> {
     /// The types of FAT, exFAT and FUSE, through which older systems mount exFAT.
-    const FAT_TYPES: [u32; 3] = [0x4d44, 0x2011_bab0, 0x6573_5546];
+    const FAT_TYPES: [u32; 3] = [0x4d44, 0x2011_bab0, FUSE];
     match rustix::fs::fgetxattr(directory.fd(), "user.hearth.probe", &mut [0_u8; 0][..]) {
         Err(Errno::NOTSUP) => {}
         _ => return Ok(FileSystem::Full),
     }
-    let found = rustix::fs::fstatfs(directory.fd()).map_read_error("stat", directory.path())?;
-    let is_fat = u32::try_from(found.f_type).is_ok_and(|found| FAT_TYPES.contains(&found));
+    let is_fat = FAT_TYPES.contains(&file_system_type(directory)?);
     Ok(if is_fat { FileSystem::Fat } else { FileSystem::WithoutAttributes })
 }
 
 /// Creates a directory in which every user may change everything.
-fn create_open(parent: &Directory, name: &str) -> Result<Directory, BackendError> {
+pub(crate) fn create_open(parent: &Directory, name: &str) -> Result<Directory, BackendError> {
     let path = parent.path_of(name);
     let Lookup::Directory(directory) = parent.find_or_create(name)? else {
         return Err(BackendError::Conflict(format!("{} is no directory", path.display())));

@@ -4,6 +4,8 @@
 //! - [`backups`]: repositories of restic, and the transfers to and from them.
 //! - [`file_systems`]: free space, and what running containers have mounted.
 //! - [`folders`]: directories of people's files, and their mounts for containers.
+//! - [`disks`]: drives, the file systems and pools on them, and their encryption.
+//! - [`moves`]: moving a folder to another disk.
 //! - [`accounts`]: people's accounts, passwords and SSH keys.
 //! - [`shares`]: folders on the network, through Samba.
 //! - [`host`]: ports in use, the firewall, and devices.
@@ -21,14 +23,19 @@ pub mod accounts;
 pub mod backups;
 pub mod data_disk;
 pub mod disk_usage;
+pub mod disks;
 pub mod file_systems;
 pub mod folders;
 pub mod host;
 pub mod host_config;
 mod installed_caddy;
+mod lanes;
+pub mod moves;
 pub mod name_lookup;
 pub mod perimeter;
 pub mod ports;
+mod place;
+mod private_files;
 mod program;
 pub mod sensors;
 pub mod shares;
@@ -38,11 +45,13 @@ pub mod volumes;
 
 pub use accounts::LinuxAccounts;
 pub use backups::LinuxBackups;
+pub use disks::LinuxDisks;
 pub use file_systems::LinuxFileSystems;
 pub use folders::LinuxFolders;
 pub use host::LinuxHost;
 pub use host_config::LinuxHostConfig;
 pub use installed_caddy::InstalledCaddy;
+pub use moves::LinuxMoves;
 pub use perimeter::LinuxPerimeter;
 pub use program::{check_executes, run_step};
 pub use sensors::LinuxSensors;

@@ -1,8 +1,11 @@
 //! Runs the system's programs, without a shell and independently of the server's environment.
 
 use std::io::Write;
+use std::os::unix::process::CommandExt as _;
 use std::path::Path;
 use std::process::{Child, Command, Output, Stdio};
+use std::sync::mpsc;
+use std::time::Duration;
 
 use hearth_backends::BackendError;
 
@@ -11,6 +14,8 @@ use crate::transient::Unit;
 const PATH: &str = "/usr/sbin:/usr/bin:/sbin:/bin";
 /// A program that waits for a lock would otherwise block every sign-in.
 const TIMEOUT: &str = "20s";
+const START_INTERVAL: Duration = Duration::from_millis(200);
+const START_CHECKS: usize = 300;
 
 pub(crate) fn is_installed(program: &str) -> bool {
     PATH.split(':').any(|directory| Path::new(directory).join(program).exists())
@@ -53,6 +58,42 @@ pub(crate) fn run_in(unit: &Unit, command: &[&str], input: &str) -> Result<(), B
     if output.status.success() { Ok(()) } else { Err(failure(command, &output)) }
 }
 
+/// Like [`run_in`], without a time limit. The program continues if this process ends.
+pub(crate) fn run_long(unit: &Unit, command: &[&str], input: &str) -> Result<(), BackendError> {
+    let words = unit.command(command);
+    let output = collect(new_command(&words[0]).args(&words[1..]).process_group(0), command[0], input)?;
+    if output.status.success() { Ok(()) } else { Err(failure(command, &output)) }
+}
+
+/// Runs a program in the background, and returns once `has_begun` or the program has ended.
+pub(crate) fn start(
+    unit: &'static Unit,
+    command: &[&str],
+    has_begun: impl Fn() -> bool,
+) -> Result<(), BackendError> {
+    let (words, (sender, result)) =
+        (Vec::from_iter(command.iter().map(|word| (*word).to_owned())), mpsc::channel());
+    let run = move || sender.send(run_long(unit, &Vec::from_iter(words.iter().map(String::as_str)), ""));
+    std::thread::Builder::new()
+        .spawn(run)
+        .map_err(|error| BackendError::Failed(format!("cannot start a thread: {error}")))?;
+    for _ in 0..START_CHECKS {
+        match result.recv_timeout(START_INTERVAL) {
+            Ok(result) => return result,
+            Err(_) if has_begun() => return Ok(()),
+            Err(_) => {}
+        }
+    }
+    Err(BackendError::Unavailable(format!("{} has not begun its work yet", command[0])))
+}
+
+/// Fails with what to install unless the program is there.
+pub(crate) fn require(program: &str, package: &str) -> Result<(), BackendError> {
+    let missing =
+        || BackendError::Failed(format!("{program} is missing; install it with `apt-get install {package}`"));
+    is_installed(program).then_some(()).ok_or_else(missing)
+}
+
 /// Runs a program that answers yes with the exit code 0, and no with `no_code`.
 pub(crate) fn check(command: &[&str], input: &str, no_code: i32) -> Result<bool, BackendError> {
     let output = output(command, input)?;
@@ -79,14 +120,12 @@ pub(crate) fn new_command(program: &str) -> Command {
 }
 
 pub(crate) fn output(command: &[&str], input: &str) -> Result<Output, BackendError> {
-    let unavailable = |error| BackendError::Unavailable(format!("cannot run {}: {error}", command[0]));
-    let mut child = new_command("timeout")
-        .args(["--kill-after=5s", TIMEOUT])
-        .args(command)
-        .stdin(Stdio::piped())
-        .stdout(Stdio::piped())
-        .spawn()
-        .map_err(unavailable)?;
+    collect(new_command("timeout").args(["--kill-after=5s", TIMEOUT]).args(command), command[0], input)
+}
+
+fn collect(command: &mut Command, name: &str, input: &str) -> Result<Output, BackendError> {
+    let unavailable = |error| BackendError::Unavailable(format!("cannot run {name}: {error}"));
+    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().map_err(unavailable)?;
     // If the program exits without reading, its exit code says why.
     let _ = child.stdin.take().map(|mut stdin| stdin.write_all(input.as_bytes()));
     child.wait_with_output().map_err(unavailable)

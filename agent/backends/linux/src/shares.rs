@@ -88,6 +88,16 @@ impl Shares for Samba {
     }
 }
 
+/// Ends all connections to these shares, and returns whether there were any.
+pub(crate) fn disconnect(shares: &[String]) -> Result<bool, BackendError> {
+    if shares.is_empty() || !program::is_installed("smbd") || !is_running()? {
+        return Ok(false);
+    }
+    let is_connected = connections::list()?.iter().any(|(_, connection)| shares.contains(&connection.share));
+    shares.iter().filter(|_| is_connected).try_for_each(|share| connections::close(share, |_| true))?;
+    Ok(is_connected)
+}
+
 async fn change(
     work: impl FnOnce(&Configuration) -> Result<(), BackendError> + Send + 'static,
 ) -> Result<(), BackendError> {

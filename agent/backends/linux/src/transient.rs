@@ -44,6 +44,17 @@ pub(crate) const MOUNTS: Unit = Unit {
     ],
 };
 
+/// Creates, unlocks, mounts and repairs file systems, which may take days.
+pub(crate) const DISKS: Unit = Unit {
+    name: "disks",
+    properties: &[
+        "NoNewPrivileges=yes",
+        "RestrictAddressFamilies=AF_UNIX AF_NETLINK AF_ALG",
+        // At shutdown, a combined disk ends after those who write to it.
+        "Before=docker.service smbd.service",
+    ],
+};
+
 impl Unit {
     /// The command line that runs `command` in this unit, with the caller's standard streams but not its environment.
     pub fn command(&self, command: &[&str]) -> Vec<String> {

@@ -1,7 +1,7 @@
 //! Walks through directories that people and apps may change meanwhile. No link is followed and no mount is entered.
 
 use std::ffi::{CStr, CString};
-use std::os::fd::{AsFd, OwnedFd};
+use std::os::fd::{AsFd, BorrowedFd, OwnedFd};
 
 use rustix::fs::{Dir, FileType, Mode, OFlags, ResolveFlags};
 use rustix::io::Errno;
@@ -35,6 +35,20 @@ impl Entry {
     pub(crate) fn enter(&self, parent: impl AsFd, depth: usize) -> Result<Option<OwnedFd>, Errno> {
         if self.may_be_directory && depth < MAX_DEPTH { enter(parent, self.name()) } else { Ok(None) }
     }
+}
+
+/// Whether there is anything but directories in it. It stops at the first file, however large the directory is.
+pub(crate) fn has_files(directory: BorrowedFd<'_>, depth: usize) -> Result<bool, Errno> {
+    for entry in Dir::read_from(directory)? {
+        let entry = entry?;
+        if ![c".", c".."].contains(&entry.file_name()) {
+            let inner = enter(directory, entry.file_name())?.filter(|_| depth < MAX_DEPTH);
+            if inner.map_or(Ok(true), |inner| has_files(inner.as_fd(), depth + 1))? {
+                return Ok(true);
+            }
+        }
+    }
+    Ok(false)
 }
 
 /// All entries but `.` and `..`. A directory that was deleted meanwhile has none.

@@ -11,6 +11,8 @@
 //! instances/.hearth-reserve/               empty files with allocated blocks, for writes on a full disk
 //! ```
 //!
+//! All but `files` and `given` may be [on another disk](on_disk).
+//!
 //! An app owns the contents of its data directory and is not trusted with it. Therefore:
 //!
 //! - Paths are opened component by component from the root, never through a link. All work is done on the opened
@@ -33,13 +35,14 @@ mod files;
 mod former_paths;
 mod marker;
 mod mounted_files;
+pub(crate) mod on_disk;
 mod package;
 pub(crate) mod snapshots;
 mod unfinished_deletions;
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use async_trait::async_trait;
 use hearth_backends::BackendError;
@@ -53,6 +56,10 @@ use directory::Directory;
 use error::{ReadResultExt, WriteResultExt};
 use marker::Marker;
 use snapshots::Jobs;
+
+use crate::LinuxFolders;
+use crate::folders::mounts::Mounts;
+use crate::place::Closed;
 
 /// Prefix of all hidden names. Names of data directories and files must not start with it.
 const HIDDEN_PREFIX: &str = ".hearth-";
@@ -90,10 +97,15 @@ pub struct LinuxVolumes {
 }
 
 /// The root directory of all instances, and the kind of marker its file system supports.
+#[derive(Clone)]
 pub(crate) struct Disk {
     pub(crate) root: PathBuf,
     marker: Marker,
     former_paths: Option<PathBuf>,
+    closed: Closed,
+    mounts: Option<Arc<Mounts>>,
+    /// Held while a mount is added or removed.
+    mounting: Arc<Mutex<()>>,
 }
 
 impl LinuxVolumes {
@@ -107,14 +119,22 @@ impl LinuxVolumes {
         create_root(&root)?;
         let directory = Directory::open_root(&root).map_setup_error("open", &root)?;
         let marker = Marker::detect(&directory)?;
-        Ok(Self { disk: Arc::new(Disk { root, marker, former_paths: None }), jobs: Jobs::default() })
+        let (closed, mounting) = Default::default();
+        Ok(Self {
+            disk: Arc::new(Disk { root, marker, former_paths: None, closed, mounts: None, mounting }),
+            jobs: Jobs::default(),
+        })
     }
 
     /// For a caller that is not trusted: no data directory is ever above or below the path of another, even a removed one.
     /// `directory` keeps the list of those paths.
     pub fn with_former_paths(self, directory: PathBuf) -> Self {
-        let (root, marker) = (self.disk.root.clone(), self.disk.marker);
-        Self { disk: Arc::new(Disk { root, marker, former_paths: Some(directory) }), ..self }
+        Self { disk: Arc::new(Disk { former_paths: Some(directory), ..(*self.disk).clone() }), ..self }
+    }
+
+    /// Lets it use data on Disks, which it mounts beside these folders.
+    pub fn with_mounts_of(self, folders: &LinuxFolders) -> Self {
+        Self { disk: Arc::new(Disk { mounts: Some(folders.mounts.clone()), ..(*self.disk).clone() }), ..self }
     }
 
     /// Completes deletions that were interrupted when the process died. Call it once at the start of the server. It may

@@ -77,7 +77,7 @@ fn check_target(agent: &Agent, target: &Target) -> Result<String, BackendError> 
     agent.approvals.check(&object).map(|()| object.name().to_owned())
 }
 
-async fn check_folder(agent: &Agent, folder: &FolderRef) -> Result<(), BackendError> {
+pub(super) async fn check_folder(agent: &Agent, folder: &FolderRef) -> Result<(), BackendError> {
     match agent.backends.folders.inspect(folder, &BTreeSet::new()).await?.state {
         FolderState::Unapproved(refusal) | FolderState::Unsafe(refusal) => {
             Err(BackendError::Rejected(refusal))

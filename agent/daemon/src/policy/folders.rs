@@ -7,6 +7,7 @@ use async_trait::async_trait;
 use hearth_agent_client::approvals::Privilege;
 use hearth_backends::folders::{FolderRef, FolderState, ObservedFolder};
 use hearth_backends::{BackendError, Folders};
+use hearth_kinds::disk::split_path;
 use hearth_meta::ObjectRef;
 
 use crate::approvals::{Approvals, HOW_TO_APPROVE};
@@ -18,7 +19,10 @@ pub(crate) struct GuardedFolders {
 
 impl GuardedFolders {
     fn check(&self, folder: &FolderRef) -> Result<(), BackendError> {
-        let Some(path) = &folder.path else { return Ok(()) };
+        // Only approved Disks are mounted.
+        let Some(path) = folder.path.as_ref().filter(|path| split_path(path).is_none()) else {
+            return Ok(());
+        };
         let object = ObjectRef::namespaced("Folder", &folder.namespace, &folder.name);
         if self.approvals.is_approved(&Privilege::HostPath(path.clone()), |grant| grant.object == object) {
             return Ok(());

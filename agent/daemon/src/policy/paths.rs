@@ -4,6 +4,7 @@ use std::path::{Component, Path};
 
 use hearth_agent_client::approvals::Privilege;
 use hearth_backends::BackendError;
+use hearth_kinds::disk::MOUNT_ROOT;
 
 use crate::Agent;
 
@@ -16,12 +17,13 @@ pub(crate) fn check_devices(pattern: &str) -> Result<(), BackendError> {
     check_below(pattern, Path::new("/dev"))
 }
 
-/// Admits the root, data directories, folders and their mounts, and the approved paths of Folders.
+/// Admits the root, data directories, folders and their mounts, Disks, and the approved paths of Folders.
 pub(crate) fn check_storage(agent: &Agent, path: &str) -> Result<(), BackendError> {
     if path == "/" || agent.approvals.is_approved(&Privilege::HostPath(path.to_owned()), |_| true) {
         return Ok(());
     }
     check_below(path, &agent.config.folder_mounts())
+        .or_else(|_| check_below(path, Path::new(MOUNT_ROOT)))
         .or_else(|_| check_below(path, &agent.config.instances_dir()))
         .or_else(|_| check_below(path, &agent.config.data_dir.join("folders")))
 }

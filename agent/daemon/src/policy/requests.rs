@@ -1,13 +1,17 @@
 //! The arguments that the agent refuses, although it offers the call and its backend would accept them.
 
+use hearth_agent_client::approvals::Privilege;
+use hearth_backends::disk_keys::DiskKeysRequest;
 use hearth_backends::file_systems::FileSystemsRequest;
 use hearth_backends::host::HostRequest;
 use hearth_backends::instance_files::InstanceFilesRequest;
+use hearth_backends::moves::{MoveWork, Moved, MovesRequest};
 use hearth_backends::snapshots::{NewSnapshot, SnapshotId, SnapshotsRequest};
 use hearth_backends::{BackendError, Request};
 
 use super::{backups, paths};
 use crate::Agent;
+use crate::approvals::HOW_TO_APPROVE;
 use crate::gate::proxy;
 
 pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), BackendError> {
@@ -27,6 +31,32 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
         }
         Request::Repositories(request) => backups::check_repositories(agent, request).await,
         Request::Transfers(request) => backups::check_transfers(agent, request).await,
+        Request::Moves(MovesRequest::MoveFiles { moved, work }) => check_move(moved, Some(work)),
+        Request::Moves(MovesRequest::CancelMove(moved)) => check_move(moved, None),
+        Request::Moves(MovesRequest::TakeOverDataDir { data_dir, .. })
+            if data_dir.instance == proxy::INSTANCE =>
+        {
+            Err(BackendError::Rejected("the proxy's directories do not become folders".into()))
+        }
+        Request::Moves(MovesRequest::TakeOverDataDir { folder, .. }) => {
+            backups::check_folder(agent, folder).await
+        }
+        Request::DiskKeys(
+            DiskKeysRequest::UnlockDisk { uuid, .. }
+            | DiskKeysRequest::ShowRecoveryKey { uuid }
+            | DiskKeysRequest::ConfirmRecoveryKey { uuid, .. },
+        ) if !agent.approvals.is_approved(&Privilege::Disk(uuid.clone()), |_| true) => {
+            Err(BackendError::ApprovalRequired(format!("The disk is not approved. {HOW_TO_APPROVE}")))
+        }
         _ => Ok(()),
+    }
+}
+
+/// The agent's own controller moves folders. Only approved Disks are mounted, so any of them may get an app's data.
+fn check_move(moved: &Moved, work: Option<&MoveWork>) -> Result<(), BackendError> {
+    let has_shares = matches!(work, Some(MoveWork::Switch { shares, .. }) if !shares.is_empty());
+    match moved {
+        Moved::AppData(instance) if instance != proxy::INSTANCE && !has_shares => Ok(()),
+        _ => Err(BackendError::Rejected("the server may only move the data of an app".into())),
     }
 }

@@ -32,7 +32,7 @@ pub fn outline(app: &App) -> Option<AppOutline> {
     let classes = declared_classes(&app.spec, &admitted, None);
     Some(AppOutline {
         images: admitted.services.into_iter().map(|service| (service.name, service.image)).collect(),
-        data: classes.into_iter().map(|(path, class)| AppData { path, class }).collect(),
+        data: classes.into_iter().map(|(path, class)| AppData::new(path, class)).collect(),
     })
 }
 
@@ -56,7 +56,7 @@ pub(super) fn declared_classes(
     all.map(|(path, class)| (volume_path(path).to_owned(), class)).collect()
 }
 
-pub(super) fn volume_path(mount_source: &str) -> &str {
+pub(in crate::app) fn volume_path(mount_source: &str) -> &str {
     mount_source.trim_start_matches("./").trim_end_matches('/')
 }
 
@@ -76,7 +76,8 @@ pub(super) fn restored_paths(
 }
 
 fn existing_volumes(children: &Children) -> impl Iterator<Item = &Arc<Volume>> {
-    children.volumes.iter().filter(|volume| !volume.is_terminating() && made_at(volume).is_some())
+    let has_data = |volume: &&Arc<Volume>| made_at(volume).is_some() && volume.spec.folder.is_none();
+    children.volumes.iter().filter(|volume| !volume.is_terminating()).filter(has_data)
 }
 
 pub(super) fn only_state<'a>(

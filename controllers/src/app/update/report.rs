@@ -9,6 +9,7 @@ use hearth_meta::{Time, Timestamp};
 use super::data::volume_path;
 use super::journal::{Journal, Transaction};
 use super::machine::{Ending, Stage};
+use crate::app::data_folders;
 use crate::app::observe::AppObservation;
 
 /// Adds the update, the requests and the data classes to a status.
@@ -40,8 +41,10 @@ fn add_data(status: &mut AppStatus, observed: &AppObservation) {
     let class =
         |path: &str| declared.and_then(|it| it.version.data.get(path)).or(rendering.version.data.get(path));
     let paths = rendering.data_paths();
-    let data =
-        |path: &&str| AppData { path: (*path).to_owned(), class: class(path).copied().unwrap_or_default() };
+    let data = |path: &&str| AppData {
+        folder: data_folders::find(rendering.app(), path).cloned(),
+        ..AppData::new(*path, class(path).copied().unwrap_or_default())
+    };
     status.data = paths.iter().map(data).collect();
     if journal.transaction.is_some() {
         return;

@@ -42,8 +42,15 @@ impl AppContents {
             let class = find_class(&app, &path).unwrap_or_default();
             match home.backends.volumes.inspect(&data_dir(&volume)).await? {
                 _ if class == DataClass::Cache => left_out.push(format!("{path}: the app creates it again")),
+                DataDirState::Absent if volume.spec.folder.is_some() => {
+                    let folder = volume.spec.folder.unwrap_or_default();
+                    left_out.push(format!("{path}: it is backed up with the folder {folder}"));
+                }
                 DataDirState::Present(found) if found.marker.as_deref() == Some(volume.uid()) => data
                     .push(SavedDirectory { path, class, uid: found.uid, gid: found.gid, mode: found.mode }),
+                DataDirState::DiskMissing(disk) => {
+                    return Err(format!("Its data is on the disk {disk}, which is not mounted").into());
+                }
                 DataDirState::Absent
                     if volume.status.as_ref().is_none_or(|status| status.made_at.is_none()) => {}
                 _ => return Err(format!(

@@ -21,8 +21,8 @@ use hearth_kinds::{App, Restore, Snapshot, SnapshotSpec, SnapshotStatus, Volume}
 use hearth_meta::labels::{APP, OWNER_UID};
 use hearth_meta::{Reason, Time};
 
-use super::{copy, files, secrets};
-use crate::app::{owner, restored};
+use super::{copy, files, secrets, storage};
+use crate::app::{data_folders, owner, restored};
 use crate::backups::Home;
 use crate::backups::description::{Description, SavedDirectory, portable};
 use crate::backups::procedure::{Halt, Phase, is_stopped, not_stopped, write_options};
@@ -66,16 +66,25 @@ pub(super) async fn prepare(
 ) -> Result<(), Halt> {
     let app = read(restore, &phase.item.item, &description)?.app;
     if let Some(live) = home.store.get(&Object::from_typed(&app).key()) {
-        description.keep_files_of(&live.typed()?);
+        let live = live.typed()?;
+        description.keep_files_of(&live);
+        for moved in description.data.extract_if(.., |it| data_folders::find(&live, &it.path).is_some()) {
+            phase.item.message =
+                Some(format!("{} has become a Folder since, which is left as it is", moved.path));
+        }
     }
     let Some(instance) = phase.item.instance.clone() else {
-        let app = Object::from_typed(&app);
+        let (disk, app) = (app.spec.storage.clone(), Object::from_typed(&app));
         let instance = match home.store.get(&app.key()) {
             Some(_) if copy::is_copy(restore) => {
                 return Err(format!("{} exists; choose another name", app.key()).into());
             }
             Some(live) => live.uid().to_owned(),
-            None => check_new(home, app, &description).await?,
+            None => {
+                let instance = check_new(home, app, &description).await?;
+                storage::place(home, &instance, disk.as_deref(), phase).await?;
+                instance
+            }
         };
         let (id, paths) = (snapshot_id(restore, &instance), description.paths(DataClass::State));
         phase.complete(Work::Download { from, id, paths }).await?;
@@ -107,7 +116,10 @@ pub(super) async fn prepare(
 /// Finds a conflict of its address or its ports before the download, and returns its UID.
 async fn check_new(home: &Home, app: Object, description: &Description) -> Result<String, Halt> {
     let app = home.store.restore(app, &WriteOptions { dry_run: true, ..write_options() }).await?;
-    for path in description.paths(DataClass::State) {
+    // Without its record it is on the Disk of an earlier installation, and cannot be adopted.
+    let is_recorded = home.backends.instance_files.load_files(app.uid()).await?.is_some();
+    let is_at_home = home.backends.moves.find_placement(app.uid()).await?.place.disk().is_none();
+    for path in description.paths(DataClass::State).into_iter().filter(|_| is_recorded || is_at_home) {
         // That State may be newer, and without an App no Snapshot could bring it back.
         if matches!(
             home.backends.volumes.inspect(&DataDir { instance: app.uid().to_owned(), path }).await?,
@@ -140,6 +152,7 @@ async fn claim(home: &Home, restore: &Restore, data_dir: &DataDir) -> Result<Str
             Ok(marker)
         }
         DataDirState::Absent => Ok(volume.unwrap_or_else(new)),
+        DataDirState::DiskMissing(disk) => Err(storage::not_mounted(&disk)),
         DataDirState::Unsafe(found) => {
             Err(format!("Its data directory {} cannot be used: {found}; remove that", data_dir.path).into())
         }
@@ -185,7 +198,9 @@ async fn exchange(
         &phase.complete(Work::DescribeAgain { snapshot }).await?.description.unwrap_or_default(),
     )?;
     live.iter().for_each(|live| description.keep_files_of(live));
-    let restored = read(restore, &phase.item.item, &description)?;
+    let mut restored = read(restore, &phase.item.item, &description)?;
+    restored.app.spec.storage =
+        backends.moves.find_placement(instance).await?.place.disk().map(str::to_owned);
     let mut files = match &live {
         Some(_) => restored::in_place(
             backends.instance_files.load_files(instance).await?.unwrap_or_default(),

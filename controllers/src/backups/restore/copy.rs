@@ -67,6 +67,7 @@ pub(super) fn make(
         data_policy: if restore.spec.test { DataPolicy::Delete } else { DataPolicy::Retain },
         ..app.spec
     };
+    app.spec.data.iter_mut().for_each(|data| data.folder = None);
     app.metadata.annotations.iter_mut().for_each(|all| all.retain(|name, _| name == PACKAGE_VERSION));
     app.metadata.labels =
         restore.spec.test.then(|| [(RESTORE_TEST.to_owned(), dns_label(restore.name(), 63))].into());

@@ -239,7 +239,7 @@ impl Stage<'_> {
         // An earlier version may have stored the same values in another form.
         let mut converted = old.clone();
         kind.set_defaults(&mut converted, None);
-        let adds_to = |old: &Value, field: &str| match (read(new, field), read(old, field)) {
+        let adds_to = |old: &Value, field: &str| match (&collect(new, field), &collect(old, field)) {
             (Value::Null | Value::Bool(false), _) => false,
             (Value::Array(new), Value::Array(old)) => new.iter().any(|item| !old.contains(item)),
             (Value::Array(new), _) => !new.is_empty(),
@@ -258,6 +258,13 @@ impl Stage<'_> {
 
 fn read<'a>(value: &'a Value, field: &str) -> &'a Value {
     field.split('.').fold(value, |value, part| &value[part])
+}
+
+/// Like [`read`], but `list[].field` gives the values that this field has in the items of the list.
+fn collect(value: &Value, field: &str) -> Value {
+    let Some((list, inner)) = field.split_once("[].") else { return read(value, field).clone() };
+    let values = read(value, list).as_array().into_iter().flatten().map(|item| read(item, inner));
+    values.filter(|value| !value.is_null()).cloned().collect()
 }
 
 /// `variables` is a list in the form of a Pod's `env`.

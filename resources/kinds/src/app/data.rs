@@ -1,8 +1,10 @@
-//! How updates treat each data directory of an App.
+//! How each data directory of an App is treated, and where it is.
 
 use hearth_meta::Problem;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+use crate::folder::check_reference;
 
 /// A data directory and its class.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
@@ -12,6 +14,16 @@ pub struct AppData {
     pub path: String,
     /// How its content is treated.
     pub class: DataClass,
+    /// For the class Files: a Folder, or a directory in one, that takes its place, such as `photos/immich`. The files
+    /// that it has move there. They can then be shared, and put on another disk.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub folder: Option<String>,
+}
+
+impl AppData {
+    pub fn new(path: impl Into<String>, class: DataClass) -> Self {
+        Self { path: path.into(), class, folder: None }
+    }
 }
 
 /// How the content of a data directory is treated.
@@ -37,5 +49,14 @@ pub(super) fn validate(data: &[AppData]) -> Vec<Problem> {
         };
         Some(Problem::new(format!("spec.data[{index}].path"), message))
     };
-    data.iter().enumerate().filter_map(check).collect()
+    let check_folder = |(index, entry): (usize, &AppData)| {
+        let (field, folder) = (format!("spec.data[{index}]"), entry.folder.as_ref()?);
+        let message =
+            "needs the class Files, because a Folder is neither copied before an update nor rolled back";
+        let class =
+            (entry.class != DataClass::Files).then(|| Problem::new(format!("{field}.folder"), message));
+        check_reference(&field, folder).or(class)
+    };
+    let entries = || data.iter().enumerate();
+    entries().filter_map(check).chain(entries().filter_map(check_folder)).collect()
 }

@@ -24,15 +24,24 @@ pub fn check_app(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Opt
         return None;
     }
     let all_grants = || new["spec"]["permissions"]["folders"].as_array().into_iter().flatten();
-    let grants = || all_grants().filter(|grant| grant["access"] == "Write");
+    let data =
+        || new["spec"]["data"].as_array().into_iter().flatten().filter(|data| data["folder"].is_string());
+    let grants = || all_grants().filter(|grant| grant["access"] == "Write").chain(data());
+    let text = |field: &str| new["metadata"][field].as_str().unwrap_or_default();
+    let is_on_its_disk = |issue: &HealthIssueStatus| {
+        new["spec"]["storage"].is_string()
+            && issue.affects.contains(&ObjectRef::namespaced("App", text("namespace"), text("name")))
+    };
     refuse(Blocked::Apps, "installing and updating this app", list, |issue| {
-        issue.machine_wide || grants().any(|grant| affects_folder(issue, new, &grant["folder"], list))
+        issue.machine_wide
+            || is_on_its_disk(issue)
+            || grants().any(|grant| affects_folder(issue, new, &grant["folder"], list))
     })
 }
 
-/// A Folder with a path of its own may be on any disk, and adds nothing to it.
+/// A Folder with a path or a Disk of its own adds nothing to the disk of Hearth's data.
 pub(crate) fn check_folder(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
-    let is_created = old.is_none() && new["spec"]["path"].is_null();
+    let is_created = old.is_none() && new["spec"]["path"].is_null() && new["spec"]["storage"].is_null();
     refuse(Blocked::Writes, "creating a folder", list, |issue| is_created && issue.machine_wide)
 }
 

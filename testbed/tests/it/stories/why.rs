@@ -22,6 +22,13 @@ const UNREACHABLE: [(Reason, &str); 3] = [
     (Reason::ApprovalRequired, "only an agent asks for approvals"),
 ];
 
+mod disks;
+
+use disks::{
+    disk_has_a_twin, disk_is_ejected, disk_is_encrypted, disk_is_locked, disk_of_folder_is_pulled,
+    drive_has_changed, mirror_is_damaged, mirror_loses_a_drive,
+};
+
 macro_rules! why_tests {
     ($($test:ident: $reason:ident by $story:ident;)*) => {
         const TESTED: &[Reason] = &[$(Reason::$reason,)*];
@@ -80,6 +87,14 @@ why_tests! {
     why_reports_backup_overdue: BackupOverdue by backup_hangs_for_days;
     why_reports_restore_failed: RestoreFailed by restore_finds_no_backup;
     why_reports_delivery_failed: DeliveryFailed by heartbeat_is_refused;
+    why_reports_ejected: Ejected by disk_is_ejected;
+    why_reports_disk_missing: DiskMissing by disk_of_folder_is_pulled;
+    why_reports_disk_unusable: DiskUnusable by disk_has_a_twin;
+    why_reports_disk_key_unconfirmed: DiskKeyUnconfirmed by disk_is_encrypted;
+    why_reports_disk_locked: DiskLocked by disk_is_locked;
+    why_reports_mirror_degraded: MirrorDegraded by mirror_loses_a_drive;
+    why_reports_mirror_damaged: MirrorDamaged by mirror_is_damaged;
+    why_reports_erase_failed: EraseFailed by drive_has_changed;
     why_reports_invalid_spec: InvalidSpec by package_is_invalid;
     why_reports_image_not_present: ImageNotPresent by image_is_never_pulled;
 }
@@ -102,7 +117,7 @@ async fn assert_why_finds_root_cause(server: &TestServer, (object, root): RootCa
     let (kind, name) = root.split_once('/').unwrap();
     let kind = server.store().kinds().find(|known| known.singular == kind).unwrap().kind;
     // These have no namespace.
-    let name = if matches!(kind, "Image" | "HostPackage" | "BackupTarget" | "Restore") {
+    let name = if matches!(kind, "Image" | "HostPackage" | "BackupTarget" | "Restore" | "Disk" | "Erasure") {
         format!("/{name}")
     } else {
         name.to_owned()

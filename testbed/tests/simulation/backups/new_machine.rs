@@ -9,7 +9,7 @@ use super::{
     Running, backup, cluster_object, home, kill_during, read_state, restore, status, succeed, target,
     wait_until, wait_until_ready, write_notes,
 };
-use crate::manifests::{object, page};
+use crate::manifests::{object, page, with};
 use crate::simulation::Simulation;
 use crate::updates::ledger::{self, OLD, SERVICES};
 
@@ -23,8 +23,9 @@ fn anna(simulation: &Running) -> AccountRef {
 }
 
 /// A new machine that has opened the backups of a lost one.
-fn new_machine(seed: u64) -> Simulation {
+fn new_machine(seed: u64, prepare: impl Fn(&mut Simulation)) -> Simulation {
     let mut lost = home(Simulation::split(seed));
+    prepare(&mut lost);
     let share = object("Share", "films", &json!({ "folder": "films", "write": ["anna"] }));
     for object in [
         cluster_object("User", "anna", &json!({})),
@@ -79,10 +80,31 @@ fn check_home(simulation: &mut Running) {
 
 #[test]
 fn home_returns_with_apps_shares_and_passwords() {
-    check_home(&mut new_machine(61));
+    check_home(&mut new_machine(61, |_| ()));
+}
+
+#[test]
+fn app_is_restored_onto_its_disk_once_that_is_approved() {
+    let mut new = new_machine(63, |lost| {
+        let app = lost.store().get(&key("App", "ledger")).unwrap();
+        let mut spec = app.spec().clone();
+        spec["storage"] = "tank".into();
+        lost.apply(&cluster_object("Disk", "tank", &json!({ "uuid": hearth_fake::FILMS_UUID })));
+        lost.apply(&with(page("ledger"), &spec));
+        wait_until(lost, "the question", |it| status(it, "Disk", "/tank")["reason"] == "ApprovalRequired");
+        lost.approve_grants().unwrap();
+        wait_until(lost, "the move", |it| status(it, "App", "ledger")["storage"] == "tank");
+        wait_until_ready(lost, "ledger");
+    });
+    let first = super::complete(&mut new, &restore("first", json!({ "item": "home" })));
+    assert!(first.to_string().contains("belongs on the disk tank"), "{first}");
+    new.approve_grants().unwrap();
+    wait_until(&mut new, "the disk", |it| status(it, "Disk", "/tank")["summary"] == "Ready");
+    check_home(&mut new);
+    assert_eq!(status(&new, "App", "ledger")["storage"], "tank");
 }
 
 #[test]
 fn long_home_returns_despite_kill_after_every_change() {
-    kill_during(new_machine(62), &restore("move", json!({ "item": "home" })), 1, check_home);
+    kill_during(new_machine(62, |_| ()), &restore("move", json!({ "item": "home" })), 1, check_home);
 }

@@ -1,21 +1,35 @@
-//! `hearth disk`: what takes up the space on the server's disk, and how to free it.
+//! `hearth disk`: what takes up the space on the server's disk, and the commands for further disks.
 
-use clap::{Args, ValueEnum};
+use clap::{Args, Subcommand, ValueEnum};
 use hearth_agent::disk::{DataDisks, MissingDisk};
 use hearth_api::usage::{DiskUsage, Item, ItemKind};
+use hearth_meta::Summary;
 use hearth_server::config::{Config, ServeOptions};
 use hearth_server::diagnose::disk_usage::PATH;
 
 use crate::client::{Client, parse_answer};
-use crate::exit::{Exit, Outcome};
+use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::output::table::Table;
-use crate::wait::progress;
+use crate::resource::{Target, parse_one};
+use crate::wait::{self, Goal, progress};
 
-/// Show what takes up the space on the server's disk, largest first.
+mod add;
+mod folders;
+mod follow;
+mod list;
+
+const KINDS_PATH: &str = "/apis/hearth.dev/v1";
+
+/// Show what takes up the space on the server's disk, add further disks, and move folders to them.
 #[derive(Debug, Args)]
-#[command(after_help = "Examples:\n  hearth disk\n  hearth disk -o json")]
+#[command(
+    args_conflicts_with_subcommands = true,
+    after_help = "Examples:\n  hearth disk\n  hearth disk list\n  hearth disk erase tank /dev/sdb\n  hearth disk move folder/photos tank"
+)]
 pub(crate) struct Disk {
+    #[command(subcommand)]
+    command: Option<DiskCommand>,
     /// Output format.
     #[arg(short, long, value_name = "json", hide_possible_values = true)]
     output: Option<OutputFormat>,
@@ -26,9 +40,79 @@ enum OutputFormat {
     Json,
 }
 
+#[derive(Debug, Subcommand)]
+enum DiskCommand {
+    /// List the disks, and the drives with what is on them.
+    List,
+    Add(add::Add),
+    Erase(add::Erase),
+    Combine(add::Combine),
+    Replace(add::Replace),
+    Folder(folders::NewFolder),
+    Move(folders::Move),
+    /// Unmount a disk, so that it can be unplugged.
+    ///
+    /// The apps that use it wait until it is mounted again.
+    Eject(DiskName),
+    /// Mount a disk that is ejected, locked or new.
+    ///
+    /// It asks for the approval, the passphrase or the key that is needed.
+    Mount(DiskName),
+}
+
+#[derive(Debug, Args)]
+struct DiskName {
+    /// Name of the disk, as NAME or disk/NAME.
+    #[arg(value_name = "NAME")]
+    name: String,
+}
+
+impl DiskName {
+    fn name(&self) -> Result<&str, Failure> {
+        let name = self.name.strip_prefix("disk/").unwrap_or(&self.name);
+        let hint = "the name of the disk comes first, such as tank";
+        hearth_meta::name::check_dns_label(name)
+            .map(|()| name)
+            .map_err(|problem| Failure::usage(problem).hint(hint))
+    }
+
+    fn target(&self, client: &Client) -> Result<Target, Failure> {
+        parse_one(&[format!("disk/{}", self.name()?)], client.namespace())
+    }
+}
+
 pub(crate) async fn run(args: Disk, client: &Client, out: &Output) -> Outcome {
+    match args.command {
+        None => show_usage(args.output, client, out).await,
+        Some(DiskCommand::List) => list::run(client, out).await,
+        Some(DiskCommand::Add(args)) => add::add(args, client, out).await,
+        Some(DiskCommand::Erase(args)) => add::erase(args, client, out).await,
+        Some(DiskCommand::Combine(args)) => add::combine(args, client, out).await,
+        Some(DiskCommand::Replace(args)) => add::replace(args, client, out).await,
+        Some(DiskCommand::Folder(args)) => folders::create_folder(args, client, out).await,
+        Some(DiskCommand::Move(args)) => folders::move_files(args, client, out).await,
+        Some(DiskCommand::Eject(disk)) => eject(&disk, client, out).await,
+        Some(DiskCommand::Mount(disk)) => follow::mount(&disk, client, out).await,
+    }
+}
+
+async fn eject(disk: &DiskName, client: &Client, out: &Output) -> Outcome {
+    let target = disk.target(client)?;
+    let is_combined = client.get_existing(&target).await?["spec"]["combine"].is_array();
+    client.patch(&target, &serde_json::json!({ "spec": { "ejected": true } })).await?;
+    let (goal, timeout) = (Goal::Summary(Summary::Ready), client.wait_timeout(wait::DEFAULT_TIMEOUT));
+    let exit = wait::wait_for_all(client, out, std::slice::from_ref(&target), &goal, timeout).await?;
+    if exit == Exit::Done {
+        let next =
+            if is_combined { "eject each of its parts before you unplug it" } else { "it can be unplugged" };
+        out.line(&format!("{target} is ejected; {next}"));
+    }
+    Ok(exit)
+}
+
+async fn show_usage(output: Option<OutputFormat>, client: &Client, out: &Output) -> Outcome {
     let response = client.get(PATH).await?;
-    if args.output.is_some() {
+    if output.is_some() {
         out.json(&response);
         return Ok(Exit::Done);
     }
@@ -40,6 +124,7 @@ pub(crate) async fn run(args: Disk, client: &Client, out: &Output) -> Outcome {
     for item in &usage.items {
         let at_least = if item.is_partial { "over " } else { "" };
         let name = Vec::from_iter(item.namespace.iter().chain([&item.name]).cloned()).join("/");
+        let name = item.disk.as_ref().map_or(name.clone(), |disk| format!("{name}, on the disk {disk}"));
         let bytes = format!("{at_least}{}", size(item.bytes));
         table.push(vec![bytes, item.files.to_string(), words(item).0.to_owned(), name]);
     }

@@ -32,7 +32,7 @@ const PULL_TIMEOUT: Duration = Duration::from_secs(900);
 /// passwords back. With --compose or --package, the files become an App of the given name as they are.
 #[derive(Debug, Args)]
 #[command(
-    group = ArgGroup::new("unconverted").args(["compose", "package"]).conflicts_with_all(["name", "grant", "deny", "access"]),
+    group = ArgGroup::new("unconverted").args(["compose", "package"]).conflicts_with_all(["name", "grant", "deny", "access", "disk"]),
     after_help = "Examples:\n  hearth install jellyfin              (see `hearth get packages`)\n  hearth install minecraft --set DIFFICULTY=hard --yes\n  hearth install docker-compose.yml --name photos --dry-run\n  hearth install https://example.com/notes/compose.yaml"
 )]
 pub(super) struct Install {
@@ -50,6 +50,9 @@ pub(super) struct Install {
     /// Who may open it: everyone, household, or names such as anna,jonas.
     #[arg(long, value_name = "WHO")]
     access: Option<String>,
+    /// The disk for its data; see `hearth disk list`.
+    #[arg(long, value_name = "NAME", hide_short_help = true)]
+    disk: Option<String>,
     /// Do not wait until the app is ready.
     #[arg(long, conflicts_with = "wait")]
     no_wait: bool,

@@ -26,7 +26,8 @@ export async function saveChannel(
 ): Promise<void> {
   const secret = credentials ? secretName(name) : stored?.spec.credentials;
   // A new status must not make the change a conflict.
-  const metadata = { ...stored?.metadata, namespace, name, resourceVersion: undefined };
+  const latest = stored && (await request<NotificationChannel>(objectPath(PLURAL, stored.metadata)));
+  const metadata = { ...latest?.metadata, namespace, name };
   const body = {
     apiVersion: 'hearth.dev/v1',
     kind: 'NotificationChannel',

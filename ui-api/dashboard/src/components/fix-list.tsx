@@ -1,11 +1,11 @@
-import { CircleArrowUp, FileText, LifeBuoy, Lightbulb, Settings2, Wrench } from 'lucide-react';
+import { CircleArrowUp, FileText, HardDrive, LifeBuoy, Lightbulb, Settings2, Wrench } from 'lucide-react';
 import { openedBundle } from '../api/bundle';
 import type { Issue } from '../api/overview';
 import { clock } from '../lib/format';
 import { canVisit, paths } from '../paths';
 import { t } from '../texts/texts';
 import { FixButton } from './fix-button';
-import { fixWords, issueAdvice, issueTitle } from './issue-words';
+import { findDisk, fixWords, issueAdvice, issueTitle } from './issue-words';
 import './fix-list.css';
 
 const ICONS = { logs: FileText, updates: CircleArrowUp, configuration: Settings2 };
@@ -33,6 +33,15 @@ export function FixList({ issue }: { issue: Issue }) {
             </li>
           );
         })}
+        {findDisk(issue) && canVisit(paths.disks) && (
+          <li>
+            <HardDrive className="i" aria-hidden="true" />
+            <div>{t.storage.seeDisk}</div>
+            <a className={`btn ${issue.fixes.length > 0 ? 'plain' : ''}`} href={paths.disks}>
+              {t.storage.title}
+            </a>
+          </li>
+        )}
         {!openedBundle() && canVisit(paths.support) && (
           <li>
             <LifeBuoy className="i" aria-hidden="true" />

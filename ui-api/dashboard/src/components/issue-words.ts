@@ -27,11 +27,16 @@ export function sentenceOf({ sentence, work }: Overview): string[] {
 /** The general words for an approval are about the access of an app. */
 const isBackupApproval = ({ reason, cause }: Issue) => reason === 'ApprovalRequired' && isBackupKind(cause?.object);
 
+/** The name of the Disk that causes it. */
+export const findDisk = ({ cause }: Issue) =>
+  ['Disk', 'Erasure'].includes(cause?.object.kind ?? '') ? cause?.object.name : undefined;
+
 export function issueTitle(issue: Issue): string {
   const { reason, affected, params, message, cause } = issue;
   if (isBackupApproval(issue)) return t.backups.approval[cause?.object.kind === 'Restore' ? 'Restore' : 'BackupTarget'];
   if (reason === 'CheckFailed') return issue.title;
-  const name = affected[0] ? subjectName(affected[0]) : displayName(params.namespace ?? '');
+  const subject = affected[0] ? subjectName(affected[0]) : displayName(params.namespace ?? '');
+  const name = findDisk(issue) ?? subject;
   const words = t.reasons[reason];
   if (!words) return [name, message || reason].filter(Boolean).join(': ');
   return words.title?.(name) ?? t.issues.titled(name, words.state);

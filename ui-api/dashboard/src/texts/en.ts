@@ -19,6 +19,7 @@ import { reasons } from './en/reasons';
 import { shares } from './en/shares';
 import { shell } from './en/shell';
 import { account, signIn } from './en/sign-in';
+import { storage } from './en/storage';
 import { update } from './en/update';
 import { ownBackup, support, tokens } from './en/upkeep';
 import { usage } from './en/usage';
@@ -49,6 +50,7 @@ export const en = {
   shell,
   signIn,
   account,
+  storage,
   update,
   usage,
   support,

@@ -1,4 +1,4 @@
-//! What takes up the space on the server's disk: the answer of `GET /hearth/v1/disk`.
+//! What takes up the space on the server's disks: the answer of `GET /hearth/v1/disk`.
 
 use std::collections::BTreeMap;
 
@@ -6,12 +6,19 @@ use hearth_api::usage::{Capacity, DiskUsage, Item, ItemKind};
 use hearth_backends::file_systems::{SpaceUse, SpaceUser};
 use hearth_backends::{BackendError, InstanceFiles};
 use hearth_controllers::app::{RECORD, Record};
-use hearth_engine::{Object, Store};
+use hearth_engine::{Key, Object, Store};
+use hearth_kinds::Folder;
 
 use crate::capacity;
 use crate::system::bundle;
 
 pub const PATH: &str = "/hearth/v1/disk";
+
+/// The record of a removed app has no status.
+fn find_disk(object: &Object) -> Option<String> {
+    let known = if object.status().is_null() { object.spec() } else { object.status() };
+    known["storage"].as_str().map(str::to_owned)
+}
 
 /// Gives the measured trees the names that people know.
 pub(crate) async fn describe(
@@ -19,13 +26,15 @@ pub(crate) async fn describe(
     store: &Store,
     instance_files: &dyn InstanceFiles,
 ) -> Result<DiskUsage, BackendError> {
-    let name_of = |app: &Object| (app.metadata.namespace.clone(), app.name().to_owned());
+    let name_of = |app: &Object| (app.metadata.namespace.clone(), app.name().to_owned(), find_disk(app));
     let mut items = Vec::new();
     for SpaceUse { user, bytes, files, is_partial } in uses {
-        let (kind, (namespace, name)) = match &user {
+        let (kind, (namespace, name, disk)) = match &user {
             _ if files == 0 && !is_partial => continue,
             SpaceUser::Folder { namespace, name } => {
-                (ItemKind::Folder, (Some(namespace.clone()), name.clone()))
+                let disk =
+                    store.get(&Key::of::<Folder>(namespace, name)).and_then(|folder| find_disk(&folder));
+                (ItemKind::Folder, (Some(namespace.clone()), name.clone(), disk))
             }
             SpaceUser::Data { instance } if instance == bundle::INSTANCE => continue,
             SpaceUser::Data { instance }
@@ -40,15 +49,18 @@ pub(crate) async fn describe(
                     let files = instance_files.load_files(instance).await?.unwrap_or_default();
                     match files.get(RECORD).and_then(|bytes| Record::parse(bytes).ok()) {
                         Some(record) => (ItemKind::RemovedApp, name_of(&record.app)),
-                        None => (ItemKind::AppData, (None, instance.clone())),
+                        None => (ItemKind::AppData, (None, instance.clone(), None)),
                     }
                 }
             },
         };
-        items.push(Item { kind, namespace, name, bytes, files, is_partial });
+        items.push(Item { kind, namespace, name, disk, bytes, files, is_partial });
     }
     items.sort_by_key(|item| std::cmp::Reverse(item.bytes));
-    let (capacity, explained) = (capacity::of_disk(store), items.iter().map(|item| item.bytes).sum());
+    let (capacity, explained) = (
+        capacity::of_disk(store),
+        items.iter().filter(|item| item.disk.is_none()).map(|item| item.bytes).sum(),
+    );
     let other_bytes = capacity.map_or(0, Capacity::used_bytes).saturating_sub(explained);
     let mut bytes_by_namespace = BTreeMap::new();
     for (namespace, bytes) in items.iter().filter_map(|item| Some((item.namespace.clone()?, item.bytes))) {

@@ -1,12 +1,13 @@
 //! Turns root causes and the results of checks into samples of issues.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use hearth_api::doctor::{Check, CheckStatus};
 use hearth_api::overview::{self, Diagnosis, Issue, Overview};
 use hearth_kinds::health_issue::{Blocked, Severity};
 use hearth_kinds::{HealthIssue, HealthIssueStatus};
-use hearth_meta::{CommonStatus, Reason};
+use hearth_meta::{CommonStatus, ObjectRef, Reason};
 
 use crate::diagnose::overview::records::{name, name_of_cause};
 
@@ -74,8 +75,13 @@ fn finding_of_cause(issue: &Issue) -> Finding {
     let missing_folder = subject
         .clone()
         .filter(|cause| cause.kind == "Folder" && issue.reason == Diagnosis::Status(Reason::FolderMissing));
-    let blocks = if missing_folder.is_some() { vec![Blocked::Apps] } else { Vec::new() };
-    affects.extend(missing_folder.filter(|folder| !affects.contains(folder)));
+    // A Disk is the cause only for Folders that cannot be used, or that wait to move.
+    let links = issue.affected.iter().flat_map(|subject| &subject.chain).map(|link| &link.object);
+    let is_on_disk =
+        |object: &&ObjectRef| object.kind == "Folder" && subject.as_ref().is_some_and(|it| it.kind == "Disk");
+    let folders = BTreeSet::from_iter(links.filter(is_on_disk).cloned().chain(missing_folder));
+    let blocks = if folders.is_empty() { Vec::new() } else { vec![Blocked::Apps] };
+    affects.extend(Vec::from_iter(folders.into_iter().filter(|folder| !affects.contains(folder))));
     let status = HealthIssueStatus {
         check: issue.reason.to_string(),
         severity: severity_of(issue),
@@ -107,9 +113,10 @@ fn severity_of(issue: &Issue) -> Severity {
             Severity::Info
         }
         (Diagnosis::Status(R::DiskFull), overview::Severity::Degraded) => Severity::Warning,
-        (Diagnosis::Status(R::DiskFull), _) => Severity::Critical,
+        (Diagnosis::Status(R::DiskFull | R::MirrorDegraded | R::MirrorDamaged), _) => Severity::Critical,
         (Diagnosis::Status(R::BackupFailed | R::BackupOverdue | R::BackupTargetUnavailable), _)
         | (Diagnosis::Status(R::DataMissing | R::FolderMissing | R::ObserveOnly), _)
+        | (Diagnosis::Status(R::DiskMissing | R::DiskLocked | R::DiskUnusable), _)
         | (_, overview::Severity::Failed) => Severity::Error,
         _ => Severity::Warning,
     }

@@ -160,6 +160,12 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/backup-targets/{name}/key", post(backup_targets::enter_key))
         .route("/hearth/v1/backup-targets/{name}/key/show", post(backup_targets::show_key))
         .route("/hearth/v1/backup-targets/{name}/key/confirm", post(backup_targets::confirm_key))
+        // Drives are read on request, and the secrets of a Disk are in no object.
+        .route(hearth_api::storage::PATH, get(super::storage::show))
+        .route("/hearth/v1/storage/erase", post(super::storage::erase::create))
+        .route("/hearth/v1/storage/disks/{name}/unlock", post(super::storage::unlock))
+        .route("/hearth/v1/storage/disks/{name}/key/show", post(super::storage::show_key))
+        .route("/hearth/v1/storage/disks/{name}/key/confirm", post(super::storage::confirm_key))
         // Creates a Token and returns its secret, which the object never contains.
         .route("/hearth/v1/tokens", post(new_token::create))
 }

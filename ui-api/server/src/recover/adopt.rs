@@ -184,6 +184,9 @@ impl Adoption<'_> {
             DataDirState::Absent => {
                 return Err(format!("data directory {path} does not exist; restore it, then try again"));
             }
+            DataDirState::DiskMissing(disk) => {
+                return Err(format!("{path} is on the disk {disk}, which is not mounted"));
+            }
             DataDirState::Unsafe(found) => return Err(format!("{path} is not a data directory but {found}")),
         };
         if marker.as_deref() == Some(object.uid()) {

@@ -7,6 +7,7 @@ use hearth_agent_client::mirror::Mirror;
 use hearth_backends::{Backends, Containers};
 use hearth_controllers::app::{Findings, INSTALL_SLOTS};
 use hearth_controllers::catalog_source::{CatalogCopies, CatalogSourceController};
+use hearth_controllers::machine::CheckApproval;
 use hearth_controllers::{
     AppController, ContainerController, ImageController, Naming, NetworkController, RouteController,
     SnapshotController, UserController, VolumeController,
@@ -126,12 +127,7 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
     let (naming, pool) = (Naming::new(&config.name_prefix), config.network_pool);
     let mut engine = Engine::new(store.clone(), store.epoch().unsigned_abs());
     engine.add(ImageController::new(store.clone(), backends.images.clone(), backends.events.clone()));
-    engine.add(VolumeController::new(
-        store.clone(),
-        backends.volumes.clone(),
-        backends.images.clone(),
-        backends.file_systems.clone(),
-    ));
+    engine.add(VolumeController::new(store.clone(), backends));
     engine.add(SnapshotController::new(store.clone(), backends.snapshots.clone()));
     engine.add(NetworkController::new(
         store.clone(),
@@ -147,7 +143,7 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
         true => routes,
         false => routes.with_dashboard(dashboard_hosts(), API_SOCKET_IN_CONTAINER),
     });
-    let apps = AppController::new(store.clone(), backends.instance_files.clone(), backends.snapshots.clone());
+    let apps = AppController::new(store.clone(), backends);
     let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
     engine.add_with_slots(apps, INSTALL_SLOTS);
     engine.add(UserController::new(store.clone(), backends.accounts.clone()));
@@ -160,7 +156,13 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
         app_settings::load_time_zone(config),
     );
     if config.agent.is_none() {
-        hearth_controllers::machine::add_controllers(&mut engine, store, backends, Vec::new());
+        hearth_controllers::machine::add_controllers(
+            &mut engine,
+            store,
+            backends,
+            Vec::new(),
+            CheckApproval::default(),
+        );
     }
     engine
 }

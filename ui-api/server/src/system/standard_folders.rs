@@ -31,7 +31,7 @@ fn all() -> impl Iterator<Item = Folder> {
     STANDARD_FOLDERS.into_iter().map(|standard| {
         let mut folder = Folder::new(
             standard.name,
-            FolderSpec { description: Some(standard.description.into()), path: None },
+            FolderSpec { description: Some(standard.description.into()), ..FolderSpec::default() },
         );
         folder.metadata.namespace = Some(HOUSEHOLD.into());
         folder

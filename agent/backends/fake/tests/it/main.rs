@@ -5,6 +5,8 @@ mod accounts;
 #[cfg(test)]
 mod fake;
 #[cfg(test)]
+mod disks;
+#[cfg(test)]
 mod grants;
 #[cfg(test)]
 mod host_config;

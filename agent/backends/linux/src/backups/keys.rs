@@ -6,9 +6,8 @@
 //!               ssh_key, known_hosts, cache/
 //! ```
 
-use std::fs::{self, File, OpenOptions};
-use std::io::{self, Read as _, Write as _};
-use std::os::unix::fs::OpenOptionsExt as _;
+use std::fs::File;
+use std::io::{self, Read as _};
 use std::path::{Path, PathBuf};
 use std::sync::{Mutex, PoisonError};
 
@@ -16,7 +15,7 @@ use hearth_backends::BackendError;
 use hearth_backends::repositories::{KEY_LENGTH, RepositoryState, format_key, proves_key};
 use hearth_meta::Time;
 
-use crate::volumes::create_root;
+use crate::private_files;
 
 const KEY: &str = "key";
 const STATE: &str = "state.json";
@@ -76,34 +75,15 @@ impl TargetFiles {
     }
 
     pub(super) fn load(&self, name: &str) -> Result<Option<String>, BackendError> {
-        let path = self.directory.join(name);
-        match fs::read_to_string(&path) {
-            Err(error) if error.kind() == io::ErrorKind::NotFound => Ok(None),
-            read => read.map(Some).map_err(|error| {
-                BackendError::Unavailable(format!("cannot read {}: {error}", path.display()))
-            }),
-        }
+        private_files::load(&self.directory.join(name))
     }
 
-    /// Replaces a file atomically. It writes nothing if the text is the same, so that a full disk stops no restore.
     pub(super) fn save(&self, name: &str, text: &str, mode: u32) -> Result<(), BackendError> {
-        if self.load(name)?.as_deref() == Some(text) {
-            return Ok(());
-        }
-        create_root(&self.directory)?;
-        let (path, unfinished) = (self.directory.join(name), self.directory.join(format!("{name}.new")));
-        let write = || {
-            let mut file =
-                OpenOptions::new().write(true).create(true).truncate(true).mode(mode).open(&unfinished)?;
-            file.write_all(text.as_bytes()).and_then(|()| file.sync_all())?;
-            fs::rename(&unfinished, &path)?;
-            self.directory.ancestors().take(3).try_for_each(|directory| File::open(directory)?.sync_all())
-        };
-        write().map_err(|error| BackendError::Failed(format!("cannot write {}: {error}", path.display())))
+        private_files::save(&self.directory.join(name), text, mode)
     }
 }
 
-pub(super) fn generate_key() -> io::Result<String> {
+pub(crate) fn generate_key() -> io::Result<String> {
     let mut random = [0; KEY_LENGTH];
     File::open("/dev/urandom")?.read_exact(&mut random).map(|()| format_key(random))
 }

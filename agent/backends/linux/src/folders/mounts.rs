@@ -22,7 +22,7 @@ use crate::volumes::create_root;
 use crate::volumes::directory::Directory;
 use crate::volumes::error::WriteResultExt;
 
-const PROTECTED: &str = "remount,bind,nosuid,nodev";
+pub(crate) const PROTECTED: &str = "remount,bind,nosuid,nodev";
 const WITHOUT_LINKS: &str = "remount,bind,nosuid,nodev,nosymfollow";
 /// `ST_NOSYMFOLLOW`, which rustix has no name for.
 const NO_SYMLINK_FOLLOW: StatVfsMountFlags = StatVfsMountFlags::from_bits_retain(0x2000);
@@ -51,7 +51,7 @@ impl Mounts {
     }
 
     /// Whether a mount is complete and shows this directory. That of a disconnected disk cannot be read.
-    pub(super) fn shows(&self, name: &str, source: &Directory) -> bool {
+    pub(crate) fn shows(&self, name: &str, source: &Directory) -> bool {
         let path = self.path(name);
         let (Ok(mounted), Ok(source)) = (rustix::fs::stat(host_path(&path)), source.stat()) else {
             return false;
@@ -79,10 +79,7 @@ impl Mounts {
     }
 
     pub(crate) fn bind(&self, name: &str, source: &Directory, options: &str) -> Result<(), BackendError> {
-        self.ensure_root()?;
-        self.unbind(name)?;
-        let path = self.path(name);
-        create_root(&host_path(&path))?;
+        let path = self.prepare(name)?;
         let opened = reopen_on_host(source)?;
         // The open directory, because an app may have replaced its name by a link since.
         let source = descriptor_path(&opened);
@@ -93,10 +90,14 @@ impl Mounts {
 
     /// `arguments` are those of mount(8) without the mount point.
     pub(crate) fn mount(&self, name: &str, arguments: &[&str]) -> Result<(), BackendError> {
+        run("mount", arguments, &self.prepare(name)?)
+    }
+
+    /// Returns an empty mount point.
+    pub(crate) fn prepare(&self, name: &str) -> Result<PathBuf, BackendError> {
         self.ensure_root()?;
         self.unbind(name)?;
-        create_root(&host_path(&self.path(name)))?;
-        run("mount", arguments, &self.path(name))
+        create_root(&host_path(&self.path(name))).map(|()| self.path(name))
     }
 
     pub(super) fn remove(&self, name: &str) -> Result<(), BackendError> {
@@ -120,8 +121,8 @@ impl Mounts {
         if mount_points()?.contains(&self.root) {
             return Ok(());
         }
-        create_root(&self.root)?;
-        run("mount", &["-t", "tmpfs", "-o", "mode=0700,size=64k", "hearth"], &self.root)
+        create_root(&host_path(&self.root))?;
+        run("mount", &["-t", "tmpfs", "-o", "mode=0700,size=1m", "hearth"], &self.root)
     }
 }
 
@@ -178,7 +179,7 @@ pub(crate) struct Mount {
 }
 
 impl Mount {
-    pub(super) fn parse(line: &str) -> Option<Self> {
+    pub(crate) fn parse(line: &str) -> Option<Self> {
         let mut fields =
             line.split(' ').skip(2).map(|text| text.replace("\\040", " ").replace("\\134", "\\"));
         Some(Self { device: fields.next()?, source: fields.next()?.into(), point: fields.next()?.into() })

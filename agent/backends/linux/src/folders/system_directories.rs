@@ -50,7 +50,7 @@ fn contains(mounts: &[Mount], outer: &Path, inner: &Path) -> bool {
 }
 
 /// The file system of a path, and the path from its top. The last of several mounts at one point hides the others.
-fn locate<'a>(mounts: &'a [Mount], path: &Path) -> Option<(&'a str, PathBuf)> {
+pub(crate) fn locate<'a>(mounts: &'a [Mount], path: &Path) -> Option<(&'a str, PathBuf)> {
     let above = mounts.iter().filter(|mount| path.starts_with(&mount.point));
     let mount = above.max_by_key(|mount| mount.point.components().count())?;
     Some((&mount.device, mount.source.join(path.strip_prefix(&mount.point).ok()?)))

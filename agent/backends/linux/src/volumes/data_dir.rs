@@ -10,6 +10,7 @@ use rustix::fs::{FileType, Gid, Mode, RenameFlags, Uid};
 use super::content::unpack;
 use super::directory::{Directory, Lookup};
 use super::error::WriteResultExt;
+use super::on_disk::DataRoot;
 use super::{
     Disk, HIDDEN_PREFIX, MAX_DATA_DIR_DEPTH, UNFINISHED_PREFIX, check_instance, deletion, path_components,
     private_mode,
@@ -31,8 +32,11 @@ pub(super) enum Location<'a> {
 
 impl Disk {
     pub(super) fn inspect(&self, data_dir: &DataDir) -> Result<DataDirState, BackendError> {
-        let root = self.open()?;
-        let (parents, name) = match self.locate(root, data_dir, Directory::find)? {
+        if let DataRoot::Missing(disk) = self.find_data_root(&data_dir.instance)? {
+            // Its mounts would keep the disk busy.
+            return self.unmount(&data_dir.instance).map(|()| DataDirState::DiskMissing(disk));
+        }
+        let (parents, name) = match self.locate(data_dir, Directory::find)? {
             Location::ParentAbsent => return Ok(DataDirState::Absent),
             Location::Unsafe(why) => return Ok(DataDirState::Unsafe(why)),
             Location::Found(parents, name) => (parents, name),
@@ -41,7 +45,7 @@ impl Disk {
             Lookup::Absent => Ok(DataDirState::Absent),
             Lookup::Other(kind) => Ok(DataDirState::Unsafe(format!("it is {kind}, not a directory"))),
             Lookup::Directory(directory) => {
-                let observed = self.observe(&directory)?;
+                let observed = self.observe(data_dir, &directory)?;
                 // Directories from an older version or a backup are recorded here, before anything mounts them.
                 match observed.marker.as_ref().map_or(Ok(()), |_| self.record_former_path(data_dir)) {
                     Ok(()) => Ok(DataDirState::Present(observed)),
@@ -52,11 +56,12 @@ impl Disk {
         }
     }
 
-    fn observe(&self, directory: &Directory) -> Result<ObservedDataDir, BackendError> {
-        let stat = directory.stat()?;
+    fn observe(&self, data_dir: &DataDir, directory: &Directory) -> Result<ObservedDataDir, BackendError> {
+        let (stat, marker) = (directory.stat()?, self.marker.read(directory)?);
+        let mount = marker.as_ref().map(|_| self.ensure_mount(data_dir, directory)).transpose()?.flatten();
         Ok(ObservedDataDir {
-            marker: self.marker.read(directory)?,
-            host_path: text(directory.path())?,
+            marker,
+            host_path: text(mount.as_deref().unwrap_or(directory.path()))?,
             uid: stat.st_uid,
             gid: stat.st_gid,
             mode: stat.st_mode & MODE_BITS,
@@ -74,9 +79,10 @@ impl Disk {
         content: Option<Archive>,
     ) -> Result<(), BackendError> {
         let mode = mode.map(parse_mode).transpose()?;
-        let root = self.open_locked()?;
+        let _lock = self.open_locked()?;
+        self.check_open(&data_dir.instance)?;
         self.check_former_paths(data_dir)?;
-        let (parents, name) = match self.locate(root, data_dir, Directory::find_or_create)? {
+        let (parents, name) = match self.locate(data_dir, Directory::find_or_create)? {
             Location::Found(parents, name) => (parents, name),
             Location::Unsafe(problem) => {
                 return Err(BackendError::Rejected(format!(
@@ -133,9 +139,10 @@ impl Disk {
         mode: Option<u32>,
     ) -> Result<(), BackendError> {
         let mode = mode.map(parse_mode).transpose()?;
-        let root = self.open_locked()?;
+        let _lock = self.open_locked()?;
+        self.check_open(&data_dir.instance)?;
         let missing = || BackendError::NotFound(format!("{} does not exist", describe(data_dir)));
-        let (parents, name) = match self.locate(root, data_dir, Directory::find)? {
+        let (parents, name) = match self.locate(data_dir, Directory::find)? {
             Location::Found(parents, name) => (parents, name),
             Location::Unsafe(problem) => {
                 return Err(BackendError::Rejected(format!(
@@ -157,8 +164,9 @@ impl Disk {
     }
 
     pub(super) fn remove(&self, data_dir: &DataDir, marker: &str) -> Result<(), BackendError> {
-        let root = self.open_locked()?;
-        let (parents, name) = match self.locate(root, data_dir, Directory::find)? {
+        let _lock = self.open_locked()?;
+        self.check_open(&data_dir.instance)?;
+        let (parents, name) = match self.locate(data_dir, Directory::find)? {
             Location::ParentAbsent => return Ok(()),
             Location::Unsafe(problem) => {
                 return Err(BackendError::Rejected(format!(
@@ -177,6 +185,7 @@ impl Disk {
             Lookup::Directory(directory) => {
                 self.check_marker(&directory, data_dir, marker)?;
                 self.record_former_path(data_dir)?;
+                self.unmount(&data_dir.instance)?;
                 deletion::mark_deleted(parent, name)?;
             }
         }
@@ -186,9 +195,10 @@ impl Disk {
 
     /// Setting one attribute is atomic, so a crash leaves the old marker or the new one.
     pub(super) fn adopt(&self, data_dir: &DataDir, from: Option<&str>, to: &str) -> Result<(), BackendError> {
-        let root = self.open_locked()?;
+        let _lock = self.open_locked()?;
+        self.check_open(&data_dir.instance)?;
         let missing = || BackendError::NotFound(format!("{} does not exist", describe(data_dir)));
-        let (parents, name) = match self.locate(root, data_dir, Directory::find)? {
+        let (parents, name) = match self.locate(data_dir, Directory::find)? {
             Location::Found(parents, name) => (parents, name),
             Location::Unsafe(problem) => {
                 return Err(BackendError::Rejected(format!(
@@ -263,7 +273,6 @@ impl Disk {
     /// Below `data/` no parent may be a data directory itself, since its app could move what is in it.
     pub(super) fn locate<'a>(
         &self,
-        root: Directory,
         data_dir: &'a DataDir,
         enter: fn(&Directory, &str) -> Result<Lookup, BackendError>,
     ) -> Result<Location<'a>, BackendError> {
@@ -276,7 +285,7 @@ impl Disk {
             )));
         }
         let Some(name) = parts.pop() else { return Ok(Location::ParentAbsent) };
-        let mut parents = vec![root];
+        let mut parents = vec![self.data_root(&data_dir.instance)?];
         for (level, part) in [data_dir.instance.as_str(), "data"].into_iter().chain(parts).enumerate() {
             let directory = match enter(last(&parents), part)? {
                 Lookup::Absent => return Ok(Location::ParentAbsent),
@@ -294,10 +303,8 @@ impl Disk {
     }
 
     pub(super) fn list(&self) -> Result<Vec<ListedDataDir>, BackendError> {
-        let root = self.open()?;
         let mut data_dirs = Vec::new();
-        for instance in subdirectories(&root)? {
-            let Lookup::Directory(directory) = root.find(&instance)? else { continue };
+        for (instance, directory) in self.list_reachable()? {
             let Lookup::Directory(data) = directory.find("data")? else { continue };
             self.list_in(&data, &instance, &mut Vec::new(), &mut data_dirs)?;
         }

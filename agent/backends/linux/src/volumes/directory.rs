@@ -50,6 +50,11 @@ impl Directory {
         Self { fd, path }
     }
 
+    /// The same directory, with the path under which people know it.
+    pub(crate) fn named(self, path: PathBuf) -> Self {
+        Self { path, ..self }
+    }
+
     pub(crate) fn fd(&self) -> BorrowedFd<'_> {
         self.fd.as_fd()
     }

@@ -15,7 +15,8 @@ impl Disk {
         &self,
         data_dir: &DataDir,
     ) -> Result<Option<(Directory, String)>, BackendError> {
-        let problem = match self.locate(self.open()?, data_dir, Directory::find)? {
+        self.check_open(&data_dir.instance)?;
+        let problem = match self.locate(data_dir, Directory::find)? {
             Location::ParentAbsent => return Ok(None),
             Location::Unsafe(problem) => problem,
             Location::Found(parents, name) => match last(&parents).find(name)? {
@@ -37,6 +38,25 @@ impl Disk {
         found.map(|(directory, _)| directory).ok_or_else(absent)
     }
 
+    /// Lets `take` remove a data directory, if it exists. It gets the parent with the name, and the directory itself.
+    pub(crate) fn release(
+        &self,
+        data_dir: &DataDir,
+        marker: &str,
+        take: impl FnOnce((&Directory, &str), &Directory) -> Result<(), BackendError>,
+    ) -> Result<(), BackendError> {
+        let _lock = self.open_locked()?;
+        let Some((directory, found)) = self.find_marked(data_dir)? else { return Ok(()) };
+        match self.locate(data_dir, Directory::find)? {
+            Location::Found(parents, name) if found == marker => {
+                self.record_former_path(data_dir)?;
+                self.unmount(&data_dir.instance)?;
+                take((last(&parents), name), &directory)
+            }
+            _ => Err(BackendError::Conflict(format!("{} belongs to another Volume", describe(data_dir)))),
+        }
+    }
+
     /// Exchanges a data directory with `new`, which takes over its marker. If it is absent, `new` is only moved.
     /// Requires the lock on the root.
     pub(super) fn exchange(
@@ -53,9 +73,7 @@ impl Disk {
             self.record_former_path(data_dir)?;
             RenameFlags::NOREPLACE
         };
-        let Location::Found(parents, name) =
-            self.locate(self.open()?, data_dir, Directory::find_or_create)?
-        else {
+        let Location::Found(parents, name) = self.locate(data_dir, Directory::find_or_create)? else {
             return Err(BackendError::Conflict(format!("a parent of {} has changed", describe(data_dir))));
         };
         let parent = last(&parents);

@@ -72,6 +72,7 @@ impl Disk {
         deletion::mark_deleted(&directory, MOUNTED_FILES_DIR)?;
         deletion::mark_deleted(&directory, super::snapshots::COPY_DIR)?;
         deletion::purge_deleted(&directory)?;
+        self.leave_disk(instance)?;
         // This fails while `data` contains anything, and so keeps the data.
         directory.remove_if_empty("data")?;
         root.remove_if_empty(instance)?;

@@ -16,6 +16,7 @@ mod download;
 pub(crate) mod entry;
 pub(crate) mod job;
 mod manifest;
+pub(crate) mod pass;
 mod pax;
 mod prepared;
 mod restore;
@@ -35,12 +36,13 @@ use super::data_dir::subdirectories;
 use super::directory::Directory;
 use super::files::optional_directory;
 use super::{Disk, LinuxVolumes, check_instance, deletion};
-pub(crate) use copy::COPY_DIR;
-pub(crate) use copy::CopyResult;
+pub(crate) use copy::{COPY_DIR, CopyResult, boot_id};
+pub(super) use download::DOWNLOAD_DIR;
 use job::Job;
 pub(super) use job::Jobs;
+pub(crate) use prepared::PREPARED;
 
-const SNAPSHOTS_DIR: &str = "snapshots";
+pub(crate) const SNAPSHOTS_DIR: &str = "snapshots";
 
 #[async_trait]
 impl Snapshots for LinuxVolumes {
@@ -158,7 +160,7 @@ impl Disk {
 
     fn list_snapshots(&self) -> Result<Vec<(SnapshotId, SnapshotState)>, BackendError> {
         let mut listed = Vec::new();
-        for instance in self.list_instances()? {
+        for (instance, _) in self.list_reachable()? {
             let Some(snapshots) = self.find_dir(&[&instance, SNAPSHOTS_DIR])? else { continue };
             let is_in_use = snapshots
                 .find(prepared::PREPARED)?
@@ -184,13 +186,15 @@ impl Disk {
     }
 
     fn instance_dir(&self, instance: &str) -> Result<Directory, BackendError> {
+        self.check_open(instance)?;
         let absent = || BackendError::NotFound(format!("instance {instance:?} has no directory"));
         self.find_dir(&[instance])?.ok_or_else(absent)
     }
 
+    /// The first name is that of an instance.
     fn find_dir(&self, names: &[&str]) -> Result<Option<Directory>, BackendError> {
         names.iter().try_for_each(|name| check_instance(name))?;
-        let mut directory = self.open()?;
+        let mut directory = self.data_root(names[0])?;
         for name in names {
             match optional_directory(directory.find(name)?, &directory, name)? {
                 Some(child) => directory = child,

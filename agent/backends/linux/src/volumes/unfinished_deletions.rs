@@ -38,10 +38,8 @@ impl Disk {
                 self.purge_below(&subdirectory, 0)?;
             }
         }
-        match directory.find("data")? {
-            Lookup::Directory(data) => self.purge_below(&data, 0),
-            Lookup::Absent | Lookup::Other(_) => Ok(()),
-        }
+        let movable = self.movable(instance)?;
+        movable.find(&movable.find_place()?)?.map_or(Ok(()), |data| self.purge_below(&data, 0))
     }
 
     /// Searches a directory and its subdirectories but no data directories, whose contents belong to the app.

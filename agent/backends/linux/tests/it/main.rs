@@ -18,3 +18,5 @@ mod real_grants;
 mod real_host_config;
 #[cfg(test)]
 mod real_backups;
+#[cfg(test)]
+mod real_disks;

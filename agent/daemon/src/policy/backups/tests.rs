@@ -3,10 +3,13 @@
 use std::sync::Arc;
 
 use hearth_agent_client::approvals::Grant;
+use hearth_backends::disk_keys::DiskKeysRequest;
 use hearth_backends::folders::FolderRef;
+use hearth_backends::moves::{MoveWork, Moved, MovesRequest, Place};
 use hearth_backends::repositories::{ItemLabel, RepositoriesRequest, Target};
 use hearth_backends::snapshots::SnapshotId;
 use hearth_backends::transfers::{Destination, Lane, Saved, Selection, Source, TransfersRequest, Work};
+use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Backends, Request};
 use hearth_engine::store::StoreHooks;
 use hearth_engine::{Object, SystemClock, WriteOptions};
@@ -161,5 +164,43 @@ async fn home_needs_an_approval_unless_the_machine_is_new() {
         agent.approvals.set_approver("anna", PASSWORD).await.unwrap();
         declare(&agent, "Restore", "later", json!({ "target": "nas", "item": "home" })).await;
         assert_eq!(restore("later").await, "needs approval");
+    }
+}
+
+#[tokio::test]
+async fn disks_and_moves_need_what_was_approved() {
+    let directory = TempDir::new().unwrap();
+    let agent = start(&directory, true).await;
+    let uuid = hearth_fake::FILMS_UUID.to_owned();
+    let disk = declare(&agent, "Disk", "tank", json!({ "uuid": uuid })).await;
+    let unlock = || DiskKeysRequest::UnlockDisk { uuid: uuid.clone(), secret: "a guess".into() };
+    assert_eq!(ask(&agent, unlock()).await, "needs approval");
+    assert_eq!(ask(&agent, DiskKeysRequest::ShowRecoveryKey { uuid: uuid.clone() }).await, "needs approval");
+    approve(&agent, &disk).await;
+    assert_eq!(ask(&agent, unlock()).await, "allowed");
+
+    for (path, instance, expected) in [
+        (None, "app", "allowed"),
+        (Some("/mnt/hearth-disks/tank/Films"), "app", "allowed"),
+        (Some("/mnt/hearth-disks/.both.tank"), "app", "refused"),
+        (Some("/etc/cron.d"), "app", "refused"),
+        (None, crate::gate::proxy::INSTANCE, "refused"),
+    ] {
+        let folder =
+            FolderRef { namespace: "household".into(), name: "films".into(), path: path.map(Into::into) };
+        let (subfolder, data_dir) =
+            ("inner".into(), DataDir { instance: instance.into(), path: "data".into() });
+        let request = MovesRequest::TakeOverDataDir { folder, subfolder, data_dir, marker: "volume".into() };
+        assert_eq!(ask(&agent, request).await, expected, "{path:?} {instance}");
+    }
+    let folder = FolderRef { namespace: "household".into(), name: "films".into(), path: None };
+    for (moved, shares, expected) in [
+        (Moved::AppData("app".into()), vec![], "allowed"),
+        (Moved::AppData("app".into()), vec!["homes".into()], "refused"),
+        (Moved::AppData(crate::gate::proxy::INSTANCE.into()), vec![], "refused"),
+        (Moved::Folder(folder), vec![], "refused"),
+    ] {
+        let work = MoveWork::Switch { to: Place::DataDirectory, shares };
+        assert_eq!(ask(&agent, MovesRequest::MoveFiles { moved, work }).await, expected);
     }
 }

@@ -1,4 +1,5 @@
 //! A real backup fails, and a real ntfy server and a real SMTP server hear of it. A real container's usage is recorded.
+#![expect(clippy::disallowed_methods, reason = "starts the servers, and reads them with their own clients")]
 
 use std::net::TcpStream;
 use std::path::Path;

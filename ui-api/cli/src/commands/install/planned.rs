@@ -103,6 +103,7 @@ fn decisions(args: &Install, client: &Client) -> Result<PlanRequest, Failure> {
         answers: args.source.answers()?,
         grants: args.grants.decisions(),
         access: args.access.as_deref().map(parse_access),
+        storage: args.disk.clone(),
         ..PlanRequest::default()
     })
 }

@@ -38,6 +38,11 @@ export interface components {
                      * @enum {string}
                      */
                     class: "State" | "Files" | "Cache";
+                    /**
+                     * @description For the class Files: a Folder, or a directory in one, that takes its place, such as `photos/immich`. The files
+                     *     that it has move there. They can then be shared, and put on another disk.
+                     */
+                    folder?: string | null;
                     /** @description The directory as the compose file mounts it, such as `./config`. */
                     path: string;
                 }[];
@@ -218,6 +223,11 @@ export interface components {
                  * @enum {string}
                  */
                 state?: "Running" | "Stopped";
+                /**
+                 * @description Name of the Disk for all data of the app, which may not be a combined one. Defaults to the disk of Hearth's own
+                 *     data. Changing it moves the data.
+                 */
+                storage?: string | null;
                 /** @description When new versions are installed. By default a person installs them. */
                 updates?: {
                     /**
@@ -317,6 +327,11 @@ export interface components {
                      * @enum {string}
                      */
                     class: "State" | "Files" | "Cache";
+                    /**
+                     * @description For the class Files: a Folder, or a directory in one, that takes its place, such as `photos/immich`. The files
+                     *     that it has move there. They can then be shared, and put on another disk.
+                     */
+                    folder?: string | null;
                     /** @description The directory as the compose file mounts it, such as `./config`. */
                     path: string;
                 }[];
@@ -454,7 +469,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /** @description Name of the Revision that was applied last. */
                 revision?: string | null;
                 /** @description State of each service. */
@@ -481,6 +496,8 @@ export interface components {
                 }[];
                 /** @description The Backup or Restore for which the app is stopped, such as `backup/usb-20261226-0330`. */
                 stoppedFor?: string | null;
+                /** @description Name of the Disk that holds the data. It differs from `spec.storage` until a move is complete. */
+                storage?: string | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -769,7 +786,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * Format: date-time
                  * @description Time at which it started.
@@ -1113,7 +1130,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /** @description ID of the repository, once it was opened. Hearth uses no other one for this target. */
                 repositoryId?: string | null;
                 /** @description For SFTP: the line to add to `~/.ssh/authorized_keys` on the server. */
@@ -1279,7 +1296,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /** @description The first 50 entries that could not be used. If one was valid before, that version stays in the catalogue. */
                 rejected?: {
                     /** @description Name of the entry. */
@@ -1922,7 +1939,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /** @description Times at which the container exited within the last minute, oldest first; at most six. */
                 recentDeaths?: string[];
                 /**
@@ -1951,6 +1968,348 @@ export interface components {
                 warnings?: string[];
             } | null;
         };
+        Disk: {
+            /** @description Desired state of a Disk. Neither creating nor deleting it changes the files on it. */
+            spec: {
+                /** @description Names of other Disks, which appear as one. Each file is on one of them, so they do not protect each other. */
+                combine?: string[];
+                /** @description Whether it is unmounted, so that it can be unplugged. Its Folders and their apps wait meanwhile. */
+                ejected?: boolean;
+                /** @description UUID of the file system, as `hearth disk list` shows it. All drives of a mirror have the same one. */
+                uuid?: string | null;
+            };
+            /** @description Observed state of a Disk. */
+            status?: {
+                /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
+                blockedBy?: {
+                    /** @description Kind of the object, such as `Container`. */
+                    kind: string;
+                    /** @description Name of the object. */
+                    name: string;
+                    /** @description Namespace of the object; absent for cluster-scoped kinds. */
+                    namespace?: string | null;
+                }[];
+                /** @description Conditions of the object, by type. */
+                conditions?: {
+                    /**
+                     * Format: date-time
+                     * @description Time of the last change of `status`.
+                     */
+                    lastTransitionTime: string;
+                    /** @description Explanation for people; may be empty. */
+                    message: string;
+                    /**
+                     * Format: int64
+                     * @description Generation of the object that the condition describes.
+                     */
+                    observedGeneration?: number | null;
+                    /** @description Short name of the cause, in CamelCase. */
+                    reason: string;
+                    /** @description `True`, `False` or `Unknown`. */
+                    status: string;
+                    /** @description Type of the condition, such as `Ready`. */
+                    type: string;
+                }[];
+                /** @description Its devices that are plugged in, such as `/dev/sdb`. Their names may change. */
+                devices?: string[];
+                /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
+                differences?: {
+                    /** @description Desired value; absent if the field should not be set. */
+                    desired?: string | null;
+                    /** @description Path of the field in the spec, such as `spec.env[TZ]`. */
+                    field: string;
+                    /** @description Observed value; absent if the field is not set. */
+                    observed?: string | null;
+                    /** @description Who set the desired value, if known. */
+                    setBy?: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When the difference was first observed.
+                     */
+                    since?: string | null;
+                    /**
+                     * @description What happens to the difference.
+                     * @enum {string}
+                     */
+                    state: "Pending" | "Applying" | "Drifted" | "Blocked";
+                    /**
+                     * Format: date-time
+                     * @description Time of the next attempt.
+                     */
+                    willRetryAt?: string | null;
+                }[];
+                /** @description Details of a change made outside Hearth; `differences` lists the changed fields. */
+                drift?: {
+                    /**
+                     * Format: int64
+                     * @description Number of changes so far: different changes if they are only reported, or those reverted within the last hour.
+                     */
+                    count: number;
+                    /**
+                     * @description ID of exactly this change. A request to revert or accept it must name it, so that it cannot apply to a later
+                     *     change.
+                     */
+                    id: string;
+                    /**
+                     * Format: date-time
+                     * @description Time at which exactly this change was detected, in microseconds.
+                     */
+                    since: string;
+                } | null;
+                /** @description Whether it is encrypted with LUKS. */
+                encrypted?: boolean;
+                /**
+                 * @description How a Disk uses its drives.
+                 * @enum {string|null}
+                 */
+                layout?: "Single" | "Mirrored" | "Combined" | null;
+                /** @description Explanation of the summary for people. */
+                message?: string | null;
+                /** @description Where it is mounted. Absent while it is not. */
+                mountPoint?: string | null;
+                /**
+                 * Format: date-time
+                 * @description Time of the next attempt after a failure.
+                 */
+                nextTryAt?: string | null;
+                /**
+                 * Format: int64
+                 * @description Generation of the spec that this status refers to.
+                 */
+                observedGeneration?: number | null;
+                /** @description Progress of the running operation. */
+                progress?: {
+                    /**
+                     * Format: int64
+                     * @description Completed amount of the current step.
+                     */
+                    done?: number | null;
+                    /**
+                     * Format: int32
+                     * @description Number of the current step, starting at 1.
+                     */
+                    index: number;
+                    /**
+                     * Format: date-time
+                     * @description Time of the last progress.
+                     */
+                    lastAdvanceAt?: string | null;
+                    /**
+                     * Format: int64
+                     * @description Total amount of the current step, if known.
+                     */
+                    of?: number | null;
+                    /**
+                     * Format: date-time
+                     * @description Time at which the operation started.
+                     */
+                    startedAt?: string | null;
+                    /** @description Current step, such as `Pulling`. */
+                    step: string;
+                    /**
+                     * Format: int32
+                     * @description Total number of steps.
+                     */
+                    total: number;
+                    /**
+                     * @description Unit of `done` and `of`.
+                     * @enum {string|null}
+                     */
+                    unit?: "Bytes" | "Items" | null;
+                } | null;
+                /**
+                 * @description A stable code for the state of an object.
+                 * @enum {string|null}
+                 */
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                /**
+                 * Format: date-time
+                 * @description Time at which the last complete check of a mirror began.
+                 */
+                scrubbedAt?: string | null;
+                /**
+                 * @description State of an object in one word.
+                 * @enum {string|null}
+                 */
+                summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+                /** @description Whether the TPM of this machine unlocks it. */
+                unlocksItself?: boolean;
+                /** @description What a mirror is doing in the background. */
+                upkeep?: {
+                    /**
+                     * Format: uint8
+                     * @description How far it is, if that is known.
+                     */
+                    percent?: number | null;
+                    /**
+                     * @description What it does.
+                     * @enum {string}
+                     */
+                    task: "Replace" | "Convert" | "Scrub";
+                } | null;
+            } | null;
+        };
+        Erasure: {
+            /** @description A request to erase drives and to create the file system of a Disk on them. It is tried once. */
+            spec: {
+                /** @description Name of the Disk that gets the drives. */
+                disk: string;
+                /** @description One drive for a single disk, or two for a mirror. */
+                drives: {
+                    /** @description Its device, such as `/dev/sdb`. */
+                    device: string;
+                    /** @description Its fingerprint in the list of drives. */
+                    fingerprint: string;
+                    /** @description The last four characters of its serial number, or the name of its device if it has none. */
+                    serialEnd: string;
+                }[];
+                /** @description Whether the new Disk is encrypted. */
+                encrypted?: boolean;
+                /** @description Whether the drive takes the place of the missing one in a mirror that exists. */
+                replacement?: boolean;
+                /** @description UUID of that Disk. */
+                uuid: string;
+            };
+            /** @description Observed state of an Erasure. */
+            status?: {
+                /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
+                blockedBy?: {
+                    /** @description Kind of the object, such as `Container`. */
+                    kind: string;
+                    /** @description Name of the object. */
+                    name: string;
+                    /** @description Namespace of the object; absent for cluster-scoped kinds. */
+                    namespace?: string | null;
+                }[];
+                /** @description Conditions of the object, by type. */
+                conditions?: {
+                    /**
+                     * Format: date-time
+                     * @description Time of the last change of `status`.
+                     */
+                    lastTransitionTime: string;
+                    /** @description Explanation for people; may be empty. */
+                    message: string;
+                    /**
+                     * Format: int64
+                     * @description Generation of the object that the condition describes.
+                     */
+                    observedGeneration?: number | null;
+                    /** @description Short name of the cause, in CamelCase. */
+                    reason: string;
+                    /** @description `True`, `False` or `Unknown`. */
+                    status: string;
+                    /** @description Type of the condition, such as `Ready`. */
+                    type: string;
+                }[];
+                /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
+                differences?: {
+                    /** @description Desired value; absent if the field should not be set. */
+                    desired?: string | null;
+                    /** @description Path of the field in the spec, such as `spec.env[TZ]`. */
+                    field: string;
+                    /** @description Observed value; absent if the field is not set. */
+                    observed?: string | null;
+                    /** @description Who set the desired value, if known. */
+                    setBy?: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When the difference was first observed.
+                     */
+                    since?: string | null;
+                    /**
+                     * @description What happens to the difference.
+                     * @enum {string}
+                     */
+                    state: "Pending" | "Applying" | "Drifted" | "Blocked";
+                    /**
+                     * Format: date-time
+                     * @description Time of the next attempt.
+                     */
+                    willRetryAt?: string | null;
+                }[];
+                /** @description Details of a change made outside Hearth; `differences` lists the changed fields. */
+                drift?: {
+                    /**
+                     * Format: int64
+                     * @description Number of changes so far: different changes if they are only reported, or those reverted within the last hour.
+                     */
+                    count: number;
+                    /**
+                     * @description ID of exactly this change. A request to revert or accept it must name it, so that it cannot apply to a later
+                     *     change.
+                     */
+                    id: string;
+                    /**
+                     * Format: date-time
+                     * @description Time at which exactly this change was detected, in microseconds.
+                     */
+                    since: string;
+                } | null;
+                /** @description Explanation of the summary for people. */
+                message?: string | null;
+                /**
+                 * Format: date-time
+                 * @description Time of the next attempt after a failure.
+                 */
+                nextTryAt?: string | null;
+                /**
+                 * Format: int64
+                 * @description Generation of the spec that this status refers to.
+                 */
+                observedGeneration?: number | null;
+                /** @description Progress of the running operation. */
+                progress?: {
+                    /**
+                     * Format: int64
+                     * @description Completed amount of the current step.
+                     */
+                    done?: number | null;
+                    /**
+                     * Format: int32
+                     * @description Number of the current step, starting at 1.
+                     */
+                    index: number;
+                    /**
+                     * Format: date-time
+                     * @description Time of the last progress.
+                     */
+                    lastAdvanceAt?: string | null;
+                    /**
+                     * Format: int64
+                     * @description Total amount of the current step, if known.
+                     */
+                    of?: number | null;
+                    /**
+                     * Format: date-time
+                     * @description Time at which the operation started.
+                     */
+                    startedAt?: string | null;
+                    /** @description Current step, such as `Pulling`. */
+                    step: string;
+                    /**
+                     * Format: int32
+                     * @description Total number of steps.
+                     */
+                    total: number;
+                    /**
+                     * @description Unit of `done` and `of`.
+                     * @enum {string|null}
+                     */
+                    unit?: "Bytes" | "Items" | null;
+                } | null;
+                /**
+                 * @description A stable code for the state of an object.
+                 * @enum {string|null}
+                 */
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                /**
+                 * @description State of an object in one word.
+                 * @enum {string|null}
+                 */
+                summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+            } | null;
+        };
         Folder: {
             /** @description Desired state of a Folder. */
             spec: {
@@ -1961,6 +2320,11 @@ export interface components {
                  *     above it must belong to root. Defaults to a directory that Hearth creates. Changing it moves no files.
                  */
                 path?: string | null;
+                /**
+                 * @description Name of the Disk for the directory that Hearth creates. Defaults to the disk of Hearth's own data. Changing it
+                 *     moves the files.
+                 */
+                storage?: string | null;
             };
             /** @description Observed state of a Folder. */
             status?: {
@@ -2098,7 +2462,9 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                /** @description Name of the Disk that holds the files. It differs from `spec.storage` until a move is complete. */
+                storage?: string | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -2270,7 +2636,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * Format: int32
                  * @description How often it has returned less than a day after it ended.
@@ -2476,7 +2842,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /** @description Ports of apps and shares at which a visitor was refused since the rules last changed, such as `445/tcp`. */
                 refusedAt?: string[];
                 /**
@@ -2649,7 +3015,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -2807,7 +3173,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -2967,7 +3333,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -3166,7 +3532,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * Format: int64
                  * @description Size on disk, in bytes.
@@ -3330,7 +3696,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * Format: date-time
                  * @description Time since which the name leads to this machine.
@@ -3527,7 +3893,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -3735,7 +4101,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /** @description The issues whose beginning was delivered, and whose end was not yet. */
                 reported?: {
                     /** @description The values of its `check` that were delivered. */
@@ -3970,7 +4336,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * Format: date-time
                  * @description Time at which it started.
@@ -4150,7 +4516,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -4364,7 +4730,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * Format: date-time
                  * @description Time since which the proxy serves the route.
@@ -4537,7 +4903,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -4716,7 +5082,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -4891,7 +5257,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -5082,7 +5448,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}
@@ -5116,6 +5482,8 @@ export interface components {
                  * @enum {string}
                  */
                 driftPolicy?: "Enforce" | "Report";
+                /** @description A Folder, or a directory in one, that takes over the data and the place of this directory. */
+                folder?: string | null;
                 /** @description Directory that the data belongs to: the UID of the App, or a name reserved for Hearth. */
                 instance: string;
                 /** @description Mode of the directory in octal, such as `0700`. If absent, the app sets it. */
@@ -5219,6 +5587,8 @@ export interface components {
                      */
                     since: string;
                 } | null;
+                /** @description The Folder that has taken over the data. */
+                folder?: string | null;
                 /** @description Path on the host. */
                 hostPath?: string | null;
                 /**
@@ -5302,7 +5672,7 @@ export interface components {
                  * @description A stable code for the state of an object.
                  * @enum {string|null}
                  */
-                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
                 /**
                  * @description State of an object in one word.
                  * @enum {string|null}

@@ -24,6 +24,13 @@ export interface components {
         };
         /** @description Whether visitors must sign in, and as whom. */
         Audience: "Everyone" | "Household" | "People";
+        /** @description The body of `POST /hearth/v1/storage/disks/NAME/unlock` and `…/key/confirm`, and the answer of `…/key/show`. */
+        DiskKey: {
+            /** @description The recovery key. The passphrase unlocks too, and the last two groups of the key confirm it. */
+            key: string;
+            /** @description To confirm: the new passphrase. A disk that the TPM unlocks needs none. */
+            passphrase?: string | null;
+        };
         /** @description A directory on a disk. */
         DiskLocation: {
             /**
@@ -33,6 +40,29 @@ export interface components {
             path?: string;
             /** @description UUID of the file system, as `hearth backup disks` lists it. */
             uuid: string;
+        };
+        /** @description The body of `POST /hearth/v1/storage/erase`, which creates an Erasure and, for new drives, their Disk. */
+        EraseRequest: {
+            /** @description The name of the Disk. */
+            disk: string;
+            /** @description One drive, or two for a mirror. */
+            drives: components["schemas"]["ErasedDrive"][];
+            /** @default false */
+            encrypted?: boolean;
+            /**
+             * @description Whether the Disk is a mirror that exists, and lacks a drive.
+             * @default false
+             */
+            replacement?: boolean;
+        };
+        /** @description A drive as a person has seen and confirmed it. */
+        ErasedDrive: {
+            /** @description Its device, such as `/dev/sdb`. */
+            device: string;
+            /** @description Its fingerprint in the list of drives. */
+            fingerprint: string;
+            /** @description The last four characters of its serial number, or the name of its device if it has none. */
+            serialEnd: string;
         };
         /** @description The body of `POST /hearth/v1/backup-targets/NAME/key/show`. */
         KeyRequest: {
@@ -112,6 +142,8 @@ export interface components {
              * @default null
              */
             package?: string | null;
+            /** @description Name of the Disk for the app's data; by default the disk of Hearth's own data, or that of data that was kept. */
+            storage?: string | null;
             /**
              * @description Plans a new version of the installed app `name`. The caller writes the Secret and the App itself.
              * @default false

@@ -20,6 +20,11 @@ export interface components {
         AppData: {
             /** @description How its content is treated. */
             class: components["schemas"]["DataClass"];
+            /**
+             * @description For the class Files: a Folder, or a directory in one, that takes its place, such as `photos/immich`. The files
+             *     that it has move there. They can then be shared, and put on another disk.
+             */
+            folder?: string;
             /** @description The directory as the compose file mounts it, such as `./config`. */
             path: string;
         };
@@ -206,6 +211,30 @@ export interface components {
              */
             otherBytes: number;
         };
+        Drive: {
+            /** Format: uint64 */
+            bytes: number;
+            /** @description What it reports about itself; `None` if it reports nothing. */
+            condition: components["schemas"]["DriveCondition"] | null;
+            /** @description Such as `/dev/sdb`. It may be another one after a restart. */
+            device: string;
+            /** @description Identifies the drive and its contents in a request to erase it. */
+            fingerprint: string;
+            /** @description The mirror that it has dropped out of, and that it may be erased for in spite of the obstacle. */
+            formerMirror: string | null;
+            isRemovable: boolean;
+            /** @description Whether it holds the system or Hearth's data. */
+            isSystem: boolean;
+            model: string | null;
+            /** @description Why it cannot be erased. */
+            obstacle: string | null;
+            partitions: components["schemas"]["Partition"][];
+            serial: string | null;
+            /** Format: int32 */
+            temperatureCelsius: number | null;
+        };
+        /** @enum {string} */
+        DriveCondition: "Good" | "Worn" | "Failing";
         /**
          * @description A field whose observed value differs from its desired value.
          *
@@ -426,6 +455,8 @@ export interface components {
         Item: {
             /** Format: uint64 */
             bytes: number;
+            /** @description Name of the Disk that it is on. Absent on the disk of Hearth's own data. */
+            disk?: string;
             /** Format: uint64 */
             files: number;
             /** @description Not all of it was read, so it is at least this large. */
@@ -496,6 +527,15 @@ export interface components {
             key: string;
             name: string;
         };
+        MountedDisk: {
+            /** @description Up to 200 directories at its top, which can become Folders. */
+            directories: string[];
+            /** Format: uint64 */
+            freeBytes: number;
+            name: string;
+            /** Format: uint64 */
+            totalBytes: number;
+        };
         /** @description How much an app needs a permission. This is also the answer if nobody is asked. */
         Need: "Required" | "Recommended" | "Optional";
         /** @description A reference to an object by kind, namespace and name. */
@@ -522,6 +562,22 @@ export interface components {
             sharedApps?: components["schemas"]["SharedApp"][];
             /** @description What Hearth is setting up or removing. */
             work: components["schemas"]["Subject"][];
+        };
+        /** @description A partition, an array on the drive, or a file system that covers the whole drive. */
+        Partition: {
+            /** Format: uint64 */
+            bytes: number;
+            /** @description Whether it can become a Disk as it is. */
+            canBeAdded: boolean;
+            device: string;
+            /** @description The name of the Disk that it belongs to. */
+            disk: string | null;
+            /** @description Such as `ext4` or `crypto_LUKS`. */
+            fileSystem: string | null;
+            label: string | null;
+            mountPoint: string | null;
+            /** @description For `spec.uuid` of a Disk. */
+            uuid: string | null;
         };
         /** @description Access to resources outside the app. Only an admin may add a grant. */
         Permissions: {
@@ -659,7 +715,7 @@ export interface components {
         /** @description The kind of answer to a question. */
         QuestionType: "Text" | "Password" | "Number" | "Boolean" | "Choice";
         /** @description A stable code for the state of an object. */
-        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
+        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
         RecoveryStatus: {
             /**
              * @default {
@@ -862,6 +918,12 @@ export interface components {
             namespace: string;
             right: components["schemas"]["ShareRight"];
             timeMachine: boolean;
+        };
+        /** @description `GET /hearth/v1/storage` */
+        Storage: {
+            /** @description The Disks that are mounted and can be read. */
+            disks: components["schemas"]["MountedDisk"][];
+            drives: components["schemas"]["Drive"][];
         };
         StoreCopies: {
             /** @description The oldest first. */

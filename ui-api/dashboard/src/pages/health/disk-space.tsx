@@ -87,7 +87,10 @@ function Row({ item: { kind, namespace, name, isPartial, ...item } }: { item: Di
   };
   return (
     <tr>
-      <th scope="row">{title(kind === 'Folder' ? name : appName({ metadata: { name } }))}</th>
+      <th scope="row">
+        {title(kind === 'Folder' ? name : appName({ metadata: { name } }))}
+        {item.disk && <span className="soft"> {t.storage.places.on(item.disk)}</span>}
+      </th>
       <td data-label={texts.columns.size}>{isPartial ? texts.atLeast(size) : size}</td>
       <td data-label={texts.columns.remedy}>{place && <a href={place[kind]}>{remedy}</a>}</td>
     </tr>

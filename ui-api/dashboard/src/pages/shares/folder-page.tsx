@@ -83,8 +83,11 @@ function Apps({ folder }: { folder: Folder }) {
   // An app gets the Folder of its own namespace, or else that of the household.
   const namespaceFor = (app: App) =>
     namesakes.find(({ metadata }) => metadata.namespace === app.metadata.namespace)?.metadata.namespace ?? HOUSEHOLD;
-  const grantsOf = (app: App) =>
-    app.spec.permissions?.folders?.filter((grant) => grant.folder.split('/')[0] === name) ?? [];
+  const grantsOf = ({ spec }: App) =>
+    [
+      ...(spec.permissions?.folders ?? []),
+      ...(spec.data ?? []).map(({ folder }) => ({ folder: folder ?? '', access: 'Write' as const })),
+    ].filter((grant) => grant.folder.split('/')[0] === name);
   const apps = useObjects<App>('apps').items.filter(
     (app) => namespaceFor(app) === namespace && grantsOf(app).length > 0,
   );
@@ -122,6 +125,7 @@ function Objects({ entry: { source, share } }: { entry: Entry }) {
       <p className="code">{source?.spec.path ?? source?.status?.path}</p>
       <p className="folder-state">
         {source && <a href={paths.object('folders', source.metadata)}>{texts.editFolder}</a>}
+        {source && !source.spec.path && <a href={paths.disks}>{t.storage.places.toOtherDisk}</a>}
         {share && <a href={paths.object('shares', share.metadata)}>{texts.editShare}</a>}
       </p>
     </section>

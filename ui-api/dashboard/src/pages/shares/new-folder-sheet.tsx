@@ -15,7 +15,7 @@ import type { Entry } from './entries';
 const texts = t.shares.create;
 
 /** `Zoë’s papers` becomes `zoes-papers`. */
-function networkName(title: string): string {
+export function networkName(title: string): string {
   const plain = title
     .toLowerCase()
     .normalize('NFKD')

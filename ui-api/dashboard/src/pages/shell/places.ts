@@ -5,6 +5,7 @@ import {
   CircleArrowUp,
   Folder,
   Globe,
+  HardDrive,
   HeartPulse,
   House,
   type LucideIcon,
@@ -27,6 +28,7 @@ export const STORE: Place = { path: paths.store, title: t.shell.store, Icon: Sto
 export const UPDATES: Place = { path: paths.updates, title: t.update.page.title, Icon: CircleArrowUp };
 export const SHARES: Place = { path: paths.shares, title: t.shares.title, Icon: Folder };
 export const BACKUPS: Place = { path: paths.backups, title: t.backups.title, Icon: ArchiveRestore };
+export const DISKS: Place = { path: paths.disks, title: t.storage.title, Icon: HardDrive };
 export const HEALTH: Place = { path: paths.health, title: t.shell.health, Icon: HeartPulse };
 export const USAGE: Place = { path: paths.usage, title: t.usage.title, Icon: ChartLine };
 export const PEOPLE: Place = { path: paths.people, title: t.people.title, Icon: Users };
@@ -34,4 +36,4 @@ export const ADDRESSES: Place = { path: paths.addresses, title: t.shell.addresse
 export const ACTIVITY: Place = { path: paths.activity, title: t.shell.activity, Icon: ScrollText };
 export const ADVANCED: Place = { path: paths.advanced, title: t.shell.advanced, Icon: Wrench };
 
-export const PLACES = [HOME, STORE, UPDATES, SHARES, PEOPLE, ADDRESSES, BACKUPS, ACTIVITY, USAGE, HEALTH];
+export const PLACES = [HOME, STORE, UPDATES, SHARES, PEOPLE, ADDRESSES, DISKS, BACKUPS, ACTIVITY, USAGE, HEALTH];

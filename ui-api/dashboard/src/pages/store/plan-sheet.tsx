@@ -19,6 +19,7 @@ import { Sheet } from '../../ui/sheet';
 import { Failure, Loading } from '../../ui/states';
 import { FirstSignIn } from './first-sign-in';
 import { shortageOf } from './plan-capacity';
+import { PlanDisk } from './plan-disk';
 import { PlanFacts } from './plan-facts';
 
 const texts = t.add.plan;
@@ -97,6 +98,12 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
           onRename={(newName) => setChanges({ ...changes, name: newName })}
           onAccess={(access) => setChanges({ ...changes, access })}
           onGrant={(id, isGranted) => setChanges({ ...changes, grants: { ...changes.grants, [id]: isGranted } })}
+        />
+      )}
+      {plan && !isMember() && (
+        <PlanDisk
+          disk={changes.storage ?? plan.app.spec.storage}
+          onChange={(storage) => setChanges({ ...changes, storage })}
         />
       )}
     </Sheet>

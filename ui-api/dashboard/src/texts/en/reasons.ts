@@ -26,6 +26,41 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `Plug in the device of ${name}`,
     advice: 'Plug the device into the server. Hearth notices it and starts the app.',
   },
+  DiskMissing: {
+    state: 'waits for a disk',
+    title: (name) => `Connect the disk ${name}`,
+    advice: 'Plug it in, and check its cable and its power. Hearth notices it and continues.',
+  },
+  DiskUnusable: {
+    state: 'waits for a disk that cannot be mounted',
+    title: (name) => `The disk ${name} cannot be mounted`,
+    advice: 'Mounting it now could harm its files. The page Disks says what to do.',
+  },
+  DiskLocked: {
+    state: 'waits for a locked disk',
+    title: (name) => `Unlock the disk ${name}`,
+    advice: 'Enter its passphrase or its recovery key on the page Disks.',
+  },
+  DiskKeyUnconfirmed: {
+    state: 'has a key that you need to save',
+    title: (name) => `Save the recovery key of the disk ${name}`,
+    advice: 'Print and confirm it on the page Disks, before the server restarts.',
+  },
+  MirrorDegraded: {
+    state: 'has lost a drive',
+    title: (name) => `The mirror ${name} has lost a drive`,
+    advice: 'Its files have no second copy. Plug the drive in again, or replace it on the page Disks.',
+  },
+  MirrorDamaged: {
+    state: 'has damaged files',
+    title: (name) => `The mirror ${name} has damaged files`,
+    advice: 'Some files are damaged on both drives. Restore them from a backup, and check the drives.',
+  },
+  EraseFailed: {
+    state: 'could not be erased',
+    title: (name) => `Erasing the drive for ${name} has failed`,
+    advice: 'Hearth does not try again by itself. Look at the drive on the page Disks, and start again.',
+  },
   FolderMissing: {
     state: 'waits for a shared folder',
     title: (name) => `Connect the disk with the files of ${name}`,

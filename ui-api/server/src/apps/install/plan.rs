@@ -32,7 +32,8 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
             .health_deadline_seconds
             .map_or_else(default_health_deadline, i64::from),
         migration_deadline_seconds: package.migration_deadline_seconds.map(i64::from),
-        data: package.data.iter().map(app_data).collect(),
+        data: package.data.iter().map(|data| app_data(data, observed.earlier_spec())).collect(),
+        storage: request.storage.clone().or_else(|| observed.earlier_spec()?.storage.clone()),
         needed_files: package.needed_files.clone(),
         hooks: package.hooks.iter().map(app_hook).collect(),
         ..AppSpec::default()
@@ -90,13 +91,16 @@ fn app_hook(hook: &package::PackageHook) -> Hook {
     Hook { on, service: hook.service.clone(), command: hook.command.clone(), user: hook.user.clone() }
 }
 
-fn app_data(data: &package::DataPath) -> AppData {
+/// Files that have become a Folder stay there.
+fn app_data(data: &package::DataPath, earlier: Option<&AppSpec>) -> AppData {
     let class = match data.class {
         package::DataClass::State => DataClass::State,
         package::DataClass::Files => DataClass::Files,
         package::DataClass::Cache => DataClass::Cache,
     };
-    AppData { path: data.path.clone(), class }
+    let moved =
+        earlier.and_then(|spec| spec.data.iter().find(|it| it.path == data.path && it.folder.is_some()));
+    moved.cloned().unwrap_or_else(|| AppData::new(&data.path, class))
 }
 
 /// Kept data stays as closed as it was. Only packages of the catalogue are known to have accounts of their own.

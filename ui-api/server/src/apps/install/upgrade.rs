@@ -152,7 +152,9 @@ fn merge(spec: &mut AppSpec, new: AppSpec, origin: Option<&Origin>, request: &Pl
     spec.needed_files.extend(new.needed_files);
     for data in new.data {
         match spec.data.iter_mut().find(|old| old.path == data.path) {
-            Some(old) if origin.is_some_and(|origin| origin.data.contains(old)) => *old = data,
+            Some(old) if old.folder.is_none() && origin.is_some_and(|origin| origin.data.contains(old)) => {
+                *old = data
+            }
             Some(_) => {}
             None => spec.data.push(data),
         }

@@ -54,7 +54,7 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
         let (disks, drives, vitals) = tokio::join!(
             disks::check_disks(store, backends, parts.usage),
             disks::check_drives(sensors),
-            vitals::check_vitals(sensors)
+            vitals::check_vitals(store, sensors)
         );
         checks.extend([disks, drives, vitals].concat());
     }

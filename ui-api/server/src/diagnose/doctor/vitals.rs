@@ -3,6 +3,8 @@
 use hearth_api::doctor::Check;
 use hearth_backends::sensors::{Pool, PoolProgram, Vitals};
 use hearth_backends::{BackendError, Sensors};
+use hearth_engine::{Query, Store};
+use hearth_kinds::Disk;
 
 use super::backends::with_timeout;
 use super::objects::MAX_NAMED;
@@ -11,13 +13,16 @@ use super::objects::MAX_NAMED;
 const MAX_STALL_PERCENT: f32 = 10.0;
 const MIN_AVAILABLE_PERCENT: u64 = 3;
 
-pub(super) async fn check_vitals(sensors: &dyn Sensors) -> Vec<Check> {
+pub(super) async fn check_vitals(store: &Store, sensors: &dyn Sensors) -> Vec<Check> {
     let vitals = match with_timeout(sensors.vitals()).await {
         Ok(vitals) => vitals,
         Err(error) => return vec![unreadable("memory and pools", &error)],
     };
     let mut checks = vec![check_memory(&vitals)];
-    checks.extend(vitals.pools.iter().map(|pool| check_pool(pool).about(&pool.id)));
+    // A mirror of Hearth reports this itself.
+    let disks = store.list(&Query::of::<Disk>()).items;
+    let others = vitals.pools.iter().filter(|pool| disks.iter().all(|disk| disk.spec()["uuid"] != pool.id));
+    checks.extend(others.map(|pool| check_pool(pool).about(&pool.id)));
     checks.extend(vitals.restart_for.as_deref().map(check_restart));
     checks.extend(match vitals.is_clock_synchronized {
         Some(true) => None,

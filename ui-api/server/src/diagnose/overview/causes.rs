@@ -173,7 +173,10 @@ pub(super) fn needs_person(object: &Object) -> bool {
     match summary_of(object) {
         Some(Summary::Failed | Summary::NeedsYou | Summary::Degraded | Summary::Paused) => true,
         Some(Summary::Waiting) => {
-            matches!(reason_of(object), Some(Reason::DeviceMissing | Reason::FolderMissing))
+            matches!(
+                reason_of(object),
+                Some(Reason::DeviceMissing | Reason::DiskMissing | Reason::FolderMissing)
+            )
         }
         Some(Summary::Removing) => {
             reason_of(object).is_some_and(|reason| reason.class() == ReasonClass::Retrying)

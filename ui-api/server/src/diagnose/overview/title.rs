@@ -6,7 +6,8 @@ use hearth_meta::Reason;
 pub(super) fn of(issue: &Issue) -> String {
     use Diagnosis as D;
     // A gate quotes this to members, and the apps of several people may use one Folder.
-    let folder = issue.cause.as_ref().filter(|cause| cause.object.kind == "Folder");
+    let folder =
+        issue.cause.as_ref().filter(|cause| ["Folder", "Disk"].contains(&cause.object.kind.as_str()));
     let first = folder.or_else(|| issue.affected.first()?.chain.first()).or(issue.cause.as_ref());
     let name = first.map_or("The server", |link| link.label.as_ref().unwrap_or(&link.object.name));
     let sentence = match issue.reason {
@@ -30,6 +31,16 @@ pub(super) fn of(issue: &Issue) -> String {
         D::Status(Reason::FolderMissing | Reason::DataMissing) => {
             "The files of NAME or their disk are missing"
         }
+        D::Status(Reason::DiskMissing) if issue.cause.as_ref().is_some_and(|it| it.object.kind == "Disk") => {
+            "The disk NAME is missing"
+        }
+        D::Status(Reason::DiskMissing) => "NAME waits for a disk",
+        D::Status(Reason::DiskUnusable) => "The disk NAME cannot be mounted",
+        D::Status(Reason::DiskLocked) => "The disk NAME is locked",
+        D::Status(Reason::DiskKeyUnconfirmed) => "The recovery key of the disk NAME must be kept elsewhere",
+        D::Status(Reason::MirrorDegraded) => "The mirror NAME has lost a drive",
+        D::Status(Reason::MirrorDamaged) => "The mirror NAME has damaged files",
+        D::Status(Reason::EraseFailed) => "Erasing the drive for NAME has failed",
         D::Status(Reason::DeviceMissing) => "A device of NAME is not plugged in",
         D::Status(Reason::Drifted) => "NAME was changed outside Hearth",
         D::Status(Reason::ApprovalRequired) => "NAME waits for an approval",

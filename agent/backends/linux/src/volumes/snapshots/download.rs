@@ -20,7 +20,7 @@ use crate::volumes::directory::Directory;
 use crate::volumes::error::WriteResultExt;
 use crate::volumes::{Disk, check_instance, path_components};
 
-const DOWNLOAD_DIR: &str = ".hearth-download";
+pub(crate) const DOWNLOAD_DIR: &str = ".hearth-download";
 /// What restic writes, by the paths of the data directories.
 const TREE: &str = "tree";
 /// Written last: the UID of the snapshot, and the path of each number.
@@ -36,7 +36,10 @@ impl Disk {
     ) -> Result<(), E> {
         check_instance(&id.instance).and(check_instance(&id.uid))?;
         self.remove_download()?;
-        let download = self.open_locked()?.ensure_own(&id.instance)?.ensure_own(DOWNLOAD_DIR)?;
+        self.check_open(&id.instance)?;
+        let download = self.open_locked().and_then(|_lock| {
+            self.data_root(&id.instance)?.ensure_own(&id.instance)?.ensure_own(DOWNLOAD_DIR)
+        })?;
         let fetched = download.ensure_own(TREE).map_err(E::from).and_then(|tree| {
             fetch(&tree)?;
             Ok(complete(&tree, &download, id, paths)?)

@@ -18,7 +18,7 @@ use crate::volumes::directory::Directory;
 use crate::volumes::error::WriteResultExt;
 
 /// Takes the place of the UID of a Snapshot.
-pub(super) const PREPARED: &str = "prepared";
+pub(crate) const PREPARED: &str = "prepared";
 /// By then the update has used the copy, or was given up.
 const LIFETIME: Duration = Duration::from_hours(1);
 

@@ -124,7 +124,7 @@ fn split(path: &[u8]) -> io::Result<(&[u8], &[u8])> {
 }
 
 /// The directory and the name of an entry that the writer has created.
-pub(super) fn open_parent<'a>(top: &File, path: &'a [u8]) -> io::Result<(File, &'a [u8])> {
+pub(crate) fn open_parent<'a>(top: &File, path: &'a [u8]) -> io::Result<(File, &'a [u8])> {
     let (directory, name) = split(path)?;
     Ok((directory.split(is_separator).try_fold(top.try_clone()?, open_dir)?, name))
 }
@@ -170,6 +170,6 @@ pub(super) fn set_metadata(file: &File, node: &Node) -> io::Result<()> {
     Ok(rustix::fs::futimens(file, &times(node))?)
 }
 
-pub(super) fn times(node: &Node) -> Timestamps {
+pub(crate) fn times(node: &Node) -> Timestamps {
     Timestamps { last_access: node.modified, last_modification: node.modified }
 }

@@ -63,7 +63,7 @@ async fn kill_leaves_data_dir_and_files_complete_or_absent() {
                 assert_eq!((observed.marker.as_deref(), observed.mode), (Some(MARKER), MODE));
                 *outcomes.entry("present").or_insert(0) += 1;
             }
-            DataDirState::Unsafe(why) => panic!("{why}"),
+            other => panic!("{other:?}"),
         }
         for (path, bytes) in volumes.load_files("i").await.unwrap().unwrap_or_default() {
             let is_intact = bytes.len() == 200_000 && bytes.iter().all(|byte| *byte == bytes[0]);

@@ -1,0 +1,68 @@
+//! Contract tests of disks and moves.
+
+use std::sync::Arc;
+use std::sync::atomic::{AtomicUsize, Ordering};
+
+use hearth_backends::Backends;
+use hearth_backends::contract::disks::{self, DiskFixture};
+use hearth_backends::folders::FolderRef;
+use hearth_backends::volumes::DataDir;
+use hearth_engine::SystemClock;
+use hearth_fake::{Latency, Machine};
+
+struct Fixture {
+    machine: Machine,
+    backends: Backends,
+    drives: AtomicUsize,
+}
+
+fn fixture() -> Fixture {
+    let machine = Machine::new(Arc::new(SystemClock::start()));
+    machine.set_latency(Latency::NONE);
+    Fixture { backends: Backends::of(machine.clone()), machine, drives: AtomicUsize::default() }
+}
+
+/// The serial number of a drive is the device that it had first.
+impl DiskFixture for Fixture {
+    fn backends(&self) -> &Backends {
+        &self.backends
+    }
+
+    fn plug_in(&self) -> String {
+        let device = format!("/dev/new{}", self.drives.fetch_add(1, Ordering::Relaxed));
+        self.machine.plug_drive(&device, Some(&device));
+        device
+    }
+
+    fn pull(&self, device: &str) {
+        self.machine.plug_drive(device, None);
+    }
+
+    fn put_back(&self, device: &str) -> String {
+        self.machine.plug_drive(device, Some("/dev/returned"));
+        "/dev/returned".into()
+    }
+
+    fn write(&self, folder: &FolderRef, _: &str, name: &str) {
+        self.machine.write_to_folder(folder, name, name);
+    }
+
+    fn write_data(&self, data_dir: &DataDir, name: &str) {
+        self.machine.write_data(data_dir, name, name);
+    }
+
+    fn exists(&self, path: &str) -> bool {
+        self.machine.folder_files().contains_key(path)
+    }
+}
+
+#[tokio::test]
+async fn disks_and_moves_keep_their_contracts() {
+    disks::erases_only_what_was_confirmed(&fixture()).await;
+    disks::folder_moves_and_waits_for_its_disk(&fixture()).await;
+    disks::files_of_an_earlier_installation_are_kept(&fixture()).await;
+    disks::combined_disk_needs_all_its_parts(&fixture()).await;
+    disks::mirror_survives_a_drive_and_gets_a_new_one(&fixture()).await;
+    disks::app_data_moves_and_waits_for_its_disk(&fixture()).await;
+    disks::data_directory_becomes_a_folder(&fixture()).await;
+}

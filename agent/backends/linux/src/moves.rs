@@ -1,0 +1,86 @@
+//! [`Moves`] on this machine.
+//!
+//! [`work`] has the steps of a move. [`verified`] copies, [`users`] finds what still has a directory mounted, and
+//! [`take_over`] turns a data directory into a folder. [`crate::place`] has the records that make each step safe to interrupt.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::folders::FolderRef;
+use hearth_backends::moves::{MoveWork, Moved, Placement};
+use hearth_backends::snapshots::CopyProgress;
+use hearth_backends::volumes::DataDir;
+use hearth_backends::{BackendError, Moves};
+
+use crate::file_systems::run_blocking;
+use crate::folders::check_names;
+use crate::lanes::{Lanes, Polled};
+use crate::volumes::snapshots::job::Job;
+use crate::{LinuxFolders, LinuxVolumes};
+
+mod take_over;
+mod users;
+mod verified;
+mod work;
+
+use work::Move;
+
+pub struct LinuxMoves {
+    folders: LinuxFolders,
+    volumes: LinuxVolumes,
+    /// One for each folder and app.
+    lanes: Arc<Lanes<String, MoveWork, Result<(), BackendError>>>,
+}
+
+impl LinuxMoves {
+    pub fn new(folders: LinuxFolders, volumes: LinuxVolumes) -> Self {
+        Self { folders, volumes, lanes: Arc::default() }
+    }
+}
+
+#[async_trait]
+impl Moves for LinuxMoves {
+    async fn run(&self, moved: &Moved, work: &MoveWork) -> Result<Option<CopyProgress>, BackendError> {
+        let (disk, own) = (self.volumes.disk.clone(), moved.clone());
+        let movable = match moved {
+            Moved::Folder(folder) => check_names(folder).map(|()| self.folders.movable(folder))?,
+            Moved::AppData(instance) => disk.movable(instance)?,
+        };
+        let unmount =
+            move || if let Moved::AppData(instance) = &own { disk.unmount(instance) } else { Ok(()) };
+        let execute = move |work: &MoveWork, job: &Job| {
+            Move { movable: &movable, unmount: &unmount, job }.execute(work)
+        };
+        match self.lanes.poll(&moved.to_string(), work, execute).await? {
+            Polled::Running(progress) => Ok(Some(progress)),
+            Polled::Ended(result) => result.map(|()| None),
+        }
+    }
+
+    async fn cancel(&self, moved: &Moved) -> Result<(), BackendError> {
+        self.lanes.cancel(&moved.to_string()).await;
+        Ok(())
+    }
+
+    async fn find_placement(&self, instance: &str) -> Result<Placement, BackendError> {
+        let movable = self.volumes.disk.movable(instance)?;
+        run_blocking(move || movable.placement()).await
+    }
+
+    async fn take_over(
+        &self,
+        folder: &FolderRef,
+        subfolder: &str,
+        data_dir: &DataDir,
+        marker: &str,
+    ) -> Result<(), BackendError> {
+        check_names(folder)?;
+        let (folders, volumes) = (self.folders.clone(), self.volumes.clone());
+        let (folder, subfolder, data_dir, marker) =
+            (folder.clone(), subfolder.to_owned(), data_dir.clone(), marker.to_owned());
+        run_blocking(move || {
+            take_over::run((&folders, &folder, &subfolder), (&volumes.disk, &data_dir, &marker))
+        })
+        .await
+    }
+}

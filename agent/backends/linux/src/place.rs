@@ -1,0 +1,252 @@
+//! Records where a folder or the data of an app is, and where a move has a copy of it.
+//!
+//! ```text
+//! DATA/folders/NAMESPACE/NAME                  the directory, unless the next line exists
+//!                        .place.NAME           -> the name of its Disk
+//!                        .copy.NAME.PLACE      -> a random token
+//! DISK/hearth/folders/NAMESPACE/NAME           the directory on a Disk; `combined` instead of `folders` on a combined one
+//!                               .token.NAME    -> the same token, if this is a copy
+//! ```
+//!
+//! For an app the two parents are `DATA/instances/INSTANCE` and `DISK/hearth/apps/INSTANCE`, and the name is `data`.
+//!
+//! A directory is overwritten or deleted only if both tokens agree, so another disk of the same name is safe, and so are
+//! the files of another installation. The records are symbolic links, which can be written on a full disk.
+
+use std::collections::BTreeMap;
+use std::path::{Path, PathBuf};
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use hearth_backends::BackendError;
+use hearth_backends::folders::FolderRef;
+use hearth_backends::moves::{Place, Placement};
+use hearth_kinds::disk::mount_point;
+use rustix::fs::AtFlags;
+use rustix::io::Errno;
+
+use crate::folders::{FUSE, file_system_type, has_files};
+use crate::volumes::create_root;
+use crate::volumes::directory::{Directory, Lookup};
+use crate::volumes::error::{ReadResultExt, WriteResultExt};
+use crate::{disks, private_files};
+
+/// Stands for the data directory in a file name. It is no name of a Disk.
+const DATA_DIRECTORY: &str = "-";
+const FOLDERS: &str = "folders";
+const APPS: &str = "apps";
+
+type Enter = fn(&Directory, &str) -> Result<Lookup, BackendError>;
+
+/// The place that each closed directory is about to switch to. A new process starts with none.
+pub(crate) type Closed = Arc<Mutex<BTreeMap<PathBuf, Place>>>;
+
+/// A directory that can be on any Disk.
+#[derive(Clone)]
+pub(crate) struct Movable {
+    /// Its parent in the data directory, which has the records.
+    records: PathBuf,
+    /// Its parent on a Disk, below `hearth`.
+    area: &'static str,
+    group: String,
+    pub(crate) name: String,
+    closed: Closed,
+}
+
+fn read_link(directory: &Directory, name: &str) -> Result<Option<String>, BackendError> {
+    match rustix::fs::readlinkat(directory.fd(), name, []) {
+        Err(Errno::NOENT) => Ok(None),
+        other => {
+            Ok(Some(other.map_read_error("read", &directory.path_of(name))?.to_string_lossy().into_owned()))
+        }
+    }
+}
+
+/// Creates, replaces or removes a link, atomically and durably.
+fn set_link(directory: &Directory, name: &str, target: Option<&str>) -> Result<(), BackendError> {
+    let (fd, unfinished) = (directory.fd(), format!(".new{name}"));
+    let remove = |name: &str| {
+        rustix::fs::unlinkat(fd, name, AtFlags::empty())
+            .or_else(|it| (it == Errno::NOENT).then_some(()).ok_or(it))
+    };
+    match target {
+        Some(target) => remove(&unfinished)
+            .and_then(|()| rustix::fs::symlinkat(target, fd, &unfinished))
+            .and_then(|()| rustix::fs::renameat(fd, &unfinished, fd, name)),
+        None => remove(name),
+    }
+    .map_write_error("write", &directory.path_of(name))?;
+    flush(directory)
+}
+
+/// Makes all writes to the file system of a directory durable. mergerfs does not pass that on to its parts.
+pub(crate) fn flush(directory: &Directory) -> Result<(), BackendError> {
+    if file_system_type(directory)? == FUSE {
+        rustix::fs::sync();
+    }
+    rustix::fs::syncfs(directory.fd()).map_write_error("sync", directory.path())
+}
+
+/// The directory with a subdirectory for each app on a Disk; `None` if the Disk is not mounted.
+pub(crate) fn find_apps(disk: &str) -> Result<Option<Directory>, BackendError> {
+    descend(disks::open_top(disk)?, &["hearth", APPS], Directory::find)
+}
+
+/// The names in this directory of records that are on a Disk.
+pub(crate) fn list_moved(records: &Path) -> Vec<String> {
+    let entries = std::fs::read_dir(records).into_iter().flatten().flatten();
+    entries
+        .filter_map(|entry| Some(entry.file_name().to_str()?.strip_prefix(".place.")?.to_owned()))
+        .collect()
+}
+
+fn descend(top: Option<Directory>, names: &[&str], enter: Enter) -> Result<Option<Directory>, BackendError> {
+    names.iter().try_fold(top, |parent, name| {
+        Ok(parent.map(|it| enter(&it, name)).transpose()?.and_then(Lookup::into_directory))
+    })
+}
+
+impl Movable {
+    pub(crate) fn of_folder(records: PathBuf, folder: &FolderRef, closed: Closed) -> Self {
+        Self { records, area: FOLDERS, group: folder.namespace.clone(), name: folder.name.clone(), closed }
+    }
+
+    pub(crate) fn of_app(instances: &Path, instance: &str, closed: Closed) -> Self {
+        Self {
+            records: instances.join(instance),
+            area: APPS,
+            group: instance.into(),
+            name: "data".into(),
+            closed,
+        }
+    }
+
+    pub(crate) fn is_app(&self) -> bool {
+        self.area == APPS
+    }
+
+    /// Identifies it among those that are closed.
+    pub(crate) fn key(&self) -> PathBuf {
+        self.records.join(&self.name)
+    }
+
+    pub(crate) fn all_closed(&self) -> MutexGuard<'_, BTreeMap<PathBuf, Place>> {
+        self.closed.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(crate) fn closed_for(&self) -> Option<Place> {
+        self.all_closed().get(&self.key()).cloned()
+    }
+
+    pub(crate) fn placement(&self) -> Result<Placement, BackendError> {
+        // In this order, so that what has just switched is never reported open in its old place.
+        let closed_for = self.closed_for();
+        let place = self.find_place()?;
+        let at_home = (place == Place::DataDirectory).then(|| self.find(&place)).transpose()?;
+        let is_empty = match at_home {
+            Some(None) => true,
+            // Even an empty data directory has a marker that must not be lost.
+            Some(Some(directory)) if self.is_app() => directory.entries()?.is_empty(),
+            Some(Some(directory)) => !has_files(&directory)?,
+            None => false,
+        };
+        Ok(Placement { place, is_empty, copies: self.list_copies()?, closed_for })
+    }
+
+    fn copy_name(&self, place: &Place) -> String {
+        format!(".copy.{}.{}", self.name, place.disk().unwrap_or(DATA_DIRECTORY))
+    }
+
+    fn token_name(&self) -> String {
+        format!(".token.{}", self.name)
+    }
+
+    fn find_records(&self) -> Result<Option<Directory>, BackendError> {
+        match Directory::open_root(&self.records) {
+            Err(Errno::NOENT | Errno::NOTDIR) => Ok(None),
+            other => other.map(Some).map_read_error("open", &self.records),
+        }
+    }
+
+    fn ensure_records(&self) -> Result<Directory, BackendError> {
+        create_root(&self.records)?;
+        Directory::open_root(&self.records).map_write_error("open", &self.records)
+    }
+
+    pub(crate) fn find_place(&self) -> Result<Place, BackendError> {
+        let link = self.find_records()?.map(|records| read_link(&records, &format!(".place.{}", self.name)));
+        Ok(Place::of(link.transpose()?.flatten().as_deref()))
+    }
+
+    /// The moment at which a move takes effect.
+    pub(crate) fn set_place(&self, place: &Place) -> Result<(), BackendError> {
+        set_link(&self.ensure_records()?, &format!(".place.{}", self.name), place.disk())
+    }
+
+    /// Removes all records, and no files.
+    pub(crate) fn forget(&self) -> Result<(), BackendError> {
+        // The place last, or a crash could leave its directory marked as a copy.
+        self.list_copies()?.iter().try_for_each(|place| self.unmark_copy(place, None))?;
+        if self.find_place()? == Place::DataDirectory {
+            Ok(())
+        } else {
+            self.set_place(&Place::DataDirectory)
+        }
+    }
+
+    pub(crate) fn list_copies(&self) -> Result<Vec<Place>, BackendError> {
+        let entries = self.find_records()?.map(|records| records.entries()).transpose()?.unwrap_or_default();
+        let prefix = format!(".copy.{}.", self.name);
+        let names = entries.iter().filter_map(|entry| entry.name.to_str().ok()?.strip_prefix(&prefix));
+        Ok(names.map(|name| Place::of(Some(name).filter(|name| *name != DATA_DIRECTORY))).collect())
+    }
+
+    /// Where the directory is or would be, for messages.
+    pub(crate) fn path_in(&self, place: &Place) -> PathBuf {
+        let on_disk = |disk| Path::new(&mount_point(disk)).join("hearth").join(self.area).join(&self.group);
+        place.disk().map_or_else(|| self.records.clone(), on_disk).join(&self.name)
+    }
+
+    /// `None` if it or its disk is missing.
+    pub(crate) fn find(&self, place: &Place) -> Result<Option<Directory>, BackendError> {
+        descend(self.find_parent(place, Directory::find)?, &[&self.name], Directory::find)
+    }
+
+    /// The directory above it; `None` if that or its disk is missing.
+    pub(crate) fn find_parent(&self, place: &Place, enter: Enter) -> Result<Option<Directory>, BackendError> {
+        let Some(disk) = place.disk() else { return self.find_records() };
+        let Some(top) = disks::open_top(disk)? else { return Ok(None) };
+        // A combined disk shows what its parts hold, and a folder may move from a part to the whole.
+        let area = if file_system_type(&top)? == FUSE { "combined" } else { self.area };
+        if self.is_app() && area != APPS {
+            return Ok(None);
+        }
+        descend(Some(top), &["hearth", area, &self.group], enter)
+    }
+
+    pub(crate) fn ensure_parent(&self, place: &Place) -> Result<Directory, BackendError> {
+        self.ensure_records()?;
+        let missing =
+            || BackendError::NotFound(format!("{place} is not mounted, or has a file named hearth"));
+        self.find_parent(place, Directory::find_or_create)?.ok_or_else(missing)
+    }
+
+    /// Whether a move of this machine has made the directory in `parent`, or has left it behind.
+    pub(crate) fn is_copy(&self, place: &Place, parent: &Directory) -> Result<bool, BackendError> {
+        let token = read_link(&self.ensure_records()?, &self.copy_name(place))?;
+        Ok(token.is_some() && token == read_link(parent, &self.token_name())?)
+    }
+
+    pub(crate) fn mark_copy(&self, place: &Place, parent: &Directory) -> Result<(), BackendError> {
+        if self.is_copy(place, parent)? {
+            return Ok(());
+        }
+        let token = private_files::random_id()?;
+        set_link(&self.ensure_records()?, &self.copy_name(place), Some(&token))?;
+        set_link(parent, &self.token_name(), Some(&token))
+    }
+
+    pub(crate) fn unmark_copy(&self, place: &Place, parent: Option<&Directory>) -> Result<(), BackendError> {
+        parent.map_or(Ok(()), |parent| set_link(parent, &self.token_name(), None))?;
+        set_link(&self.ensure_records()?, &self.copy_name(place), None)
+    }
+}

@@ -1,0 +1,45 @@
+//! The keys of encrypted disks, each by the UUID of its Disk. None is ever written to a drive outside of its LUKS header.
+
+use hearth_backend_macros::backend;
+
+use crate::BackendError;
+
+pub const MIN_PASSPHRASE_CHARS: usize = 12;
+pub const MAX_PASSPHRASE_BYTES: usize = 256;
+
+#[backend(Disk)]
+pub trait DiskKeys: Send + Sync {
+    /// Returns whether the passphrase or recovery key fits. It is kept until the disk is ejected or the machine restarts.
+    #[write(UnlockDisk, target = uuid, remote = UnlockDisk)]
+    async fn unlock(&self, uuid: &str, secret: &str) -> Result<bool, BackendError>;
+
+    /// The recovery key of a new disk. Returns [`BackendError::NotFound`] once it was confirmed.
+    #[write(ShowRecoveryKey, target = uuid, remote = ShowRecoveryKey)]
+    async fn show_recovery_key(&self, uuid: &str) -> Result<String, BackendError>;
+
+    /// Returns whether `text` passes [`proves_key`](crate::repositories::proves_key). If so, it adds the passphrase, and
+    /// the disk can be mounted.
+    #[write(ConfirmRecoveryKey, target = uuid, remote = ConfirmRecoveryKey)]
+    async fn confirm_recovery_key(
+        &self,
+        uuid: &str,
+        text: &str,
+        passphrase: Option<&str>,
+    ) -> Result<bool, BackendError>;
+}
+
+/// A disk that the TPM unlocks needs no passphrase.
+pub fn check_passphrase(passphrase: Option<&str>, has_tpm_key: bool) -> Result<(), BackendError> {
+    let problem = match passphrase {
+        None if has_tpm_key => return Ok(()),
+        None => "no TPM unlocks this disk, so it needs a passphrase".to_owned(),
+        Some(text) if text.chars().count() < MIN_PASSPHRASE_CHARS || text.len() > MAX_PASSPHRASE_BYTES => {
+            format!(
+                "the passphrase needs at least {MIN_PASSPHRASE_CHARS} characters and at most {MAX_PASSPHRASE_BYTES} bytes"
+            )
+        }
+        Some(text) if text.contains(char::is_control) => "the passphrase must be one line of text".to_owned(),
+        Some(_) => return Ok(()),
+    };
+    Err(BackendError::Rejected(problem))
+}

@@ -1,0 +1,220 @@
+//! Drives, and the file systems on them that Hearth mounts. Only [`Disks::erase`] destroys anything.
+//!
+//! A file system is found by its UUID each time, because the names of devices change. Its mount point exists only while
+//! it is mounted, so nothing can be written to the place of a missing disk.
+
+use std::time::Duration;
+
+use hearth_backend_macros::backend;
+use hearth_kinds::ErasureSpec;
+use hearth_kinds::disk::{Upkeep, UpkeepStatus};
+use hearth_kinds::erasure::ErasedDrive;
+use hearth_meta::Time;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::file_systems::Space;
+use crate::layer::Observation;
+
+const SERIAL_END_LENGTH: usize = 4;
+
+#[backend(Disk)]
+pub trait Disks: Send + Sync {
+    /// Every drive that is plugged in, with all that is on it.
+    #[read(ListAttachedDrives, remote = AttachedDrives)]
+    async fn list_drives(&self) -> Result<Vec<AttachedDrive>, BackendError>;
+
+    #[read(InspectDisk, target = disk.name)]
+    async fn inspect(&self, disk: &DiskRef) -> Result<ObservedDisk, BackendError>;
+
+    /// What is on the Disk with this name; `None` unless it is mounted.
+    #[read(SurveyDisk, target = name, remote = DiskContents)]
+    async fn survey(&self, name: &str) -> Result<Option<DiskContents>, BackendError>;
+
+    /// Mounts it without setuid programs and device files, and records which drives a mirror works with. A disk that
+    /// neither a known key nor the TPM unlocks is [`DiskState::Locked`] afterwards.
+    #[write(MountDisk, target = disk.name)]
+    async fn mount(&self, disk: &DiskRef) -> Result<(), BackendError>;
+
+    /// The drive is released once nothing uses it. `forgets_key` locks an encrypted disk.
+    #[write(UnmountDisk, target = disk.name)]
+    async fn unmount(&self, disk: &DiskRef, forgets_key: bool) -> Result<(), BackendError>;
+
+    /// Starts a conversion or a scrub, which continues without the caller.
+    #[write(StartUpkeep, target = disk.name)]
+    async fn start_upkeep(&self, disk: &DiskRef, task: Upkeep, now: &Time) -> Result<(), BackendError>;
+
+    /// What has become of the request with this UID.
+    #[read(InspectErasure, target = uid)]
+    async fn inspect_erasure(&self, uid: &str) -> Result<ErasureState, BackendError>;
+
+    /// Does nothing unless the request is [`ErasureState::New`]. A refusal or a failure becomes its state. `in_use` are
+    /// the UUIDs of file systems that are needed although they may not be mounted.
+    #[write(EraseDrives, target = spec.disk)]
+    async fn erase(&self, uid: &str, spec: &ErasureSpec, in_use: &[String]) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct DiskRef {
+    pub uid: String,
+    pub name: String,
+    pub source: DiskSource,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum DiskSource {
+    Uuid(String),
+    /// The names of other Disks.
+    Combined(Vec<String>),
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ObservedDisk {
+    pub state: DiskState,
+    /// Whether something is at its mount point that is no longer this disk, or no longer works.
+    pub has_stale_mount: bool,
+    pub devices: Vec<String>,
+    pub is_encrypted: bool,
+    /// Whether the TPM of this machine was given its key.
+    pub has_tpm_key: bool,
+    /// Only known while it is mounted.
+    pub mirror: Option<ObservedMirror>,
+}
+
+impl Observation for ObservedDisk {}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum DiskState {
+    /// No device has the UUID, or a part of a combined disk is not mounted.
+    #[default]
+    Absent,
+    /// The text says why it must not be mounted, and what to do.
+    Unusable(String),
+    Locked,
+    /// Its recovery key exists only in the memory of this machine.
+    KeyUnconfirmed,
+    /// Some of its drives have been missing for this long.
+    Incomplete(Duration),
+    /// It is unmounted, but a program still has files open, or it is still unlocked.
+    Busy,
+    Unmounted,
+    Mounted,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ObservedMirror {
+    pub lacks_drive: bool,
+    /// Whether a drive has been missing since the last scrub began, according to what [`Disks::mount`] has recorded.
+    pub has_run_alone: bool,
+    /// Whether a drive of it is plugged in that only the next mount takes in.
+    pub has_unused_drive: bool,
+    /// Whether some data has only one copy.
+    pub has_single_copies: bool,
+    pub running: Option<UpkeepStatus>,
+    /// When the last scrub began, if it was completed.
+    pub scrubbed_at: Option<Time>,
+    /// How many blocks that scrub could not repair.
+    pub lost_blocks: u64,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct DiskContents {
+    pub space: Space,
+    /// The directories at its top, without hidden ones and those of Hearth and of operating systems.
+    pub directories: Vec<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct AttachedDrive {
+    /// Such as `/dev/sdb`.
+    pub device: String,
+    /// Changes with the drive and its partitions, and whenever it is plugged in or the machine restarts.
+    pub fingerprint: String,
+    pub model: Option<String>,
+    pub serial: Option<String>,
+    pub bytes: u64,
+    pub is_removable: bool,
+    /// Whether it holds the system or Hearth's data.
+    pub is_system: bool,
+    /// Whether anything on it is mounted, or part of something that is active.
+    pub is_busy: bool,
+    pub partitions: Vec<Partition>,
+}
+
+/// A partition, an array on the drive, or a file system that covers the whole drive.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Partition {
+    pub device: String,
+    /// The one that a Disk would name.
+    pub uuid: Option<String>,
+    /// Such as `ext4` or `crypto_LUKS`.
+    pub file_system: Option<String>,
+    pub label: Option<String>,
+    pub bytes: u64,
+    pub mount_point: Option<String>,
+    pub can_be_mounted: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ErasureState {
+    New,
+    Running,
+    Done,
+    /// It began and did not end, so the drives may hold anything.
+    Interrupted,
+    Failed(String),
+}
+
+impl Observation for ErasureState {}
+
+impl AttachedDrive {
+    /// What a person types to confirm that this drive is erased.
+    pub fn serial_end(&self) -> String {
+        let Some(serial) = &self.serial else {
+            return self.device.rsplit('/').next().unwrap_or_default().to_owned();
+        };
+        serial.chars().skip(serial.chars().count().saturating_sub(SERIAL_END_LENGTH)).collect()
+    }
+
+    /// Why it must not be erased. See [`Disks::erase`] for `in_use`.
+    pub fn find_obstacle(&self, in_use: &[String]) -> Option<String> {
+        let is_needed = |uuid: &String| in_use.iter().any(|used| used.eq_ignore_ascii_case(uuid));
+        let mount_point = self.partitions.iter().find_map(|it| it.mount_point.as_ref());
+        let problem = if self.is_system {
+            "holds the system or Hearth's data".to_owned()
+        } else if self.partitions.iter().filter_map(|it| it.uuid.as_ref()).any(is_needed) {
+            "holds a Disk or backups; remove that from Hearth first".to_owned()
+        } else if let Some(mount_point) = mount_point {
+            format!("is mounted at {mount_point}; unmount it first")
+        } else if self.is_busy {
+            "is in use; stop the array, the volume group or the program that has it".to_owned()
+        } else {
+            return None;
+        };
+        Some(format!("{} {problem}", self.device))
+    }
+}
+
+/// Finds the drive that a person has confirmed.
+///
+/// # Errors
+/// Why it must not be erased.
+pub fn find_confirmed<'a>(
+    drives: &'a [AttachedDrive],
+    confirmed: &ErasedDrive,
+    in_use: &[String],
+) -> Result<&'a AttachedDrive, String> {
+    let ErasedDrive { device, fingerprint, serial_end } = confirmed;
+    let drive = drives.iter().find(|drive| drive.device == *device);
+    let drive = drive.ok_or_else(|| format!("{device} is not plugged in, or is no whole drive"))?;
+    if let Some(obstacle) = drive.find_obstacle(in_use) {
+        return Err(obstacle);
+    }
+    if drive.fingerprint != *fingerprint {
+        return Err(format!("{device} or its contents have changed since it was shown; look at it again"));
+    }
+    match drive.serial_end().eq_ignore_ascii_case(serial_end.trim()) {
+        true => Ok(drive),
+        false => Err(format!("the serial number of {device} does not end in {serial_end:?}")),
+    }
+}

@@ -1,0 +1,122 @@
+//! Moves the directory of a Folder, or all data of an app, from one disk to another.
+//!
+//! ```text
+//! Copy, while it is used -> closed -> Switch: copy the rest, change its place -> RemoveCopy of the original
+//! ```
+//!
+//! The machine records the place in one atomic write, so after a crash the files are whole in one of the two. The other
+//! is a *copy*, which is the only thing that a move ever deletes.
+
+use std::fmt;
+
+use hearth_backend_macros::backend;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::folders::FolderRef;
+use crate::layer::Observation;
+use crate::snapshots::CopyProgress;
+use crate::volumes::DataDir;
+
+#[backend(Disk)]
+pub trait Moves: Send + Sync {
+    /// Starts the work unless it runs, and waits a moment for it. Returns `None` once it is done. Work that nobody asks
+    /// for any more is cancelled.
+    #[write(MoveFiles, target = moved, remote = MoveFiles)]
+    async fn run(&self, moved: &Moved, work: &MoveWork) -> Result<Option<CopyProgress>, BackendError>;
+
+    /// Returns when the work has ended. What was copied stays for the next attempt.
+    #[write(CancelMove, target = moved, remote = CancelMove)]
+    async fn cancel(&self, moved: &Moved) -> Result<(), BackendError>;
+
+    /// Where the data of an app is. A folder reports that when it is inspected.
+    #[read(FindPlacement, target = instance, remote = FindPlacement)]
+    async fn find_placement(&self, instance: &str) -> Result<Placement, BackendError>;
+
+    /// Makes a data directory with this marker the folder or its subfolder, without copying. If it is absent, only the
+    /// subfolder is created. Returns [`BackendError::Rejected`] if both have files, or if they would have to be copied.
+    #[write(TakeOverDataDir, target = data_dir, remote = TakeOverDataDir)]
+    async fn take_over(
+        &self,
+        folder: &FolderRef,
+        subfolder: &str,
+        data_dir: &DataDir,
+        marker: &str,
+    ) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum Moved {
+    Folder(FolderRef),
+    /// The data directories and snapshots of this instance. They stay together, since a rollback exchanges them by renaming.
+    AppData(String),
+}
+
+/// Where the data of an app, or the directory of a folder without a path, is.
+#[derive(Clone, Debug, Default, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
+pub enum Place {
+    /// Hearth's own data directory.
+    #[default]
+    DataDirectory,
+    Disk(String),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum MoveWork {
+    /// Copies and verifies all files while they are used, and then closes them. If there are none, and an earlier
+    /// installation has left the directory in that place, that directory is used as it is.
+    Copy(Place),
+    /// Disconnects these shares, waits until nothing has the closed files mounted, and completes the move. They are
+    /// open afterwards, also if this fails.
+    Switch {
+        to: Place,
+        shares: Vec<String>,
+    },
+    /// Opens closed files in their old place.
+    Reopen,
+    RemoveCopy(Place),
+    /// Forgets its place and its copies. All files stay.
+    Forget,
+}
+
+/// Where something is, and how far its move has come.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Placement {
+    pub place: Place,
+    /// Whether it has no files. Only known in the data directory.
+    pub is_empty: bool,
+    /// The places that may have a copy. Its own place is among them if a switch was interrupted.
+    pub copies: Vec<Place>,
+    /// Set while nothing may use it, because its copy in this place is nearly complete.
+    pub closed_for: Option<Place>,
+}
+
+impl Observation for Placement {}
+
+impl fmt::Display for Moved {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::Folder(folder) => f.write_str(&folder.mount_name("")),
+            Self::AppData(instance) => f.write_str(instance),
+        }
+    }
+}
+
+impl Place {
+    pub fn of(disk: Option<&str>) -> Self {
+        disk.map_or(Self::DataDirectory, |name| Self::Disk(name.to_owned()))
+    }
+
+    pub fn disk(&self) -> Option<&str> {
+        if let Self::Disk(name) = self { Some(name) } else { None }
+    }
+}
+
+impl fmt::Display for Place {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match self {
+            Self::DataDirectory => f.write_str("the disk of Hearth's data"),
+            Self::Disk(name) => write!(f, "the disk {name}"),
+        }
+    }
+}

@@ -1,0 +1,38 @@
+//! Data directories whose place a Folder has taken (`spec.data[].folder`).
+//!
+//! They follow the spec also while a kept version runs, since the files do not move back with a rollback.
+
+use hearth_engine::Object;
+use hearth_engine::controller::{Plan, Wait};
+use hearth_kinds::App;
+use hearth_meta::Reason;
+
+use super::children::Children;
+use super::plan::apply_changed;
+use super::render::Rendering;
+use super::step::AppStep;
+use super::update::data::volume_path;
+
+/// The Folder for the data directory with this path.
+pub(crate) fn find<'a>(app: &'a App, path: &str) -> Option<&'a String> {
+    app.spec.data.iter().find(|data| volume_path(&data.path) == path)?.folder.as_ref()
+}
+
+/// No container may start on a Folder before that has the files. The old ones keep running meanwhile.
+pub(super) fn plan(rendering: &Rendering<'_>, children: &Children) -> Option<Plan<AppStep>> {
+    rendering.app().spec.data.iter().find(|data| data.folder.is_some())?;
+    let mut volumes = rendering.volumes();
+    volumes.retain(|volume| volume.spec()["folder"].is_string());
+    let steps = apply_changed(&volumes, children);
+    if !steps.is_empty() {
+        return Some(Plan::steps(steps));
+    }
+    let is_done = |volume: &&Object| {
+        let recorded =
+            children.volume(volume.name()).and_then(|stored| stored.status.as_ref()?.folder.as_deref());
+        recorded == volume.spec()["folder"].as_str()
+    };
+    let pending = Vec::from_iter(volumes.iter().filter(|it| !is_done(it)).map(|it| it.key().reference()));
+    let wait = Wait::new(Reason::DependencyNotReady, "Waiting for its files to move into their folder");
+    (!pending.is_empty()).then(|| Plan::wait(wait.on(pending)))
+}

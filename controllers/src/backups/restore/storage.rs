@@ -1,0 +1,44 @@
+//! Puts an app that a restore creates on its Disk before anything is downloaded, since no other disk may have the room.
+
+use hearth_backends::moves::{MoveWork, Moved, Place};
+use hearth_engine::Key;
+use hearth_kinds::Disk;
+
+use crate::backups::Home;
+use crate::backups::procedure::{Halt, Phase};
+
+pub(super) fn not_mounted(disk: &str) -> Halt {
+    format!(
+        "Its data belongs on the disk {disk}, which is not mounted; restore it again once that is mounted, or remove \
+         the disk if it is lost"
+    )
+    .into()
+}
+
+/// Without a Disk of that name, the app gets the disk of Hearth's own data.
+pub(super) async fn place(
+    home: &Home,
+    instance: &str,
+    disk: Option<&str>,
+    phase: &mut Phase<'_>,
+) -> Result<(), Halt> {
+    let Some(disk) = disk.filter(|disk| home.store.get(&Key::of::<Disk>("", *disk)).is_some()) else {
+        return Ok(());
+    };
+    if !crate::disk::is_usable(&home.store, disk) {
+        return Err(not_mounted(disk));
+    }
+    let (moves, moved, to) =
+        (&home.backends.moves, Moved::AppData(instance.to_owned()), Place::Disk(disk.to_owned()));
+    let switch = MoveWork::Switch { to: to.clone(), shares: Vec::new() };
+    for work in [MoveWork::Copy(to), switch, MoveWork::RemoveCopy(Place::DataDirectory)] {
+        while moves.run(&moved, &work).await?.is_some() {}
+    }
+    if home.backends.volumes.list().await?.iter().any(|it| it.data_dir.instance == instance) {
+        phase.item.message = Some(format!(
+            "Its files on the disk {disk} were kept. The State that was there stays for 7 days in \
+             hearth/apps/{instance}/snapshots on that disk"
+        ));
+    }
+    Ok(())
+}

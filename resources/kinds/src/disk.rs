@@ -1,0 +1,184 @@
+//! `Disk`: a file system that Hearth mounts for Folders. It is on one drive, mirrored on two, or combined from other
+//! Disks. So a pool is a Disk too, and a Folder names either in the same way.
+
+use hearth_meta::name::check_dns_label;
+use hearth_meta::resource::Claim;
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::Settings;
+use crate::kind::{Kind, Placement, Rights};
+
+pub(crate) mod gates;
+
+/// Each Disk is mounted at its name in this directory.
+pub const MOUNT_ROOT: &str = "/mnt/hearth-disks";
+const MAX_COMBINED: usize = 16;
+
+/// Desired state of a Disk. Neither creating nor deleting it changes the files on it.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "Disk",
+    plural = "disks",
+    singular = "disk",
+    status = "DiskStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Layout","type":"string","jsonPath":".status.layout","description":"How it uses its drives"}"#,
+    printcolumn = r#"{"name":"Path","type":"string","jsonPath":".status.mountPoint","description":"Where it is mounted"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct DiskSpec {
+    /// UUID of the file system, as `hearth disk list` shows it. All drives of a mirror have the same one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub uuid: Option<String>,
+    /// Names of other Disks, which appear as one. Each file is on one of them, so they do not protect each other.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub combine: Vec<String>,
+    /// Whether it is unmounted, so that it can be unplugged. Its Folders and their apps wait meanwhile.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub ejected: bool,
+}
+
+/// Observed state of a Disk.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct DiskStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// Where it is mounted. Absent while it is not.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub mount_point: Option<String>,
+    /// How it used its drives when it was last mounted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub layout: Option<DiskLayout>,
+    /// Its devices that are plugged in, such as `/dev/sdb`. Their names may change.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub devices: Vec<String>,
+    /// Whether it is encrypted with LUKS.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub encrypted: bool,
+    /// Whether the TPM of this machine unlocks it.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub unlocks_itself: bool,
+    /// What a mirror is doing in the background.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub upkeep: Option<UpkeepStatus>,
+    /// Time at which the last complete check of a mirror began.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub scrubbed_at: Option<Time>,
+}
+
+/// How a Disk uses its drives.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum DiskLayout {
+    /// One file system without a second copy that Hearth knows of.
+    Single,
+    /// Each file is on two drives (btrfs raid1).
+    Mirrored,
+    /// Several Disks appear as one (mergerfs).
+    Combined,
+}
+
+/// Work of a mirror, during which it can be used.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct UpkeepStatus {
+    /// What it does.
+    pub task: Upkeep,
+    /// How far it is, if that is known.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub percent: Option<u8>,
+}
+
+/// A task of a mirror.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum Upkeep {
+    /// It fills a new drive.
+    Replace,
+    /// It makes a second copy of what was written while a drive was missing.
+    Convert,
+    /// It reads both copies of all data, and repairs one from the other.
+    Scrub,
+}
+
+impl HasCommonStatus for DiskStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+pub fn mount_point(name: &str) -> String {
+    format!("{MOUNT_ROOT}/{name}")
+}
+
+/// Splits a path on a Disk into the name of the Disk and the rest, which is empty for its top.
+pub fn split_path(path: &str) -> Option<(&str, &str)> {
+    let below = path.strip_prefix(MOUNT_ROOT)?.strip_prefix('/')?;
+    Some(below.split_once('/').unwrap_or((below, ""))).filter(|(name, _)| check_dns_label(name).is_ok())
+}
+
+/// FAT and NTFS have shorter ones than Linux's file systems.
+pub fn check_uuid(uuid: &str) -> Result<(), String> {
+    let is_valid = (8..=36).contains(&uuid.len())
+        && uuid.starts_with(|it: char| it.is_ascii_hexdigit())
+        && uuid.chars().all(|it| it.is_ascii_hexdigit() || it == '-');
+    is_valid
+        .then_some(())
+        .ok_or_else(|| "must be the UUID of a file system; `hearth disk list` shows them".into())
+}
+
+impl Kind for Disk {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &["layout"] };
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        let (spec, name) = (&new.spec, new.metadata.name.as_deref().unwrap_or_default());
+        let mut problems = Vec::new();
+        let mut check = |field: &str, result: Result<(), String>| {
+            problems.extend(result.err().map(|message| Problem::new(field, message)));
+        };
+        let require = |is_met: bool, message: &str| is_met.then_some(()).ok_or_else(|| message.to_owned());
+        check("metadata.name", check_dns_label(name));
+        check(
+            "spec",
+            require(spec.uuid.is_some() == spec.combine.is_empty(), "needs either uuid or combine"),
+        );
+        check("spec.uuid", spec.uuid.as_deref().map_or(Ok(()), check_uuid));
+        let is_same = old.is_none_or(|old| old.spec.uuid == spec.uuid);
+        check("spec.uuid", require(is_same, "is immutable; add another Disk, and move the Folders to it"));
+        let limit = format!("may have at most {MAX_COMBINED} entries");
+        check("spec.combine", require(spec.combine.len() <= MAX_COMBINED, &limit));
+        for (index, member) in spec.combine.iter().enumerate().take(MAX_COMBINED) {
+            let is_new = member != name && !spec.combine[..index].contains(member);
+            let result =
+                check_dns_label(member).and(require(is_new, "must name another Disk, and each only once"));
+            check(&format!("spec.combine[{index}]"), result);
+        }
+        problems
+    }
+
+    fn extend(info: KindInfo, _: &Settings) -> KindInfo {
+        KindInfo { claims: Some(claims), ..info }
+    }
+}
+
+fn claims(disk: &Value) -> Vec<Claim> {
+    let uuid = disk["spec"]["uuid"].as_str();
+    let uuid = uuid.map(|uuid| Claim { space: "file system", name: uuid.to_lowercase(), field: "spec.uuid" });
+    let members = disk["spec"]["combine"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    let member = |name: &str| Claim { space: "combined disk", name: name.to_owned(), field: "spec.combine" };
+    uuid.into_iter().chain(members.map(member)).collect()
+}

@@ -1,0 +1,110 @@
+//! `Erasure`: one request to erase drives for a Disk.
+//!
+//! It names each drive by a fingerprint of what a person was shown, which no drive has after a change of its contents
+//! or a reboot. So the same request cannot erase anything else, wherever it is applied again.
+
+use hearth_meta::name::check_dns_label;
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::disk::check_uuid;
+use crate::kind::{Kind, Placement, Rights};
+
+/// A request to erase drives and to create the file system of a Disk on them. It is tried once.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "Erasure",
+    plural = "erasures",
+    singular = "erasure",
+    status = "ErasureStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Disk","type":"string","jsonPath":".spec.disk","description":"Disk that gets the drives"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct ErasureSpec {
+    /// Name of the Disk that gets the drives.
+    pub disk: String,
+    /// UUID of that Disk.
+    pub uuid: String,
+    /// One drive for a single disk, or two for a mirror.
+    pub drives: Vec<ErasedDrive>,
+    /// Whether the new Disk is encrypted.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub encrypted: bool,
+    /// Whether the drive takes the place of the missing one in a mirror that exists.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub replacement: bool,
+}
+
+/// A drive as a person has seen and confirmed it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ErasedDrive {
+    /// Its device, such as `/dev/sdb`.
+    #[schemars(length(min = 1, max = 64))]
+    pub device: String,
+    /// Its fingerprint in the list of drives.
+    #[schemars(length(min = 1, max = 64))]
+    pub fingerprint: String,
+    /// The last four characters of its serial number, or the name of its device if it has none.
+    #[schemars(length(min = 1, max = 64))]
+    pub serial_end: String,
+}
+
+/// Observed state of an Erasure.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ErasureStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+}
+
+impl HasCommonStatus for ErasureStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+impl ErasureSpec {
+    /// Such as `/dev/sdb (7F2K) and /dev/sdc (91AA)`.
+    pub fn describe_drives(&self) -> String {
+        Vec::from_iter(self.drives.iter().map(|it| format!("{} ({})", it.device, it.serial_end)))
+            .join(" and ")
+    }
+}
+
+impl Kind for Erasure {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+    const NOT_EXPORTED: Option<&'static str> = Some("each is one request, which must not be repeated");
+    const HAS_FINALIZER: bool = false;
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        let spec = &new.spec;
+        let drives = match spec.drives.as_slice() {
+            [_] => Ok(()),
+            _ if spec.replacement => Err("must name one drive, which replaces the missing one".to_owned()),
+            [one, other] if one.device != other.device => Ok(()),
+            _ => Err("must name one drive, or two different ones for a mirror".to_owned()),
+        };
+        let is_changed = old.is_some_and(|old| old.spec != *spec);
+        let checks = [
+            ("spec.disk", check_dns_label(&spec.disk).err()),
+            ("spec.uuid", check_uuid(&spec.uuid).err()),
+            ("spec.drives", drives.err()),
+            ("spec", is_changed.then(|| "is immutable; create another Erasure".to_owned())),
+        ];
+        checks.into_iter().filter_map(|(field, message)| Some(Problem::new(field, message?))).collect()
+    }
+}

@@ -1,0 +1,100 @@
+//! The drives of the machine, the request to erase some, and the keys of encrypted Disks.
+
+use hearth_kinds::erasure::ErasedDrive;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+pub const PATH: &str = "/hearth/v1/storage";
+
+/// `GET /hearth/v1/storage`
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Storage {
+    pub drives: Vec<Drive>,
+    /// The Disks that are mounted and can be read.
+    pub disks: Vec<MountedDisk>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Drive {
+    /// Such as `/dev/sdb`. It may be another one after a restart.
+    pub device: String,
+    /// Identifies the drive and its contents in a request to erase it.
+    pub fingerprint: String,
+    pub model: Option<String>,
+    pub serial: Option<String>,
+    pub bytes: u64,
+    pub is_removable: bool,
+    /// Whether it holds the system or Hearth's data.
+    pub is_system: bool,
+    /// Why it cannot be erased.
+    pub obstacle: Option<String>,
+    /// The mirror that it has dropped out of, and that it may be erased for in spite of the obstacle.
+    pub former_mirror: Option<String>,
+    pub partitions: Vec<Partition>,
+    /// What it reports about itself; `None` if it reports nothing.
+    pub condition: Option<DriveCondition>,
+    pub temperature_celsius: Option<i32>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub enum DriveCondition {
+    Good,
+    Worn,
+    Failing,
+}
+
+/// A partition, an array on the drive, or a file system that covers the whole drive.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Partition {
+    pub device: String,
+    /// For `spec.uuid` of a Disk.
+    pub uuid: Option<String>,
+    /// Such as `ext4` or `crypto_LUKS`.
+    pub file_system: Option<String>,
+    pub label: Option<String>,
+    pub bytes: u64,
+    pub mount_point: Option<String>,
+    /// The name of the Disk that it belongs to.
+    pub disk: Option<String>,
+    /// Whether it can become a Disk as it is.
+    pub can_be_added: bool,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct MountedDisk {
+    pub name: String,
+    pub free_bytes: u64,
+    pub total_bytes: u64,
+    /// Up to 200 directories at its top, which can become Folders.
+    pub directories: Vec<String>,
+}
+
+/// The body of `POST /hearth/v1/storage/erase`, which creates an Erasure and, for new drives, their Disk.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct EraseRequest {
+    /// The name of the Disk.
+    pub disk: String,
+    /// One drive, or two for a mirror.
+    pub drives: Vec<ErasedDrive>,
+    #[serde(default)]
+    pub encrypted: bool,
+    /// Whether the Disk is a mirror that exists, and lacks a drive.
+    #[serde(default)]
+    pub replacement: bool,
+}
+
+/// The body of `POST /hearth/v1/storage/disks/NAME/unlock` and `…/key/confirm`, and the answer of `…/key/show`.
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct DiskKey {
+    /// The recovery key. The passphrase unlocks too, and the last two groups of the key confirm it.
+    pub key: String,
+    /// To confirm: the new passphrase. A disk that the TPM unlocks needs none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub passphrase: Option<String>,
+}

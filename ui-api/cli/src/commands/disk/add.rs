@@ -1,0 +1,212 @@
+//! `hearth disk add`, `combine`, `erase` and `replace`: the commands that give Hearth drives.
+
+use clap::Args;
+use hearth_api::storage::{self, EraseRequest};
+use hearth_kinds::disk::mount_point;
+use hearth_kinds::erasure::ErasedDrive;
+use hearth_kinds::{Disk, DiskSpec};
+use http::Method;
+use serde_json::json;
+
+use super::follow::until_mounted;
+use super::{DiskName, KINDS_PATH, list};
+use crate::client::{Client, JSON};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+
+/// Use a drive with the files that are on it. Nothing on it is changed.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth disk add tank /dev/sdb1\n  hearth disk add tank 9b2e61d4-30c7-4f58-a1e9-6d04c8b7f253"
+)]
+pub(super) struct Add {
+    #[command(flatten)]
+    disk: DiskName,
+    /// A device or a UUID that `hearth disk list` shows. One drive of a mirror stands for both.
+    #[arg(value_name = "DEVICE")]
+    device: String,
+}
+
+/// Make several disks appear as one.
+///
+/// Each file is on one of them, so they do not protect each other.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth disk combine big tank spare")]
+pub(super) struct Combine {
+    #[command(flatten)]
+    disk: DiskName,
+    /// The disks that it consists of. For one that exists, those that are added to it.
+    #[arg(value_name = "PART", required = true)]
+    parts: Vec<String>,
+}
+
+/// Erase a drive, and use it as a new disk. Two drives become a mirror.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth disk erase tank /dev/sdb\n  hearth disk erase safe /dev/sdb /dev/sdc --encrypt"
+)]
+pub(super) struct Erase {
+    #[command(flatten)]
+    disk: DiskName,
+    /// One or two drives. The end of each serial number is asked for, or read from a pipe.
+    #[arg(value_name = "DEVICE", required = true, num_args = 1..=2)]
+    devices: Vec<String>,
+    /// Encrypt it with LUKS2.
+    #[arg(long)]
+    encrypt: bool,
+}
+
+/// Erase a drive, and put it in the place of the one that a mirror has lost.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth disk replace safe /dev/sdd")]
+pub(super) struct Replace {
+    #[command(flatten)]
+    disk: DiskName,
+    /// The new drive. The end of its serial number is asked for, or read from a pipe.
+    #[arg(value_name = "DEVICE")]
+    device: String,
+}
+
+async fn create(name: &str, spec: DiskSpec, client: &Client) -> Result<(), Failure> {
+    client.send(Method::POST, &format!("{KINDS_PATH}/disks"), JSON, &json!(Disk::new(name, spec))).await?;
+    Ok(())
+}
+
+fn not_listed(what: &str) -> Failure {
+    Failure::new(Exit::NotFound, format!("{what} is not among the drives of the server"))
+        .hint("see `hearth disk list`")
+}
+
+pub(super) async fn add(Add { disk, device }: Add, client: &Client, out: &Output) -> Outcome {
+    let (name, drives) = (disk.name()?, list::load(client).await?.drives);
+    let named = drives.iter().flat_map(|drive| {
+        let is_named = |it: &&storage::Partition| {
+            drive.device == device || it.device == device || it.uuid.as_ref() == Some(&device)
+        };
+        drive.partitions.iter().filter(is_named).collect::<Vec<_>>()
+    });
+    let named = Vec::from_iter(named);
+    let mut uuids =
+        Vec::from_iter(named.iter().filter(|it| it.can_be_added).filter_map(|it| it.uuid.clone()));
+    uuids.dedup();
+    match (uuids.as_slice(), named.iter().find_map(|it| it.disk.as_ref())) {
+        (_, Some(added)) if added == name => {}
+        ([uuid], _) => {
+            create(name, DiskSpec { uuid: Some(uuid.clone()), ..DiskSpec::default() }, client).await?
+        }
+        ([], Some(other)) => {
+            return Err(Failure::new(Exit::Conflict, format!("{device} is the disk {other} already")));
+        }
+        ([], None) if named.is_empty() && drives.iter().all(|it| it.device != device) => {
+            return Err(not_listed(&device));
+        }
+        ([], None) => {
+            let failure =
+                Failure::usage(format!("{device} has no unmounted file system that Hearth can use"));
+            return Err(failure.hint(
+                "see what is on it with `hearth disk list`; an empty drive needs `hearth disk erase`",
+            ));
+        }
+        _ => {
+            return Err(Failure::usage(format!("{device} has several file systems"))
+                .hint("name one that `hearth disk list` shows"));
+        }
+    }
+    until_mounted(&disk, client, out).await?;
+    let mounted = list::load(client).await?.disks.into_iter().find(|it| it.name == name);
+    let first = mounted
+        .and_then(|it| it.directories.into_iter().next())
+        .map(|it| format!("/{it}"))
+        .unwrap_or_default();
+    out.note(&format!(
+        "make a Folder of what is on it with `hearth disk folder NAME '{}{first}'`",
+        mount_point(name)
+    ));
+    Ok(Exit::Done)
+}
+
+pub(super) async fn combine(Combine { disk, parts }: Combine, client: &Client, out: &Output) -> Outcome {
+    for part in &parts {
+        client.get_existing(&DiskName { name: part.clone() }.target(client)?).await?;
+    }
+    match client.find(&disk.target(client)?).await? {
+        None => create(disk.name()?, DiskSpec { combine: parts, ..DiskSpec::default() }, client).await?,
+        Some(existing) => {
+            let mut all = existing["spec"]["combine"].as_array().cloned().unwrap_or_default();
+            all.extend(Vec::from_iter(parts.into_iter().map(Into::into).filter(|part| !all.contains(part))));
+            client.patch(&disk.target(client)?, &json!({ "spec": { "combine": all } })).await?;
+        }
+    }
+    until_mounted(&disk, client, out).await.map(|()| Exit::Done)
+}
+
+pub(super) async fn erase(Erase { disk, devices, encrypt }: Erase, client: &Client, out: &Output) -> Outcome {
+    if client.find(&disk.target(client)?).await?.is_some() {
+        let failure = Failure::new(Exit::Conflict, format!("the disk {} exists", disk.name()?));
+        return Err(failure
+            .hint(format!("choose another name, or continue with `hearth disk mount {}`", disk.name()?)));
+    }
+    let drives = confirm(&devices, None, client, out).await?;
+    send(
+        &disk,
+        EraseRequest { disk: disk.name()?.into(), drives, encrypted: encrypt, replacement: false },
+        client,
+        out,
+    )
+    .await?;
+    out.note(&format!("put a folder on it with `hearth disk move folder/NAME {}`", disk.name()?));
+    Ok(Exit::Done)
+}
+
+pub(super) async fn replace(Replace { disk, device }: Replace, client: &Client, out: &Output) -> Outcome {
+    client.get_existing(&disk.target(client)?).await?;
+    let drives = confirm(&[device], Some(disk.name()?), client, out).await?;
+    send(
+        &disk,
+        EraseRequest { disk: disk.name()?.into(), drives, encrypted: false, replacement: true },
+        client,
+        out,
+    )
+    .await?;
+    Ok(Exit::Done)
+}
+
+async fn send(disk: &DiskName, request: EraseRequest, client: &Client, out: &Output) -> Result<(), Failure> {
+    client.send(Method::POST, &format!("{}/erase", storage::PATH), JSON, &json!(request)).await?;
+    until_mounted(disk, client, out).await
+}
+
+/// Shows each drive, and asks for the end of its serial number.
+async fn confirm(
+    devices: &[String],
+    mirror: Option<&str>,
+    client: &Client,
+    out: &Output,
+) -> Result<Vec<ErasedDrive>, Failure> {
+    let (drives, mut confirmed) = (list::load(client).await?.drives, Vec::new());
+    for device in devices {
+        let drive = drives.iter().find(|drive| drive.device == *device).ok_or_else(|| not_listed(device))?;
+        if let Some(obstacle) =
+            drive.obstacle.as_ref().filter(|_| mirror.is_none() || drive.former_mirror.as_deref() != mirror)
+        {
+            return Err(Failure::usage(obstacle));
+        }
+        list::describe(drive).iter().for_each(|line| out.message(line));
+        let proof = if drive.serial.is_some() {
+            "the last four characters of its serial number"
+        } else {
+            "its name without /dev/"
+        };
+        out.message(&format!("Everything on it will be lost. To erase it, type {proof}:"));
+        let serial_end = prompt::read_line().await?.trim().to_owned();
+        if serial_end.is_empty() {
+            return Err(Failure::usage("nothing was erased"));
+        }
+        confirmed.push(ErasedDrive {
+            device: device.clone(),
+            fingerprint: drive.fingerprint.clone(),
+            serial_end,
+        });
+    }
+    Ok(confirmed)
+}

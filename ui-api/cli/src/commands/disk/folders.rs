@@ -1,0 +1,164 @@
+//! `hearth disk folder` and `hearth disk move`: put Folders on Disks.
+
+use clap::Args;
+use hearth_kinds::app::{AppData, DataClass};
+use hearth_kinds::disk::split_path;
+use hearth_kinds::folder::split_reference;
+use hearth_kinds::{App, HOUSEHOLD};
+use hearth_meta::Summary;
+use hearth_server::resource::collection;
+use http::Method;
+use serde_json::{Value, json};
+
+use super::super::power::patch_as_manifest;
+use super::DiskName;
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::resource::{Target, parse_one};
+use crate::wait::{self, Goal};
+
+/// Terabytes take many hours.
+const MOVE_TIMEOUT: std::time::Duration = std::time::Duration::from_hours(72);
+
+/// Create a Folder on a disk: a new one, or one for a directory that is there.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth disk folder recordings tank\n  hearth disk folder films /mnt/hearth-disks/tank/Films"
+)]
+pub(super) struct NewFolder {
+    /// Name of the Folder.
+    name: String,
+    /// The name of a disk, or the path of a directory on one.
+    #[arg(value_name = "DISK|PATH")]
+    place: String,
+}
+
+/// Move a folder or an app's data to a disk.
+///
+/// Its apps and shares stop only for the last changes.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth disk move folder/photos tank\n  hearth disk move app/immich tank\n  hearth disk move app/paperless tank --path documents\n  hearth disk move folder/photos --back"
+)]
+pub(super) struct Move {
+    /// A Folder, or an app with all its data.
+    #[arg(value_name = "folder/NAME|app/NAME")]
+    object: String,
+    /// Name of the disk.
+    #[arg(required_unless_present = "back")]
+    disk: Option<String>,
+    /// Move it to the disk of Hearth's own data.
+    #[arg(long, conflicts_with = "disk")]
+    back: bool,
+    /// Move only this data directory of the app, which becomes a Folder. It must have the class Files.
+    #[arg(long, value_name = "PATH")]
+    path: Option<String>,
+}
+
+fn folder(name: &str, namespace: &str) -> Result<Target, Failure> {
+    parse_one(&[format!("folder/{name}")], namespace)
+}
+
+async fn create(target: &Target, spec: Value, client: &Client) -> Result<(), Failure> {
+    let path = collection(&target.kind, target.namespace.as_deref());
+    client.send(Method::POST, &path, JSON, &patch_as_manifest(target, &json!({ "spec": spec }))).await?;
+    Ok(())
+}
+
+async fn until_ready(target: &Target, client: &Client, out: &Output) -> Outcome {
+    let goal = Goal::Summary(Summary::Ready);
+    wait::wait_for_all(client, out, std::slice::from_ref(target), &goal, client.wait_timeout(MOVE_TIMEOUT))
+        .await
+}
+
+/// A Folder would wait for it for ever.
+async fn check_mounted(name: &str, client: &Client) -> Result<(), Failure> {
+    let disk = client.get_existing(&DiskName { name: name.into() }.target(client)?).await?;
+    let unmounted = || {
+        Failure::new(Exit::Unhealthy, format!("the disk {name} is not mounted"))
+            .hint(format!("run `hearth disk mount {name}`"))
+    };
+    disk["status"]["mountPoint"].is_string().then_some(()).ok_or_else(unmounted)
+}
+
+pub(super) async fn create_folder(
+    NewFolder { name, place }: NewFolder,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
+    let (target, place) = (folder(&name, client.namespace())?, place.trim_end_matches('/'));
+    let (disk, spec) = match split_path(place) {
+        Some((disk, _)) => (disk, json!({ "path": place })),
+        None if place.contains('/') => {
+            return Err(Failure::usage(format!("{place} is on no disk of Hearth"))
+                .hint("`hearth get disks` shows their paths"));
+        }
+        None => (place, json!({ "storage": place })),
+    };
+    check_mounted(disk, client).await?;
+    create(&target, spec, client).await?;
+    let goal = Goal::Summary(Summary::Ready);
+    wait::wait_for_all(client, out, &[target], &goal, client.wait_timeout(wait::DEFAULT_TIMEOUT)).await
+}
+
+pub(super) async fn move_files(args: Move, client: &Client, out: &Output) -> Outcome {
+    let target = parse_one(&[args.object], client.namespace())?;
+    if let Some(disk) = &args.disk {
+        check_mounted(disk, client).await?;
+    }
+    let object = client.get_existing(&target).await?;
+    let moved = match (target.kind.kind, &args.path) {
+        ("Folder" | "App", None) => target,
+        ("App", Some(path)) => ensure_data_folder(&target, parse_answer(&object)?, path, client, out).await?,
+        _ => return Err(Failure::usage("only a folder, or an app with or without --path, can be moved")),
+    };
+    client.patch(&moved, &json!({ "spec": { "storage": args.disk } })).await?;
+    out.note("The move continues if this command ends.");
+    until_ready(&moved, client, out).await
+}
+
+/// Returns the Folder that has taken the place of the data directory.
+async fn ensure_data_folder(
+    target: &Target,
+    app: App,
+    path: &str,
+    client: &Client,
+    out: &Output,
+) -> Result<Target, Failure> {
+    let plain = |path: &str| path.trim_start_matches("./").trim_end_matches('/').to_owned();
+    let files = Vec::from_iter(
+        app.status.iter().flat_map(|status| &status.data).filter(|data| data.class == DataClass::Files),
+    );
+    let Some(data) = files.iter().find(|data| plain(path) == data.path) else {
+        let names = Vec::from_iter(files.iter().map(|data| data.path.as_str())).join(", ");
+        return Err(match files.is_empty() {
+            true => Failure::usage(format!("{target} has no data directory of the class Files"))
+                .hint("without --path, all its data is moved"),
+            false => Failure::usage(format!("name one of the directories of {target} with --path: {names}")),
+        });
+    };
+    let namespace = target.namespace.as_deref().unwrap_or(HOUSEHOLD);
+    if let Some(name) = data.folder.as_deref().map(|reference| split_reference(reference).0) {
+        let own = folder(name, namespace)?;
+        return if client.find(&own).await?.is_some() { Ok(own) } else { folder(name, HOUSEHOLD) };
+    }
+    let name = format!("{}-{}", target.name, data.path)
+        .to_lowercase()
+        .replace(|it: char| !it.is_ascii_alphanumeric(), "-");
+    let new = folder(name[..name.len().min(63)].trim_end_matches('-'), namespace)?;
+    if client.find(&new).await?.is_none() {
+        create(&new, json!({ "description": format!("Files of {}", target.name) }), client).await?;
+    }
+    let mut all = app.spec.data.clone();
+    let declared = all.extract_if(.., |it| plain(&it.path) == data.path).next().map(|it| it.path);
+    all.push(AppData {
+        folder: Some(new.name.clone()),
+        ..AppData::new(declared.unwrap_or_else(|| data.path.clone()), DataClass::Files)
+    });
+    client.patch(target, &json!({ "spec": { "data": all } })).await?;
+    match until_ready(target, client, out).await? {
+        Exit::Done => Ok(new),
+        exit => Err(Failure::new(exit, format!("{} was not moved", data.path))),
+    }
+}

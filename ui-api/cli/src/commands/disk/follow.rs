@@ -1,0 +1,131 @@
+//! Follows a Disk until it is mounted, and asks for what it needs on the way: an approval, or a key.
+
+use std::time::Duration;
+
+use hearth_api::overview::{Action, Overview};
+use hearth_api::storage::{self, DiskKey};
+use hearth_kinds::Disk;
+use hearth_meta::{CommonStatus, Reason, Summary};
+use http::Method;
+use serde_json::{Value, json};
+use tokio::time::Instant;
+
+use super::{DiskName, KINDS_PATH};
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+const TIMEOUT: Duration = Duration::from_mins(15);
+/// A status may still show what has just been answered.
+const SETTLING_TIME: Duration = Duration::from_secs(12);
+
+/// The status, unless it is that of an earlier spec.
+fn current(object: &Value) -> Option<CommonStatus> {
+    let status: CommonStatus = parse_answer(&object["status"]).ok()?;
+    (status.observed_generation == object["metadata"]["generation"].as_i64()).then_some(status)
+}
+
+pub(super) async fn until_mounted(disk: &DiskName, client: &Client, out: &Output) -> Result<(), Failure> {
+    let (name, deadline) = (disk.name()?, Instant::now() + client.wait_timeout(TIMEOUT));
+    let mut answered: Option<(Option<Reason>, Instant)> = None;
+    while Instant::now() < deadline {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let object = client.get_existing(&disk.target(client)?).await?;
+        let erasure = match client.get(&format!("{KINDS_PATH}/erasures/{name}")).await {
+            Err(error) if error.is_not_found() => None,
+            other => Some(other?).filter(|it| it["status"]["reason"] != Reason::Completed.as_str()),
+        };
+        let Some(status) = current(erasure.as_ref().unwrap_or(&object)) else { continue };
+        let (message, is_mounted) =
+            (status.message.unwrap_or_default(), object["status"]["mountPoint"].is_string());
+        let is_stale =
+            answered.is_some_and(|(reason, at)| reason == status.reason && at.elapsed() < SETTLING_TIME);
+        match (status.reason, status.summary) {
+            _ if is_mounted && erasure.is_none() => {
+                out.line(&format!("disk/{name} is mounted at {}", hearth_kinds::disk::mount_point(name)));
+                return Ok(());
+            }
+            (Some(Reason::DependencyNotReady), _) | (_, Some(Summary::Progressing | Summary::Ready)) => {
+                continue;
+            }
+            _ if is_stale => continue,
+            (Some(Reason::ApprovalRequired), _) => approve(name, &message, client, out).await?,
+            (Some(Reason::DiskLocked), _) => unlock(name, client, out).await?,
+            (Some(Reason::DiskKeyUnconfirmed), _) => {
+                confirm_key(&parse_answer(&object)?, client, out).await?
+            }
+            // Right after its creation it may not have seen its Erasure or its parts.
+            (Some(Reason::DiskMissing), _) if answered.is_none_or(|(reason, _)| reason != status.reason) => {}
+            _ => {
+                return Err(
+                    Failure::new(Exit::Unhealthy, message).hint(format!("see `hearth why disk/{name}`"))
+                );
+            }
+        }
+        answered = Some((status.reason, Instant::now()));
+    }
+    Err(Failure::new(Exit::TimedOut, format!("disk/{name} is not mounted yet"))
+        .hint(format!("see `hearth why disk/{name}`")))
+}
+
+/// Uses the fix of the overview, which has the grants of the Disk and of its Erasure.
+async fn approve(name: &str, message: &str, client: &Client, out: &Output) -> Result<(), Failure> {
+    let overview: Overview = parse_answer(&client.get("/hearth/v1/overview").await?)?;
+    let is_its = |cause: &hearth_meta::ObjectRef| {
+        ["Disk", "Erasure"].contains(&cause.kind.as_str()) && cause.name == name
+    };
+    let issues =
+        overview.issues.into_iter().filter(|issue| issue.cause.as_ref().is_some_and(|it| is_its(&it.object)));
+    let fix = issues.flat_map(|issue| issue.fixes).find(|fix| fix.id == "Approve");
+    let unapproved = || {
+        Failure::new(Exit::Unhealthy, message).hint(format!("then continue with `hearth disk mount {name}`"))
+    };
+    let Some((Action::Request { path, mut body, .. }, sentences)) = fix.map(|fix| (fix.action, fix.params))
+    else {
+        return Err(unapproved());
+    };
+    sentences.values().flat_map(|text| text.lines()).for_each(|line| out.message(line));
+    body["password"] =
+        prompt::read_hidden("Your password for approvals", out).await.map_err(|_| unapproved())?.into();
+    client.send(Method::POST, &path, JSON, &body).await?;
+    Ok(())
+}
+
+async fn post(name: &str, action: &str, body: &Value, client: &Client) -> Result<Value, Failure> {
+    Ok(client.send(Method::POST, &format!("{}/disks/{name}/{action}", storage::PATH), JSON, body).await?)
+}
+
+async fn unlock(name: &str, client: &Client, out: &Output) -> Result<(), Failure> {
+    let key = prompt::read_hidden("Passphrase or recovery key", out).await?;
+    post(name, "unlock", &json!(DiskKey { key, passphrase: None }), client).await.map(drop)
+}
+
+async fn confirm_key(disk: &Disk, client: &Client, out: &Output) -> Result<(), Failure> {
+    let name = disk.metadata.name.as_deref().unwrap_or_default();
+    out.line(&parse_answer::<DiskKey>(&post(name, "key/show", &json!({}), client).await?)?.key);
+    out.message("This is the recovery key. Print it or write it down, and keep it away from this machine; it is not shown again.");
+    let again = |failure: Failure| {
+        failure.hint(format!("run `hearth disk mount {name}` before the machine restarts"))
+    };
+    let key = prompt::read_hidden("Last two groups of the key", out).await.map_err(again)?;
+    let mut passphrase = None;
+    if !disk.status.as_ref().is_some_and(|status| status.unlocks_itself) {
+        let typed = prompt::read_hidden("New passphrase, which unlocks the disk after each restart", out)
+            .await
+            .map_err(again)?;
+        if prompt::is_interactive(out) && prompt::read_hidden("The same again", out).await? != typed {
+            return Err(again(Failure::usage("the passphrases differ")));
+        }
+        passphrase = Some(typed);
+    }
+    post(name, "key/confirm", &json!(DiskKey { key, passphrase }), client).await.map(drop).map_err(again)
+}
+
+pub(super) async fn mount(disk: &DiskName, client: &Client, out: &Output) -> Outcome {
+    let target = disk.target(client)?;
+    if client.get_existing(&target).await?["spec"]["ejected"] == true {
+        client.patch(&target, &json!({ "spec": { "ejected": null } })).await?;
+    }
+    until_mounted(disk, client, out).await.map(|()| Exit::Done)
+}

@@ -1,0 +1,79 @@
+//! `hearth disk list`: the Disks, and the drives with what is on them.
+
+use hearth_api::storage::{Drive, Partition, Storage};
+use hearth_kinds::Disk;
+
+use super::{KINDS_PATH, size};
+use crate::client::{Client, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::output::table::Table;
+
+pub(super) async fn load(client: &Client) -> Result<Storage, Failure> {
+    parse_answer(&client.get(hearth_api::storage::PATH).await?)
+}
+
+pub(super) async fn run(client: &Client, out: &Output) -> Outcome {
+    let storage = load(client).await?;
+    let disks: Vec<Disk> = parse_answer(&client.get(&format!("{KINDS_PATH}/disks")).await?["items"])?;
+    let mut table = Table::new(&["DISK", "STATUS", "LAYOUT", "FREE", "ON", "WHY"]);
+    for Disk { metadata, spec, status } in disks {
+        let (name, status) = (metadata.name.unwrap_or_default(), status.unwrap_or_default());
+        let space = storage.disks.iter().find(|it| it.name == name);
+        let state =
+            status.common.summary.map_or("-", |it| if spec.ejected { "Ejected" } else { it.as_str() });
+        let layout = status.layout.map_or("-".into(), |it| format!("{it:?}"));
+        let upkeep = status.upkeep.map(|it| {
+            format!("{:?}{}", it.task, it.percent.map(|it| format!(": {it} %")).unwrap_or_default())
+        });
+        table.push(vec![
+            name,
+            state.to_owned(),
+            if status.encrypted { format!("{layout}, encrypted") } else { layout },
+            space.map_or("-".into(), |it| format!("{} of {}", size(it.free_bytes), size(it.total_bytes))),
+            [status.devices, spec.combine].concat().join(", "),
+            upkeep.or(status.common.message).unwrap_or_default(),
+        ]);
+    }
+    if !table.is_empty() {
+        table.lines(out).iter().for_each(|line| out.line(line));
+        out.line("");
+    }
+    storage.drives.iter().flat_map(describe).for_each(|line| out.line(&line));
+    if storage.drives.iter().any(|drive| drive.obstacle.is_none()) {
+        out.note("keep the files on a drive with `hearth disk add NAME DEVICE`, or erase it with `hearth disk erase NAME DEVICE`");
+    }
+    Ok(Exit::Done)
+}
+
+/// One line for the drive, and one for each thing on it.
+pub(super) fn describe(drive: &Drive) -> Vec<String> {
+    let facts = [
+        drive.model.clone(),
+        Some(size(drive.bytes)),
+        drive.serial.as_ref().map(|serial| format!("serial number {serial}")),
+        drive.condition.map(|condition| format!("condition: {condition:?}")),
+        drive.temperature_celsius.map(|degrees| format!("{degrees} °C")),
+        drive.is_system.then(|| "holds the system".into()),
+    ];
+    let mut lines = vec![format!("{}: {}", drive.device, join(facts))];
+    lines.extend(drive.partitions.iter().map(describe_partition));
+    lines.extend(drive.partitions.is_empty().then(|| "  no known file system".into()));
+    lines
+}
+
+fn describe_partition(partition: &Partition) -> String {
+    let user = partition.disk.as_ref().map(|disk| format!("disk {disk}"));
+    let facts = [
+        Some(partition.file_system.clone().unwrap_or_else(|| "no known file system".into())),
+        partition.label.as_ref().map(|label| format!("\"{label}\"")),
+        Some(size(partition.bytes)),
+        user.or_else(|| partition.mount_point.as_ref().map(|point| format!("mounted at {point}"))),
+        partition.uuid.clone().filter(|_| partition.can_be_added),
+    ];
+    format!("  {}: {}", partition.device, join(facts))
+}
+
+fn join(facts: impl IntoIterator<Item = Option<String>>) -> String {
+    Vec::from_iter(facts.into_iter().flatten()).join(", ")
+}

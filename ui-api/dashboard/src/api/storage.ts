@@ -1,0 +1,83 @@
+/** Drives, the Disks on them, and the place of folders. */
+import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import type { Requests, Responses } from './bodies';
+import { openedBundle } from './bundle';
+import { request } from './client';
+import { isStatus } from './errors';
+import { useObjects } from './live';
+import { type App, collectionPath, type Disk, type Folder, objectPath, type Resource } from './resources';
+
+export type Drive = Responses['Drive'];
+export type Partition = Responses['Partition'];
+export type MountedDisk = Responses['MountedDisk'];
+export type AppData = NonNullable<App['spec']['data']>[number];
+
+const PATH = '/hearth/v1/storage';
+const API_VERSION = 'hearth.dev/v1';
+/** A drive that is plugged in causes no event. */
+const POLL_INTERVAL_MS = 5000;
+
+export const useDisks = () => useObjects<Disk>('disks');
+
+export function useStorage(disks: Disk[]) {
+  return useQuery({
+    queryKey: ['storage', ...disks.map(({ metadata }) => metadata.resourceVersion)],
+    queryFn: () => request<Responses['Storage']>(PATH),
+    refetchInterval: POLL_INTERVAL_MS,
+    placeholderData: keepPreviousData,
+    enabled: !openedBundle(),
+  });
+}
+
+function patchSpec(plural: string, { metadata }: Pick<Resource, 'metadata'>, spec: object): Promise<unknown> {
+  const contentType = 'application/merge-patch+json';
+  return request(objectPath(plural, metadata), { method: 'PATCH', contentType, body: { spec } });
+}
+
+export function createDisk(name: string, spec: Disk['spec']): Promise<Disk> {
+  const body = { apiVersion: API_VERSION, kind: 'Disk', metadata: { name }, spec };
+  return request(collectionPath('disks'), { method: 'POST', body });
+}
+
+export const changeDisk = (disk: Disk, spec: Disk['spec']) => patchSpec('disks', disk, spec);
+export const removeDisk = ({ metadata }: Disk) => request(objectPath('disks', metadata), { method: 'DELETE' });
+export const erase = (body: Requests['EraseRequest']) => request(`${PATH}/erase`, { method: 'POST', body });
+
+function postKey<T>(name: string, action: string, body: object): Promise<T> {
+  return request(`${PATH}/disks/${encodeURIComponent(name)}/${action}`, { method: 'POST', body });
+}
+
+export const unlockDisk = (name: string, key: string) => postKey(name, 'unlock', { key });
+export const showRecoveryKey = (name: string) => postKey<Requests['DiskKey']>(name, 'key/show', {});
+export const confirmRecoveryKey = (name: string, body: Requests['DiskKey']) => postKey(name, 'key/confirm', body);
+
+/** Without a disk it moves to that of Hearth's data. */
+export const moveFolder = (folder: Folder, disk: string) => patchSpec('folders', folder, { storage: disk || null });
+
+export const moveApp = (app: App, disk: string) => patchSpec('apps', app, { storage: disk || null });
+
+/** The names of the mounted disks. The data of apps cannot be on a combined one. */
+export function listMounted(disks: Disk[], purpose: 'folders' | 'apps'): string[] {
+  const usable = disks.filter(({ spec, status }) => status?.mountPoint && (purpose === 'folders' || !spec.combine));
+  return usable.map(({ metadata }) => metadata.name);
+}
+
+/** Makes a data directory a new Folder on that disk. */
+export async function moveAppFiles(app: App, path: string, disk: string, description: string): Promise<void> {
+  const { name: appName, namespace } = app.metadata;
+  const name = `${appName}-${path}`
+    .toLowerCase()
+    .replace(/[^a-z0-9]/g, '-')
+    .slice(0, 63)
+    .replace(/-+$/, '');
+  const spec = { description, storage: disk || undefined };
+  const body = { apiVersion: API_VERSION, kind: 'Folder', metadata: { name, namespace }, spec };
+  await request(collectionPath('folders', namespace), { method: 'POST', body }).catch((error) => {
+    // An earlier attempt may have come this far.
+    if (!isStatus(error, 409)) throw error;
+  });
+  const isIt = (data: AppData) => data.path.replace(/^\.\/|\/$/g, '') === path;
+  const all = app.spec.data ?? [];
+  const own = { path: all.find(isIt)?.path ?? path, class: 'Files', folder: name };
+  await patchSpec('apps', app, { data: [...all.filter((data) => !isIt(data)), own] });
+}

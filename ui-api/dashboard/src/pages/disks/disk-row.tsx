@@ -1,0 +1,160 @@
+/** One Disk: its state, its space, and what can be done with it. */
+import { useObjects } from '../../api/live';
+import type { Disk, Erasure } from '../../api/resources';
+import { changeDisk, type Drive, type MountedDisk, removeDisk, unlockDisk } from '../../api/storage';
+import { SheetButton } from '../../components/sheet-button';
+import { useAction } from '../../components/use-action';
+import { capitalise } from '../../lib/field-name';
+import { bytes } from '../../lib/format';
+import { paths } from '../../paths';
+import { t } from '../../texts/texts';
+import { Button } from '../../ui/button';
+import { Mark, type MarkName } from '../../ui/mark';
+import { PasswordField } from '../../ui/password-field';
+import { ProgressBar } from '../../ui/progress';
+import { Sheet } from '../../ui/sheet';
+import { Failure } from '../../ui/states';
+import { Time } from '../../ui/time';
+import { ApprovalButton } from '../backups/run-row';
+import { CredentialForm } from '../sign-in/credential-form';
+import { CombineSheet, freeParts } from './combine-sheet';
+import { EraseSheet } from './erase-sheet';
+import { FolderSheet } from './folder-sheet';
+
+const texts = t.storage.disk;
+const MARKS: Record<string, MarkName> = {
+  Ready: 'ready',
+  Waiting: 'wait',
+  NeedsYou: 'need',
+  Failed: 'flaw',
+  Degraded: 'flaw',
+};
+
+interface DiskRowProps {
+  disk: Disk;
+  disks: Disk[];
+  drives: Drive[];
+  mounted?: MountedDisk;
+}
+
+export function DiskRow(props: DiskRowProps) {
+  const { disk, mounted } = props;
+  const { name } = disk.metadata;
+  const erasure = useObjects<Erasure>('erasures').items.find(
+    ({ spec, status }) => spec.disk === name && status?.reason !== 'Completed',
+  );
+  const { summary, reason, message } = (erasure ?? disk).status ?? {};
+  const { upkeep, scrubbedAt } = disk.status ?? {};
+  const mark = reason === 'Ejected' ? 'stopped' : (MARKS[summary ?? ''] ?? 'busy');
+  const ejected = disk.spec.combine ? texts.ejectedCombined : texts.ejected;
+  // The server's sentence continues with what to do on the command line.
+  const state = reason === 'Ejected' ? ejected : message?.replace(/ An admin must approve.*/, '');
+  return (
+    <li>
+      <Mark name={mark} label={t.app.marks[mark]} />
+      <div>
+        <h2>{name}</h2>
+        <p className="soft">{summarize(disk, mounted)}</p>
+        <p role="status">{upkeep ? texts.upkeep[upkeep.task] : state && capitalise(state)}</p>
+        {typeof upkeep?.percent === 'number' ? (
+          <ProgressBar done={upkeep.percent / 100} label={texts.upkeep[upkeep.task]} />
+        ) : (
+          mounted && <ProgressBar done={1 - mounted.freeBytes / (mounted.totalBytes || 1)} label={texts.used(name)} />
+        )}
+        {scrubbedAt && (
+          <p className="small soft">
+            {texts.checked} <Time at={scrubbedAt} />
+          </p>
+        )}
+        <Actions {...props} erasure={erasure} />
+      </div>
+    </li>
+  );
+}
+
+function summarize({ spec, status }: Disk, mounted?: MountedDisk): string {
+  return [
+    spec.combine ? texts.parts(spec.combine.join(', ')) : status?.layout && texts.layouts[status.layout],
+    status?.devices?.join(', '),
+    status?.encrypted && (status.unlocksItself ? texts.unlocksItself : texts.encrypted),
+    mounted && texts.free(bytes(mounted.freeBytes), bytes(mounted.totalBytes)),
+  ]
+    .filter(Boolean)
+    .join(' · ');
+}
+
+function Actions({ disk, disks, drives, mounted, erasure }: DiskRowProps & { erasure?: Erasure }) {
+  const { name } = disk.metadata;
+  const reason = disk.status?.reason;
+  const eject = useAction((ejected: boolean) => changeDisk(disk, { ejected }));
+  const { unavailable } = eject;
+  return (
+    <>
+      {eject.error && <Failure title={t.storage.failed} error={eject.error} />}
+      <div className="acts">
+        <ApprovalButton object={erasure ?? disk} />
+        {reason === 'DiskKeyUnconfirmed' && (
+          <a className="btn main" href={paths.diskKey(name)}>
+            {texts.saveKey}
+          </a>
+        )}
+        {reason === 'DiskLocked' && (
+          <SheetButton look="main" sheet={(onClose) => <UnlockSheet {...{ name, onClose }} />}>
+            {t.storage.key.unlock}
+          </SheetButton>
+        )}
+        {reason === 'MirrorDegraded' && (
+          <SheetButton sheet={(onClose) => <EraseSheet {...{ drives, onClose }} mirror={name} />}>
+            {texts.replace}
+          </SheetButton>
+        )}
+        {mounted && (
+          <SheetButton sheet={(onClose) => <FolderSheet {...{ disk, mounted, onClose }} />}>
+            {t.storage.folder.button}
+          </SheetButton>
+        )}
+        {disk.spec.combine && freeParts(disks).length > 0 && (
+          <SheetButton look="plain" sheet={(onClose) => <CombineSheet {...{ disks, onClose }} whole={disk} />}>
+            {t.storage.combine.add}
+          </SheetButton>
+        )}
+        {disk.spec.ejected && (
+          <Button unavailable={unavailable} onClick={() => eject.run(false)}>
+            {texts.mount}
+          </Button>
+        )}
+        {!disk.spec.ejected && mounted && (
+          <Button look="plain" title={texts.ejectHint} unavailable={unavailable} onClick={() => eject.run(true)}>
+            {texts.eject}
+          </Button>
+        )}
+        <SheetButton look="plain" sheet={(onClose) => <RemoveSheet {...{ disk, onClose }} />}>
+          {texts.remove}
+        </SheetButton>
+      </div>
+    </>
+  );
+}
+
+function UnlockSheet({ name, onClose }: { name: string; onClose: () => void }) {
+  const { unlock, unlockTitle, secret } = t.storage.key;
+  return (
+    <Sheet isOpen onClose={onClose} title={unlockTitle(name)}>
+      <CredentialForm button={unlock} send={(value) => unlockDisk(name, value('key')).then(onClose)}>
+        {(problem) => (
+          <PasswordField data-autofocus name="key" autoComplete="off" label={secret} problem={problem('key')} />
+        )}
+      </CredentialForm>
+    </Sheet>
+  );
+}
+
+function RemoveSheet({ disk, onClose }: { disk: Disk; onClose: () => void }) {
+  return (
+    <Sheet isOpen onClose={onClose} title={texts.removeTitle(disk.metadata.name)}>
+      <CredentialForm button={texts.remove} send={() => removeDisk(disk).then(onClose)}>
+        {() => <p>{texts.removeLead}</p>}
+      </CredentialForm>
+    </Sheet>
+  );
+}

@@ -1,0 +1,60 @@
+import { useDisks, useStorage } from '../../api/storage';
+import { SheetButton } from '../../components/sheet-button';
+import { useTitle } from '../../components/use-title';
+import { paths } from '../../paths';
+import { t } from '../../texts/texts';
+import { Failure, Forbidden, Loading } from '../../ui/states';
+import { CombineSheet, freeParts } from './combine-sheet';
+import { DiskRow } from './disk-row';
+import { DriveRow } from './drive-row';
+import { Places } from './places';
+import './disks.css';
+
+const texts = t.storage;
+
+export default function DisksPage() {
+  const { items: disks, isComplete, denial } = useDisks();
+  const { data, error, refetch, isLoading } = useStorage(disks);
+  useTitle(texts.title);
+  if (denial) return <Forbidden denial={denial} />;
+  if (!isComplete) return <Loading lines={4} />;
+  const drives = data?.drives ?? [];
+  return (
+    <div className="storage">
+      <h1>{disks.length > 0 ? texts.some(disks.length) : texts.none}</h1>
+      <p className="soft lead">{texts.lead}</p>
+      <ul className="storage-list">
+        {disks.map((disk) => (
+          <DiskRow
+            key={disk.metadata.uid}
+            {...{ disk, disks, drives }}
+            mounted={data?.disks.find(({ name }) => name === disk.metadata.name)}
+          />
+        ))}
+      </ul>
+      <div className="acts">
+        {freeParts(disks).length > 1 && (
+          <SheetButton sheet={(onClose) => <CombineSheet {...{ disks, onClose }} />}>
+            {texts.combine.button}
+          </SheetButton>
+        )}
+        <a className="btn plain" href={paths.manual('disks')} target="_blank" rel="noreferrer">
+          {texts.manual}
+        </a>
+      </div>
+      <section>
+        <h2>{texts.drives.title}</h2>
+        {isLoading && <Loading />}
+        {error && (
+          <Failure title={t.shell.loadFailed(texts.drives.title)} error={error} onRetry={() => void refetch()} />
+        )}
+        <ul className="storage-list">
+          {drives.map((drive) => (
+            <DriveRow key={drive.fingerprint} {...{ drive, drives }} />
+          ))}
+        </ul>
+      </section>
+      {disks.length > 0 && <Places disks={disks} />}
+    </div>
+  );
+}

@@ -1,0 +1,45 @@
+/** What a drive is and what is on it, for the list and before it is erased. */
+import type { Drive, Partition } from '../../api/storage';
+import { bytes } from '../../lib/format';
+import { t } from '../../texts/texts';
+import { Field } from '../../ui/field';
+import { VERBATIM } from '../sign-in/credential-form';
+
+const texts = t.storage.drives;
+const join = (facts: unknown[]) => facts.filter(Boolean).join(' · ');
+
+export const driveName = ({ model, bytes: size, device }: Drive) =>
+  `${model ?? texts.unnamed}, ${bytes(size)} (${device})`;
+
+export function describePartition({ fileSystem, label, bytes: size, disk, mountPoint }: Partition): string {
+  const kind = fileSystem === 'crypto_LUKS' ? texts.encrypted : fileSystem ? texts.files(fileSystem) : texts.unknown;
+  return join([label, kind, bytes(size), disk ? texts.ofDisk(disk) : mountPoint && texts.mounted(mountPoint)]);
+}
+
+export function DriveFacts({ drive }: { drive: Drive }) {
+  const { serial, isSystem, condition, temperatureCelsius, partitions } = drive;
+  return (
+    <>
+      <h3>{driveName(drive)}</h3>
+      <p className="soft">
+        {join([
+          serial && texts.serial(serial),
+          isSystem && texts.system,
+          condition && texts.conditions[condition],
+          typeof temperatureCelsius === 'number' && texts.temperature(temperatureCelsius),
+        ])}
+      </p>
+      {partitions.length === 0 && <p>{texts.empty}</p>}
+      {partitions.map((partition) => (
+        <p key={partition.device}>{describePartition(partition)}</p>
+      ))}
+    </>
+  );
+}
+
+export function NameField({ problem }: { problem?: string }) {
+  const { name, nameHint } = t.storage;
+  return (
+    <Field {...VERBATIM} name="name" autoComplete="off" maxLength={63} label={name} hint={nameHint} problem={problem} />
+  );
+}

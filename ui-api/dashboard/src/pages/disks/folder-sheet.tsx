@@ -1,0 +1,48 @@
+/** Creates a folder on a Disk: an empty one, or one for files that are there. */
+import { DISPLAY_NAME, type Disk } from '../../api/resources';
+import { createFolder } from '../../api/shares';
+import type { MountedDisk } from '../../api/storage';
+import { t } from '../../texts/texts';
+import { Field, Select } from '../../ui/field';
+import { Sheet } from '../../ui/sheet';
+import { networkName } from '../shares/new-folder-sheet';
+import { CredentialForm } from '../sign-in/credential-form';
+
+const texts = t.storage.folder;
+
+export function FolderSheet({ disk, mounted, onClose }: { disk: Disk; mounted: MountedDisk; onClose: () => void }) {
+  const top = disk.status?.mountPoint ?? '';
+  const send = async (value: (name: string) => string) => {
+    const [title, path] = [value('title').trim(), value('path')];
+    if (!networkName(title)) throw new Error(t.shares.create.nameEmpty);
+    const metadata = { name: networkName(title), annotations: { [DISPLAY_NAME]: title } };
+    await createFolder(metadata, path ? { path } : { storage: mounted.name });
+    onClose();
+  };
+  return (
+    <Sheet isOpen onClose={onClose} title={texts.title(mounted.name)}>
+      <CredentialForm button={t.shares.create.action} send={send}>
+        {(problem) => (
+          <>
+            <Field
+              name="title"
+              required
+              maxLength={50}
+              label={t.shares.create.name}
+              problem={problem('metadata.name')}
+            />
+            <Select name="path" label={texts.contents} problem={problem('spec.path')}>
+              <option value="">{texts.empty}</option>
+              {mounted.directories.map((directory) => (
+                <option key={directory} value={`${top}/${directory}`}>
+                  {texts.existing(directory)}
+                </option>
+              ))}
+              <option value={top}>{texts.whole}</option>
+            </Select>
+          </>
+        )}
+      </CredentialForm>
+    </Sheet>
+  );
+}

@@ -1,0 +1,135 @@
+/** On which disk each folder and each app's data is, and moving them. */
+import type { ReactNode } from 'react';
+import { useObjects } from '../../api/live';
+import { type App, type Disk, type Folder, isRestoreTest } from '../../api/resources';
+import { listMounted, moveApp, moveAppFiles, moveFolder } from '../../api/storage';
+import { SheetButton } from '../../components/sheet-button';
+import { appName } from '../../kinds/app/status';
+import { capitalise } from '../../lib/field-name';
+import { t } from '../../texts/texts';
+import { Select } from '../../ui/field';
+import { ProgressBar } from '../../ui/progress';
+import { Sheet } from '../../ui/sheet';
+import { useEntries } from '../shares/use-entries';
+import { CredentialForm } from '../sign-in/credential-form';
+
+const texts = t.storage.places;
+/** The empty name stands for the disk of Hearth's data. */
+const diskName = (name?: string | null) => name || t.storage.ownDisk;
+
+export function Places({ disks }: { disks: Disk[] }) {
+  const { entries } = useEntries();
+  const folders = useObjects<Folder>('folders').items;
+  const apps = useObjects<App>('apps').items.filter((app) => !isRestoreTest(app));
+  const choices = ['', ...listMounted(disks, 'folders')];
+  const forApps = ['', ...listMounted(disks, 'apps')];
+  const titleOf = ({ metadata }: Folder) =>
+    entries.find(({ source, folder }) => source?.metadata.uid === metadata.uid && folder === metadata.name)?.title;
+  const files = apps.flatMap((app) =>
+    (app.status?.data ?? [])
+      .filter((data) => data.class === 'Files' && !data.folder)
+      .map(({ path }) => ({ app, path })),
+  );
+  return (
+    <section>
+      <h2>{texts.title}</h2>
+      <ul className="storage-list places">
+        {folders.map((folder) => (
+          <MovableRow
+            key={folder.metadata.uid}
+            title={titleOf(folder) ?? folder.metadata.name}
+            object={folder}
+            path={folder.spec.path}
+            choices={choices}
+            move={(disk) => moveFolder(folder, disk)}
+          />
+        ))}
+        {apps
+          .filter((app) => app.status?.data?.length)
+          .map((app) => (
+            <MovableRow
+              key={app.metadata.uid}
+              title={texts.appData(appName(app))}
+              object={app}
+              choices={forApps}
+              move={(disk) => moveApp(app, disk)}
+            />
+          ))}
+        {files.map(({ app, path }) => (
+          <PlaceRow
+            key={`${app.metadata.uid} ${path}`}
+            title={texts.appFiles(appName(app), path)}
+            lead={texts.appLead}
+            choices={choices}
+            move={(disk) => moveAppFiles(app, path, disk, texts.description(appName(app)))}
+          >
+            <p className="soft">{texts.withApp}</p>
+          </PlaceRow>
+        ))}
+      </ul>
+    </section>
+  );
+}
+
+interface MovableRowProps extends Pick<PlaceRowProps, 'title' | 'choices' | 'move'> {
+  object: Folder | App;
+  /** That of a folder whose files Hearth never moves. */
+  path?: string | null;
+}
+
+function MovableRow({ object: { spec, status }, path, title, choices, move }: MovableRowProps) {
+  const [desired, place] = [spec.storage ?? '', status?.storage ?? ''];
+  const { done, of } = status?.progress ?? {};
+  const moving = texts.moving(diskName(desired));
+  const others = path ? [] : choices.filter((disk) => disk !== desired);
+  return (
+    <PlaceRow title={title} lead={texts.moveLead} choices={others} move={move}>
+      <p className="soft">{path ?? diskName(place)}</p>
+      {desired !== place && <p>{moving}</p>}
+      {status?.message && !['Progressing', 'Ready'].includes(status.summary ?? '') && (
+        <p>{capitalise(status.message)}</p>
+      )}
+      {desired !== place && !!of && <ProgressBar done={(done ?? 0) / of} label={moving} />}
+    </PlaceRow>
+  );
+}
+
+interface PlaceRowProps {
+  title: string;
+  lead: string;
+  /** The names of the disks that it can move to. */
+  choices: string[];
+  move: (disk: string) => Promise<unknown>;
+  children: ReactNode;
+}
+
+function PlaceRow({ title, lead, choices, move, children }: PlaceRowProps) {
+  const sheet = (onClose: () => void) => (
+    <Sheet isOpen onClose={onClose} title={texts.moveTitle(title)} subtitle={lead}>
+      <CredentialForm button={texts.move} send={(value) => move(value('disk')).then(onClose)}>
+        {() => (
+          <Select name="disk" label={texts.to}>
+            {choices.map((disk) => (
+              <option key={disk} value={disk}>
+                {diskName(disk)}
+              </option>
+            ))}
+          </Select>
+        )}
+      </CredentialForm>
+    </Sheet>
+  );
+  return (
+    <li>
+      <div>
+        <h3>{title}</h3>
+        {children}
+      </div>
+      {choices.length > 0 && (
+        <SheetButton look="plain" sheet={sheet} aria-label={texts.moveTitle(title)}>
+          {texts.move}
+        </SheetButton>
+      )}
+    </li>
+  );
+}

@@ -1,0 +1,163 @@
+//! The drives of the machine, and what is done to Disks without storing it. Only admins have the right to these paths.
+
+use std::time::Duration;
+
+use axum::Json;
+use axum::body::Bytes;
+use axum::extract::Path;
+use axum::http::StatusCode;
+use axum::response::Response;
+use hearth_api::storage::{DiskKey, Drive, DriveCondition, MountedDisk, Partition, Storage};
+use hearth_backends::disks::{AttachedDrive, DiskContents};
+use hearth_backends::sensors::{self, DriveHealth};
+use hearth_backends::{BackendError, Backends};
+use hearth_controllers::backups::request_reconcile;
+use hearth_controllers::erasure::needed_file_systems;
+use hearth_engine::{Key, Query, Store};
+use hearth_kinds::Disk;
+use hearth_wire::ApiError;
+
+use super::state::{Authorized, ServerAccess};
+use crate::auth::sign_in::{invalid, uncached};
+use crate::backups::api_error;
+
+pub(super) mod erase;
+
+/// A dying drive must not hide the others.
+const DETAIL_TIMEOUT: Duration = Duration::from_secs(5);
+
+fn backends(access: &ServerAccess) -> Result<&Backends, ApiError> {
+    access.state().machine.as_ref().map(|machine| &machine.backends).ok_or_else(ApiError::path_not_found)
+}
+
+async fn unless_slow<T>(call: impl Future<Output = Result<T, BackendError>>) -> Option<T> {
+    tokio::time::timeout(DETAIL_TIMEOUT, call).await.ok()?.ok()
+}
+
+/// `GET /hearth/v1/storage`
+pub(super) async fn show(Authorized(access): Authorized) -> Result<Json<Storage>, ApiError> {
+    let (backends, store) = (backends(&access)?, access.store());
+    let survey = async |name: String| {
+        let DiskContents { space, directories } = unless_slow(backends.disks.survey(&name)).await??;
+        Some(MountedDisk { name, free_bytes: space.free_bytes, total_bytes: space.total_bytes, directories })
+    };
+    let names =
+        Vec::from_iter(store.list(&Query::of::<Disk>()).items.iter().map(|disk| disk.name().to_owned()));
+    let (drives, readings, disks) = tokio::join!(
+        backends.disks.list_drives(),
+        unless_slow(backends.sensors.drives()),
+        futures::future::join_all(names.into_iter().map(survey))
+    );
+    let describe = |drive: AttachedDrive| {
+        let reading = readings.iter().flatten().find(|reading| reading.device == drive.device);
+        describe(drive, reading, store)
+    };
+    let mut drives = Vec::from_iter(drives.map_err(api_error)?.into_iter().map(describe));
+    drives.sort_by(|one, other| one.device.cmp(&other.device));
+    Ok(Json(Storage { drives, disks: disks.into_iter().flatten().collect() }))
+}
+
+fn describe(drive: AttachedDrive, reading: Option<&sensors::Drive>, store: &Store) -> Drive {
+    let disks = store.list(&Query::of::<Disk>()).items;
+    let find_disk = |uuid: &Option<String>| {
+        disks.iter().find(|disk| {
+            disk.spec()["uuid"].as_str().zip(uuid.as_ref()).is_some_and(|(a, b)| a.eq_ignore_ascii_case(b))
+        })
+    };
+    let mirror = drive.partitions.iter().find_map(|it| find_disk(&it.uuid)).filter(|disk| {
+        let in_use = needed_file_systems(store, disk.spec()["uuid"].as_str());
+        disk.status()["reason"] == "MirrorDegraded" && drive.find_obstacle(&in_use).is_none()
+    });
+    let partitions = drive.partitions.iter().cloned().map(|found| {
+        let disk = find_disk(&found.uuid).map(|disk| disk.name().to_owned());
+        // What else is unmounted on the system's drive is mostly for booting or repairing it.
+        let is_free = disk.is_none() && found.mount_point.is_none() && found.uuid.is_some();
+        let can_be_added = is_free
+            && found.can_be_mounted
+            && !(drive.is_system && found.file_system.as_deref() == Some("vfat"));
+        let hearth_backends::disks::Partition {
+            device, uuid, file_system, label, bytes, mount_point, ..
+        } = found;
+        Partition { device, uuid, file_system, label, bytes, mount_point, disk, can_be_added }
+    });
+    Drive {
+        obstacle: drive.find_obstacle(&needed_file_systems(store, None)),
+        former_mirror: mirror.map(|disk| disk.name().to_owned()),
+        partitions: partitions.collect(),
+        condition: reading.and_then(|reading| match reading.health {
+            DriveHealth::Good => Some(DriveCondition::Good),
+            DriveHealth::Worn(_) => Some(DriveCondition::Worn),
+            DriveHealth::Failing(_) => Some(DriveCondition::Failing),
+            DriveHealth::Unknown(_) => None,
+        }),
+        temperature_celsius: reading.and_then(|reading| reading.temperature_celsius),
+        device: drive.device,
+        fingerprint: drive.fingerprint,
+        model: drive.model,
+        serial: drive.serial,
+        bytes: drive.bytes,
+        is_removable: drive.is_removable,
+        is_system: drive.is_system,
+    }
+}
+
+fn find_uuid(access: &ServerAccess, name: &str) -> Result<String, ApiError> {
+    let disk = access.store().get(&Key::of::<Disk>("", name));
+    let uuid = disk.and_then(|disk| disk.spec()["uuid"].as_str().map(str::to_owned));
+    uuid.ok_or_else(|| {
+        api_error(BackendError::NotFound(format!("there is no disk {name} with drives of its own")))
+    })
+}
+
+/// The parser's message may quote the key.
+fn read_key(body: &Bytes) -> Result<DiskKey, ApiError> {
+    Json::from_bytes(body).map(|body| body.0).map_err(|_| ApiError::bad_request("expected the field key"))
+}
+
+/// It would be mounted within seconds anyway.
+async fn mount_now(access: &ServerAccess, name: &str) -> StatusCode {
+    drop(request_reconcile(access.store(), &Key::of::<Disk>("", name)).await);
+    StatusCode::NO_CONTENT
+}
+
+/// `POST /hearth/v1/storage/disks/{name}/unlock`
+pub(super) async fn unlock(
+    Authorized(access): Authorized,
+    Path(name): Path<String>,
+    body: Bytes,
+) -> Result<StatusCode, ApiError> {
+    let (uuid, body) = (find_uuid(&access, &name)?, read_key(&body)?);
+    match backends(&access)?.disk_keys.unlock(&uuid, &body.key).await.map_err(api_error)? {
+        true => Ok(mount_now(&access, &name).await),
+        false => Err(invalid("key", "this is neither the passphrase nor the recovery key of the disk")),
+    }
+}
+
+/// `POST /hearth/v1/storage/disks/{name}/key/show`
+pub(super) async fn show_key(
+    Authorized(access): Authorized,
+    Path(name): Path<String>,
+) -> Result<Response, ApiError> {
+    let key = backends(&access)?
+        .disk_keys
+        .show_recovery_key(&find_uuid(&access, &name)?)
+        .await
+        .map_err(api_error)?;
+    tracing::warn!(actor = access.caller().audit_name(), name, "showed the recovery key of a disk");
+    Ok(uncached(DiskKey { key, passphrase: None }))
+}
+
+/// `POST /hearth/v1/storage/disks/{name}/key/confirm`
+pub(super) async fn confirm_key(
+    Authorized(access): Authorized,
+    Path(name): Path<String>,
+    body: Bytes,
+) -> Result<StatusCode, ApiError> {
+    let (uuid, DiskKey { key, passphrase }) = (find_uuid(&access, &name)?, read_key(&body)?);
+    match backends(&access)?.disk_keys.confirm_recovery_key(&uuid, &key, passphrase.as_deref()).await {
+        Ok(true) => Ok(mount_now(&access, &name).await),
+        Ok(false) => Err(invalid("key", "these are not the last two groups of the key")),
+        Err(BackendError::Rejected(message)) => Err(invalid("passphrase", &message)),
+        Err(error) => Err(api_error(error)),
+    }
+}
