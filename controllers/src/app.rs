@@ -20,7 +20,7 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::registry::app_parts;
-use hearth_kinds::{App, AppStatus, Backup, Disk, Restore};
+use hearth_kinds::{App, AppStatus, Backup, Disk, Domain, Restore};
 use hearth_meta::labels;
 use update::observe::NotesByApp;
 
@@ -120,7 +120,9 @@ impl Controller for AppController {
         let holds = [Watch::of::<Backup>(hold::apps_of_run), Watch::of::<Restore>(hold::apps_of_run)];
         let holds = holds.map(|watch| watch.if_changed(hold::has_changed));
         let disks = Watch::of::<Disk>(storage::apps_of_disk);
-        Watches { owned: Vec::new(), related: related.chain([granted, disks]).chain(holds).collect() }
+        let domain =
+            Watch::of::<Domain>(crate::disk::all_keys::<App>).if_changed(crate::domain::has_new_names);
+        Watches { owned: Vec::new(), related: related.chain([granted, disks, domain]).chain(holds).collect() }
     }
 
     fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {

@@ -10,6 +10,7 @@
 
 pub mod naming;
 mod typed;
+pub mod domain;
 mod errors;
 mod moves;
 mod backend_events;

@@ -5,7 +5,7 @@
 //! - **Reads** the whole configuration of the proxy, once for all routes, and the addresses of the containers
 //!   that Routes lead to. It never uses their names, because apps choose names on their networks themselves.
 //! - **Owns** the whole configuration. All routes are written in one request.
-//! - **Triggered by** changes of Routes, of the addresses and permissions of apps, and of the proxy's own
+//! - **Triggered by** changes of Routes, of the Domain, of the addresses and permissions of apps, and of the proxy's own
 //!   Container, which starts without routes.
 //! - **Never** writes a configuration that is already in place, because reloading may close connections, or
 //!   changes a route that is paused.
@@ -27,7 +27,7 @@ use hearth_engine::controller::{
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::network::{Pool, Subnet};
 use hearth_kinds::route::{RouteMode, Upstream};
-use hearth_kinds::{App, Container, HomeNetwork, Network, Route, RouteStatus, SYSTEM};
+use hearth_kinds::{App, Container, Domain, HomeNetwork, Network, Route, RouteStatus, SYSTEM};
 use hearth_meta::{FieldDiff, ObjectRef, Reason, Time};
 
 use crate::errors::{step_error, unavailable};
@@ -35,6 +35,7 @@ use crate::home_network;
 use crate::ready::ready_condition;
 use crate::typed::TypedObjects;
 
+mod aliases;
 pub(crate) mod app_access;
 mod describe;
 mod listeners;
@@ -69,6 +70,7 @@ pub struct RouteObservation {
     system_routes: Vec<ProxyRoute>,
     blocked_ports: listeners::BlockedPorts,
     home: HomeNetwork,
+    aliases: aliases::Aliases,
     http_port: u16,
 }
 
@@ -130,9 +132,7 @@ impl RouteController {
 
 fn proxy_route(desired: &Desired<Route>, observed: &RouteObservation) -> ProxyRoute {
     let spec = &desired.object.spec;
-    let mut hosts = spec.hosts.clone();
-    hosts.sort();
-    hosts.dedup();
+    let hosts = observed.aliases.extend(&spec.hosts);
     let upstream = spec.upstream.as_ref().filter(|_| spec.mode == RouteMode::Upstream);
     let action = match (upstream, observed.upstreams.get(desired.uid())) {
         (Some(upstream), Some(address)) => {
@@ -166,6 +166,8 @@ impl Controller for RouteController {
             Watch::of::<Network>(all_routes)
                 .if_changed(|old, new| old.spec()["subnet"] != new.spec()["subnet"]),
             Watch::of::<HomeNetwork>(all_routes),
+            Watch::of::<Domain>(all_routes)
+                .if_changed(|old, new| old.status()["certificate"] != new.status()["certificate"]),
             Watch::of::<App>(all_routes).if_changed(|old, new| {
                 app_access::has_new_host(old, new)
                     || old.spec()["permissions"]["apps"] != new.spec()["permissions"]["apps"]
@@ -205,7 +207,8 @@ impl Controller for RouteController {
             let address = self.find_address(route.namespace(), upstream)?;
             upstreams.extend(address.map(|address| (route.uid().to_owned(), address)));
         }
-        let refusing_route = app_access::refusing_route(&self.store, &self.typed, self.pool)?;
+        let aliases = aliases::Aliases::load(&self.store, desired);
+        let refusing_route = app_access::refusing_route(&self.store, &self.typed, self.pool, &aliases)?;
         let (mut dashboard, home) = (self.dashboard.clone(), home_network::load(&self.store));
         if let Some(route) = &mut dashboard {
             route.hosts.extend(home.host_names().cloned());
@@ -214,6 +217,7 @@ impl Controller for RouteController {
             // An app keeps its address if the machine is renamed to it later.
             let is_taken = |host: &String| desired.iter().any(|other| other.object.spec.hosts.contains(host));
             route.hosts.retain(|host| host == "hearth.local" || !is_taken(host));
+            route.hosts = aliases.extend(&route.hosts);
         }
         let system_routes = [refusing_route].into_iter().chain(dashboard).collect();
         let proxy = self.proxy.read().await.map_err(unavailable)?;
@@ -225,6 +229,7 @@ impl Controller for RouteController {
             system_routes,
             blocked_ports,
             home,
+            aliases,
             http_port: self.http_port,
         })
     }
@@ -235,7 +240,11 @@ impl Controller for RouteController {
             // The proxy starts without routes, so that is no drift either.
             return Some(spec_hash(&desired.object.spec));
         }
-        Some(spec_hash(&(&desired.object.spec, describe(&proxy_route(desired, observed).action), FORMAT)))
+        let (spec, action) = (&desired.object.spec, describe(&proxy_route(desired, observed).action));
+        Some(match observed.aliases.find(&spec.hosts) {
+            Some(alias) => spec_hash(&(spec, action, FORMAT, alias)),
+            None => spec_hash(&(spec, action, FORMAT)),
+        })
     }
 
     fn diff(&self, desired: &Desired<Route>, observed: &RouteObservation) -> Comparison {

@@ -20,6 +20,7 @@ REAL_SUITES = {
     "end to end": r"hearth-testbed::it \S*::(long_)?real",
     "docker": r"\S+ \S*real_docker",
     "caddy": r"\S+ \S*real_caddy",
+    "knot and pebble": r"\S+ \S*real_domain",
     "avahi": r"\S+ \S*real_avahi",
     "linux": r"\S+ \S*real_linux",
     "accounts": r"\S+ \S*real_accounts",

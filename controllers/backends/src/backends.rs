@@ -90,4 +90,6 @@ backends! {
     perimeter: Perimeter, PerimeterRequest;
     repositories: Repositories, RepositoriesRequest;
     transfers: Transfers, TransfersRequest;
+    dns: Dns, DnsRequest;
+    acme: Acme, AcmeRequest;
 }

@@ -34,6 +34,7 @@ pub mod names;
 pub mod volumes;
 pub mod snapshots;
 pub mod disks;
+pub mod domain;
 pub mod folders;
 pub mod shares;
 pub mod host;

@@ -19,6 +19,8 @@ pub enum Backend {
     Proxy,
     /// Data directories, accounts and the rest of the host.
     Disk,
+    /// Name servers and certificate authorities.
+    Internet,
 }
 
 impl Op {

@@ -63,12 +63,28 @@ impl Observation for ObservedProxy {}
 pub struct Listeners {
     /// The hosts that have a certificate, sorted. The same routes answer over HTTPS as over HTTP.
     pub https_hosts: Vec<String>,
+    /// HTTP requests for the names in this domain are redirected to HTTPS.
+    pub wildcard: Option<Wildcard>,
     /// Sorted by port.
     pub ports: Vec<PortRoute>,
     /// `None` if everybody is answered.
     pub home_only: Option<HomeOnly>,
     /// The request headers with `_` in their name that reach apps.
     pub underscore_headers: Vec<String>,
+}
+
+/// The certificate for all names directly in a domain.
+#[derive(Clone, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Wildcard {
+    pub domain: String,
+    /// The chain and its private key.
+    pub pem: String,
+}
+
+impl std::fmt::Debug for Wildcard {
+    fn fmt(&self, f: &mut std::fmt::Formatter<'_>) -> std::fmt::Result {
+        write!(f, "certificate of *.{}", self.domain)
+    }
 }
 
 /// Refuses all connections from other networks, before any route.

@@ -144,8 +144,13 @@ impl AppController {
             false => self.declared_files(desired, saved.as_ref(), &objects).await?,
         };
         let children = Children::read(objects, &self.typed)?;
-        let mut observed = evaluate(desired, declared, saved.clone(), children, &self.settings);
+        let settings =
+            AppSettings { domain: crate::domain::find_served(&self.store), ..self.settings.clone() };
+        let mut observed = evaluate(desired, declared, saved.clone(), children, &settings);
         observed.granted_hosts = granted_hosts(&self.store, desired.namespace(), &desired.object);
+        observed
+            .granted_hosts
+            .extend(Vec::from_iter(observed.granted_hosts.iter().filter_map(|it| settings.domain_host(it))));
         observed.holder =
             holder.filter(|it| super::update::yields(super::hold::is_restore(it), desired, &observed));
         observed.preparing_for = super::hold::find_preparing(&self.store, desired);

@@ -3,7 +3,10 @@
 use std::sync::Arc;
 
 use hearth_kinds::App;
+use hearth_kinds::domain::alias;
 use hearth_kinds::network::Pool;
+
+use crate::domain::ServedDomain;
 
 /// The defaults are those of a simulated machine.
 #[derive(Clone, Debug)]
@@ -17,6 +20,8 @@ pub struct AppSettings {
     pub http_port: u16,
     pub https_port: u16,
     pub network_pool: Pool,
+    /// Read from the store for each reconcile.
+    pub domain: Option<ServedDomain>,
 }
 
 impl Default for AppSettings {
@@ -29,6 +34,7 @@ impl Default for AppSettings {
             http_port: 80,
             https_port: 443,
             network_pool: Pool::DEFAULT,
+            domain: None,
         }
     }
 }
@@ -42,6 +48,15 @@ impl AppSettings {
         Some(format!("{}://{}{port}", scheme(app), app.spec.host()?))
     }
 
+    pub(super) fn domain_host(&self, host: &str) -> Option<String> {
+        alias(host, &self.domain.as_ref()?.name)
+    }
+
+    pub fn domain_url(&self, app: &App) -> Option<String> {
+        let port = if self.https_port == 443 { String::new() } else { format!(":{}", self.https_port) };
+        Some(format!("https://{}{port}", self.domain_host(&app.spec.host()?)?))
+    }
+
     /// The variables that Hearth defines for every app.
     pub(super) fn variables(&self, app: &App) -> impl Iterator<Item = (String, String)> {
         let proxy_network = match app.spec.permissions.host_network {
@@ -49,13 +64,21 @@ impl AppSettings {
             // The proxy connects from the gateway of the app's subnet. That may change after an app has saved it.
             false => self.network_pool.to_string(),
         };
+        // An app that redirects to its main address would stop working if that did not work yet.
+        let in_domain = app.spec.host().and_then(|host| self.domain_host(&host));
+        let (url, host, other_host, scheme) =
+            match in_domain.filter(|_| self.domain.as_ref().is_some_and(|it| it.is_in_use)) {
+                Some(host) => (self.domain_url(app), Some(host), app.spec.host(), "https"),
+                None => (self.url(app), app.spec.host(), None, scheme(app)),
+            };
+        let host_names = Vec::from_iter(app.spec.host_names.iter().cloned().chain(other_host));
         let variables = [
             ("TZ", Some(self.time_zone.clone())),
             ("HEARTH_INSTANCE_ID", Some(app.metadata.uid.clone().unwrap_or_default())),
-            ("HEARTH_APP_URL", self.url(app)),
-            ("HEARTH_APP_HOST", app.spec.host()),
-            ("HEARTH_APP_HOST_NAMES", Some(app.spec.host_names.join(" "))),
-            ("HEARTH_APP_SCHEME", Some(scheme(app).to_owned())),
+            ("HEARTH_APP_URL", url),
+            ("HEARTH_APP_HOST", host),
+            ("HEARTH_APP_HOST_NAMES", Some(host_names.join(" "))),
+            ("HEARTH_APP_SCHEME", Some(scheme.to_owned())),
             ("HEARTH_PROXY_NETWORK", Some(proxy_network)),
         ];
         variables.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)))

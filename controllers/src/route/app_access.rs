@@ -16,6 +16,7 @@ use hearth_meta::labels;
 use hearth_meta::name::check_host_name;
 
 use super::RouteObservation;
+use super::aliases::Aliases;
 use crate::typed::TypedObjects;
 
 /// The id of the first route, which refuses all other requests of apps.
@@ -78,6 +79,7 @@ pub(super) fn refusing_route(
     store: &Store,
     typed: &TypedObjects,
     pool: Pool,
+    aliases: &Aliases,
 ) -> Result<ProxyRoute, Unavailable> {
     let mut networks = Vec::new();
     for network in typed.list::<Network>(store, &Query::of::<Network>())? {
@@ -94,7 +96,10 @@ pub(super) fn refusing_route(
                 });
                 let hosts = own.into_iter().chain(granted_hosts(store, namespace, &app));
                 // The proxy would reject the routes of all apps because of one invalid name.
-                hosts.filter(|host| check_host_name(host).is_ok()).collect()
+                aliases
+                    .extend(&Vec::from_iter(hosts.filter(|host| check_host_name(host).is_ok())))
+                    .into_iter()
+                    .collect()
             }
             None => BTreeSet::new(),
         };

@@ -54,7 +54,9 @@ fn find(proxy: &ObservedProxy, port: u16) -> Option<&PortRoute> {
 
 pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> Listeners {
     let routes = || desired.iter().filter(|route| !route.deleting || route.is_held);
-    let mut hosts: BTreeSet<&String> = routes().flat_map(|route| &route.object.spec.hosts).collect();
+    let of_routes =
+        Vec::from_iter(routes().flat_map(|route| observed.aliases.extend(&route.object.spec.hosts)));
+    let mut hosts: BTreeSet<&String> = of_routes.iter().collect();
     let mut ports: Vec<PortRoute> =
         routes().filter_map(|route| port_route(route, &hosts, observed)).collect();
     ports.sort_by_key(|route| route.port);
@@ -63,6 +65,7 @@ pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> L
     let has_https = |host: &&String| host.ends_with(".local") && observed.proxy.https_problem.is_none();
     Listeners {
         https_hosts: hosts.into_iter().filter(has_https).cloned().collect(),
+        wildcard: observed.aliases.wildcard.clone().filter(|_| observed.proxy.https_problem.is_none()),
         ports,
         home_only: home_only(observed),
         underscore_headers: observed.home.spec.underscore_headers.clone(),
@@ -92,7 +95,7 @@ fn port_route(
     let RouteAction::RefuseApps { ranges, allowed } = &observed.system_routes.first()?.action else {
         return None;
     };
-    let hosts = &desired.object.spec.hosts;
+    let hosts = &observed.aliases.extend(&desired.object.spec.hosts);
     Some(PortRoute {
         port,
         action,
@@ -115,5 +118,7 @@ pub(super) fn report(status: &mut RouteStatus, route: &Route, observed: &RouteOb
     let is_served = |port: &u16| status.port_problem.is_none() && find(&observed.proxy, *port).is_some();
     status.port = port.filter(is_served).map(i32::from);
     status.at_home_only = observed.proxy.listeners.home_only.is_some();
+    status.domain_host =
+        observed.aliases.find(&route.spec.hosts).filter(|_| observed.proxy.listeners.wildcard.is_some());
     status.https_problem.clone_from(&observed.proxy.https_problem);
 }

@@ -30,6 +30,7 @@ fn observe(routes: Vec<ObservedRoute>) -> RouteObservation {
         blocked_ports: super::listeners::BlockedPorts::default(),
         upstreams: BTreeMap::new(),
         home: hearth_kinds::HomeNetwork::new("home", hearth_kinds::HomeNetworkSpec::default()),
+        aliases: Default::default(),
         http_port: 80,
         system_routes: vec![ProxyRoute { id: "apps".into(), hosts: Vec::new(), action }],
     }

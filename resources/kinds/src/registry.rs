@@ -59,6 +59,7 @@ pub static KINDS: &[Entry] = &[
     Entry::of::<crate::notification_channel::NotificationChannel>(),
     Entry::of::<crate::disk::Disk>(),
     Entry::of::<crate::erasure::Erasure>(),
+    Entry::of::<crate::domain::Domain>(),
 ];
 
 /// What a kind declares about itself.

@@ -121,6 +121,9 @@ pub struct RouteStatus {
     /// Why the route does not answer over HTTPS.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub https_problem: Option<String>,
+    /// The name in the home's Domain at which it also answers.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub domain_host: Option<String>,
     /// Whether the proxy refuses visitors who are not at home.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub at_home_only: bool,

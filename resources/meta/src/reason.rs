@@ -134,6 +134,12 @@ reasons! {
     MirrorDamaged: NeedsInput, "`dmesg` names the files; restore them from a backup, and check the drives and the memory of the machine";
     /// Erasing a drive was refused, has failed or was interrupted. It is never repeated by itself.
     EraseFailed: NeedsInput, "Remove this attempt with `hearth delete KIND/NAME`, and a new Disk too; then see what is on the drive with `hearth disk list`, and start again";
+    /// The record of a domain cannot be written, or its name servers do not show it.
+    DnsRecordWrong: NeedsInput, "`hearth domain` shows what was found and what to do; Hearth keeps trying";
+    /// A domain has no certificate, or its certificate is not renewed.
+    CertificateFailed: NeedsInput, "`hearth domain` shows what was found and what to do; Hearth keeps trying";
+    /// The names of a domain are right on the internet, but do not lead to the proxy at home.
+    DomainUnreachable: NeedsInput, "`hearth domain` shows what was found and what to do; the .local names keep working";
     /// The path leads outside its directory, for example through a symbolic link.
     UnsafePath: NeedsInput, "Replace the link with a regular directory";
     /// Docker gave a new container or network more access than declared, so Hearth does not use it.

@@ -92,6 +92,7 @@ fn break_value(act: &Act) -> Value {
             let component = match backend {
                 Backend::Engine => "docker",
                 Backend::Proxy => "proxy",
+                Backend::Internet => "internet",
                 Backend::Disk => "disk",
             };
             json!({ "component": component, "is": "unreachable", "for": seconds(*time) })

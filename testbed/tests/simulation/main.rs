@@ -31,6 +31,7 @@ mod case_file;
 mod case_steps;
 mod crash;
 mod disks;
+mod domain;
 mod edits;
 mod expectations;
 mod faults;

@@ -75,12 +75,14 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::ListInstances, "called only when the server starts, and for users"),
 ];
 
-/// Backends that the random households do not use. `host_calls`, `people`, `backups` and `disks` make their calls fail.
+/// Backends that the random households do not use. `host_calls`, `people`, `backups`, `disks` and `domain` make their calls fail.
 /// No controller reads `Sensors` or uses `DiskKeys`.
 const UNUSED_BACKENDS: &[&str] = &[
     "Accounts",
+    "Acme",
     "DiskKeys",
     "Disks",
+    "Dns",
     "Folders",
     "HostConfig",
     "Moves",

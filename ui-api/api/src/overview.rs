@@ -145,6 +145,8 @@ pub struct SharedApp {
     pub name: String,
     pub display_name: Option<String>,
     pub url: String,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub domain_url: Option<String>,
     pub port: Option<u64>,
     pub secure_context: bool,
     pub name_unpublished: bool,

@@ -28,6 +28,7 @@ mod describe;
 mod diff;
 pub(crate) mod disk;
 mod doctor;
+mod domain;
 mod drift;
 pub(crate) mod edit;
 mod events;
@@ -199,6 +200,7 @@ enum Remote {
     Status(status::Status),
     Health(health::Health),
     Notify(notify::Notify),
+    Domain(domain::DomainArgs),
     Top(top::Top),
     Disk(disk::Disk),
     History(history::History),
@@ -328,6 +330,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Logs(args) => logs::run(args, client, out).await,
         Remote::Status(args) => status::run(args, client, out).await,
         Remote::Health(args) => health::run(args, client, out).await,
+        Remote::Domain(args) => domain::run(args, client, out).await,
         Remote::Notify(args) => notify::run(args, client, out).await,
         Remote::Top(args) => top::run(args, client, out).await,
         Remote::Disk(args) => disk::run(args, client, out).await,

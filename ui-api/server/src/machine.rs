@@ -97,6 +97,8 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
         sensors: Arc::new(hearth_linux::LinuxSensors::default()),
         host_config: Arc::new(hearth_linux::LinuxHostConfig),
+        dns: Arc::new(hearth_domain::InternetDns),
+        acme: Arc::new(hearth_domain::AcmeClient),
         perimeter: Arc::new(hearth_linux::LinuxPerimeter::new(
             &config.name_prefix,
             hearth_avahi::interface_addresses,
@@ -127,6 +129,8 @@ fn backends_of_agent(
         networks: docker.clone(),
         images: docker.clone(),
         events: docker,
+        dns: Arc::new(hearth_domain::InternetDns),
+        acme: Arc::new(hearth_domain::AcmeClient),
         proxy: Arc::new(PortConflicts(Arc::new(caddy.with_host(host.clone())), host)),
         ..Backends::of(agent)
     }

@@ -25,6 +25,7 @@
 #![forbid(unsafe_code)]
 
 pub mod render;
+mod wildcard;
 pub mod parse;
 mod listeners;
 mod access;

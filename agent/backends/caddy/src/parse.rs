@@ -6,13 +6,13 @@ use hearth_backends::proxy::{
 use serde_json::Value;
 
 use crate::render::{self, Listen, SERVER};
-use crate::{access, home, listeners, options};
+use crate::{access, home, listeners, options, wildcard};
 
 /// Converts the configuration, except for its certificates. `etag` is the version that was read.
 pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedProxy {
     let mut rest = config.clone();
     let (home_only, underscore_headers) = (home::take(&mut rest), options::take(&mut rest));
-    let ports = listeners::port_routes(&rest);
+    let (wildcard, ports) = (wildcard::take(&mut rest, listen), listeners::port_routes(&rest));
     let routes = rest
         .pointer_mut(&format!("/apps/http/servers/{SERVER}"))
         .and_then(Value::as_object_mut)
@@ -28,7 +28,7 @@ pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedP
         Some(Value::Array(routes)) => routes.iter().map(route_from).collect(),
         _ => Vec::new(),
     };
-    let listeners = Listeners { https_hosts: Vec::new(), ports, home_only, underscore_headers };
+    let listeners = Listeners { https_hosts: Vec::new(), wildcard, ports, home_only, underscore_headers };
     ObservedProxy { base_problem, routes, listeners, https_problem: None, etag }
 }
 

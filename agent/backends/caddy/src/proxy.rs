@@ -15,7 +15,7 @@ use serde_json::Value;
 use tokio::net::TcpSocket;
 
 use crate::render::{self, Listen};
-use crate::{home, listeners, options, parse};
+use crate::{home, listeners, options, parse, wildcard};
 
 /// For any request. A reload of 1000 routes took 0.3 s on a busy machine.
 const TIMEOUT: Duration = Duration::from_secs(15);
@@ -93,9 +93,12 @@ impl Caddy {
             };
             hosts.iter().map(certificate).collect::<Result<Vec<_>, BackendError>>()
         });
-        let certificates = certificates.await.map_err(|error| BackendError::Failed(error.to_string()))??;
+        let mut certificates =
+            certificates.await.map_err(|error| BackendError::Failed(error.to_string()))??;
+        certificates.extend(listeners.wildcard.as_ref().map(wildcard::certificate));
         let mut config = render::config(&self.listen, routes);
         listeners::add(&mut config, &self.listen, &certificates, &listeners.ports);
+        listeners.wildcard.iter().for_each(|it| wildcard::add_redirect(&mut config, it, &self.listen));
         listeners.home_only.iter().for_each(|home| home::add(&mut config, home));
         options::add(&mut config, &listeners.underscore_headers);
         Ok(config)

@@ -28,6 +28,8 @@ pub(crate) struct ProxyState {
     pub(crate) routes: Vec<StoredRoute>,
     #[serde(default)]
     https_hosts: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    wildcard: Option<hearth_backends::proxy::Wildcard>,
     #[serde(default)]
     pub(crate) ports: Vec<StoredPort>,
     #[serde(default)]
@@ -178,6 +180,7 @@ impl ProxyState {
             routes: self.routes.iter().map(StoredRoute::to_route).collect(),
             listeners: Listeners {
                 https_hosts: self.https_hosts.clone(),
+                wildcard: self.wildcard.clone(),
                 ports: self.ports.iter().filter_map(StoredPort::to_route).collect(),
                 home_only: self.home_only.clone(),
                 underscore_headers: self.underscore_headers.clone(),
@@ -206,6 +209,7 @@ impl ProxyState {
         let managed = routes.iter().cloned().map(|route| StoredRoute::from(ObservedRoute::Managed(route)));
         self.routes = managed.chain([StoredRoute::CatchAll]).collect();
         self.https_hosts.clone_from(&listeners.https_hosts);
+        self.wildcard.clone_from(&listeners.wildcard);
         self.home_only.clone_from(&listeners.home_only);
         self.underscore_headers.clone_from(&listeners.underscore_headers);
         self.ports = listeners.ports.iter().cloned().map(StoredPort::new).collect();

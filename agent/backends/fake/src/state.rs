@@ -15,6 +15,7 @@ use crate::disks::Storage;
 use crate::host::HostState;
 use crate::host_config::System;
 use crate::images::{Image, ImageStore, Registry};
+use crate::internet::Internet;
 use crate::manual_changes::Behaviour;
 use crate::names::LocalNetwork;
 use crate::networks::Network;
@@ -36,6 +37,7 @@ pub(crate) struct State {
     pub(crate) registry: Registry,
     pub(crate) proxy: ProxyState,
     pub(crate) local_network: LocalNetwork,
+    pub(crate) internet: Internet,
     pub(crate) samba: Samba,
     pub(crate) disk: Disk,
     pub(crate) storage: Storage,

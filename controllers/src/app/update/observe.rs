@@ -125,7 +125,7 @@ impl AppController {
         observed: &mut AppObservation,
     ) -> Option<()> {
         observed.children.containers.first()?;
-        let mut source = last_admitted(desired, saved, &self.settings)?;
+        let mut source = last_admitted(desired, saved, &observed.settings)?;
         source.version = observed.updates.sources.keep(&source, saved);
         self.hash_mounted_files(&mut source, saved);
         let rendering = observed.render(&source);
@@ -156,7 +156,7 @@ impl AppController {
         let Some(current) = &journal.current else { return };
         *declared = observed.source.take();
         let mut admit = |version: &Version| {
-            let admitted = sources.admit(version, desired, &self.settings);
+            let admitted = sources.admit(version, desired, &observed.settings);
             let name = version.revision.as_deref().unwrap_or("The new version");
             let (mut source, files) =
                 admitted.map_err(|it| *problem = Some(format!("{name} cannot run: {it}"))).ok()?;

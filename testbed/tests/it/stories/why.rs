@@ -23,11 +23,13 @@ const UNREACHABLE: [(Reason, &str); 3] = [
 ];
 
 mod disks;
+mod domain;
 
 use disks::{
     disk_has_a_twin, disk_is_ejected, disk_is_encrypted, disk_is_locked, disk_of_folder_is_pulled,
     drive_has_changed, mirror_is_damaged, mirror_loses_a_drive,
 };
+use domain::{authority_refuses, router_drops_answers, token_is_wrong};
 
 macro_rules! why_tests {
     ($($test:ident: $reason:ident by $story:ident;)*) => {
@@ -94,6 +96,9 @@ why_tests! {
     why_reports_disk_locked: DiskLocked by disk_is_locked;
     why_reports_mirror_degraded: MirrorDegraded by mirror_loses_a_drive;
     why_reports_mirror_damaged: MirrorDamaged by mirror_is_damaged;
+    why_reports_dns_record_wrong: DnsRecordWrong by token_is_wrong;
+    why_reports_certificate_failed: CertificateFailed by authority_refuses;
+    why_reports_domain_unreachable: DomainUnreachable by router_drops_answers;
     why_reports_erase_failed: EraseFailed by drive_has_changed;
     why_reports_invalid_spec: InvalidSpec by package_is_invalid;
     why_reports_image_not_present: ImageNotPresent by image_is_never_pulled;
@@ -117,7 +122,10 @@ async fn assert_why_finds_root_cause(server: &TestServer, (object, root): RootCa
     let (kind, name) = root.split_once('/').unwrap();
     let kind = server.store().kinds().find(|known| known.singular == kind).unwrap().kind;
     // These have no namespace.
-    let name = if matches!(kind, "Image" | "HostPackage" | "BackupTarget" | "Restore" | "Disk" | "Erasure") {
+    let name = if matches!(
+        kind,
+        "Image" | "HostPackage" | "BackupTarget" | "Restore" | "Disk" | "Domain" | "Erasure"
+    ) {
         format!("/{name}")
     } else {
         name.to_owned()

@@ -193,8 +193,8 @@ async fn add(args: &Add, client: &Client, out: &Output) -> Result<(), Failure> {
     Ok(())
 }
 
-/// A channel that is replaced keeps its status, and so repeats no message.
-async fn save(target: &Target, mut object: Value, client: &Client) -> Result<Value, Failure> {
+/// Creates or replaces an object. A channel that is replaced keeps its status, and so repeats no message.
+pub(super) async fn save(target: &Target, mut object: Value, client: &Client) -> Result<Value, Failure> {
     let Some(mut stored) = client.find(target).await? else {
         return Ok(client.send(Method::POST, &target.list_path(), JSON, &object).await?);
     };

@@ -31,6 +31,7 @@ export type Backup = Resource<Spec<'Backup'>, Status<'Backup'>>;
 export type BackupTarget = Resource<Spec<'Backuptarget'>, Status<'Backuptarget'>>;
 export type Container = Resource<Spec<'Container'>, Status<'Container'>>;
 export type Disk = Resource<Spec<'Disk'>, Status<'Disk'>>;
+export type Domain = Resource<Spec<'Domain'>, Status<'Domain'>>;
 export type Erasure = Resource<Spec<'Erasure'>, Status<'Erasure'>>;
 export type HealthIssue = Resource<Spec<'Healthissue'>, Status<'Healthissue'>>;
 export type HomeNetwork = Resource<Spec<'Homenetwork'>, Status<'Homenetwork'>>;

@@ -1,4 +1,4 @@
-import { CircleArrowUp, FileText, HardDrive, LifeBuoy, Lightbulb, Settings2, Wrench } from 'lucide-react';
+import { CircleArrowUp, FileText, Globe, HardDrive, LifeBuoy, Lightbulb, Settings2, Wrench } from 'lucide-react';
 import { openedBundle } from '../api/bundle';
 import type { Issue } from '../api/overview';
 import { clock } from '../lib/format';
@@ -33,6 +33,15 @@ export function FixList({ issue }: { issue: Issue }) {
             </li>
           );
         })}
+        {issue.cause?.object.kind === 'Domain' && (
+          <li>
+            <Globe className="i" aria-hidden="true" />
+            <div>{t.domain.see}</div>
+            <a className="btn plain" href={paths.addresses}>
+              {t.shell.addresses}
+            </a>
+          </li>
+        )}
         {findDisk(issue) && canVisit(paths.disks) && (
           <li>
             <HardDrive className="i" aria-hidden="true" />

@@ -6,6 +6,7 @@ import { backups } from './en/backups';
 import { configuration } from './en/configuration';
 import { details } from './en/details';
 import { disk } from './en/disk';
+import { domain } from './en/domain';
 import { form } from './en/form';
 import { home } from './en/home';
 import { issues } from './en/issues';
@@ -51,6 +52,7 @@ export const en = {
   signIn,
   account,
   storage,
+  domain,
   update,
   usage,
   support,

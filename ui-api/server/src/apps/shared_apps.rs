@@ -60,6 +60,7 @@ fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp>
         name: key.name,
         display_name: app.annotation(DISPLAY_NAME).map(str::to_owned),
         url: app.status()["url"].as_str()?.to_owned(),
+        domain_url: app.status()["domainUrl"].as_str().map(str::to_owned),
         port: app.status()["port"].as_u64(),
         secure_context: app.spec()["secureContext"] == true,
         name_unpublished: app.status()["nameUnpublished"] == true,

@@ -106,7 +106,8 @@ fn ensure_key(file: &Path) -> anyhow::Result<String> {
 
 /// Whether the URL has one of the Route's own host names.
 fn has_own_host(route: &Object, url: &Url) -> bool {
-    route.spec()["hosts"].as_array().into_iter().flatten().any(|host| host.as_str() == url.host_str())
+    let hosts = route.spec()["hosts"].as_array().into_iter().flatten().chain([&route.status()["domainHost"]]);
+    hosts.filter_map(serde_json::Value::as_str).any(|host| Some(host) == url.host_str())
 }
 
 /// Whether the URL has the port at which the proxy serves this Route alone.

@@ -7,6 +7,7 @@ use hearth_agent_client::mirror::Mirror;
 use hearth_backends::{Backends, Containers};
 use hearth_controllers::app::{Findings, INSTALL_SLOTS};
 use hearth_controllers::catalog_source::{CatalogCopies, CatalogSourceController};
+use hearth_controllers::domain::DomainController;
 use hearth_controllers::machine::CheckApproval;
 use hearth_controllers::{
     AppController, ContainerController, ImageController, Naming, NetworkController, RouteController,
@@ -146,6 +147,7 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
     let apps = AppController::new(store.clone(), backends);
     let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
     engine.add_with_slots(apps, INSTALL_SLOTS);
+    engine.add(DomainController::new(store.clone(), backends, config.edge_https_port));
     engine.add(UserController::new(store.clone(), backends.accounts.clone()));
     let files = Arc::new(ServerFiles(config.data_dir.clone()));
     hearth_controllers::backups::add_controllers(

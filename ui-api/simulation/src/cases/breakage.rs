@@ -123,6 +123,7 @@ fn parse_component(value: &Value, component: &str, state: Option<&str>) -> Resul
         ("docker", Some("reset")) => BreakKind::EngineReset,
         ("docker", Some("containers pruned")) => BreakKind::ContainersPruned,
         ("docker", Some("images pruned")) => BreakKind::ImagesPruned,
+        ("internet", Some("unreachable")) => BreakKind::BackendUnreachable(Backend::Internet),
         ("proxy", Some("unreachable")) => BreakKind::BackendUnreachable(Backend::Proxy),
         ("proxy", Some("emptied")) => BreakKind::ProxyEmptied,
         ("disk", Some("unreachable")) => BreakKind::BackendUnreachable(Backend::Disk),
@@ -331,6 +332,7 @@ fn component_name(backend: Backend) -> &'static str {
     match backend {
         Backend::Engine => "docker",
         Backend::Proxy => "proxy",
+        Backend::Internet => "internet",
         Backend::Disk => "disk",
     }
 }

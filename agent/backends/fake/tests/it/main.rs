@@ -7,6 +7,8 @@ mod fake;
 #[cfg(test)]
 mod disks;
 #[cfg(test)]
+mod domain;
+#[cfg(test)]
 mod grants;
 #[cfg(test)]
 mod host_config;

@@ -4,8 +4,10 @@ import type { App } from '../../api/resources';
 
 interface Addresses {
   spec: Pick<App['spec'], 'secureContext'>;
-  status?: { url?: string | null; port?: number | null; nameUnpublished?: boolean };
+  status?: { url?: string | null; domainUrl?: string | null; port?: number | null; nameUnpublished?: boolean };
 }
+
+const isInSameDomain = (url: string, host: string) => new URL(url).hostname.replace(/^[^.]+/, 'hearth') === host;
 
 /**
  * The address for a browser that has reached the dashboard at `host`. One that did not use a `.local` name may be unable
@@ -14,6 +16,9 @@ interface Addresses {
 export function openUrl({ spec, status }: Addresses, host = location.hostname): string | undefined {
   // Its addresses belong to another home, and its author could have written anything.
   if (openedBundle()) return undefined;
+  const { domainUrl } = status ?? {};
+  // Its certificate is trusted without anything being installed.
+  if (domainUrl && (spec.secureContext || isInSameDomain(domainUrl, host))) return domainUrl;
   const resolvesName = host.endsWith('.local') && !status?.nameUnpublished;
   if (resolvesName || spec.secureContext || !status?.port) return status?.url ?? undefined;
   return `http://${host}:${status.port}`;

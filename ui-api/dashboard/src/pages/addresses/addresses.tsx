@@ -14,6 +14,7 @@ import { Empty, Forbidden, Loading } from '../../ui/states';
 import '../../ui/table.css';
 import './addresses.css';
 import { Certificate } from './certificate';
+import { DomainSection } from './domain-section';
 import { NetworkView } from './network-view';
 import { Reach } from './reach';
 import { isShareWorking, ShareAddresses } from './share-addresses';
@@ -35,7 +36,7 @@ export default function AddressesPage() {
   const unfound = new Set(names.filter((name) => visibilityOf(name).state !== 'found').map(({ spec }) => spec.host));
   const rows = routes.items
     .flatMap((route) =>
-      route.spec.hosts.map((host) => ({ host, route, works: route.spec.mode === 'Upstream' && !unfound.has(host) })),
+      hostsOf(route).map((host) => ({ host, route, works: route.spec.mode === 'Upstream' && !unfound.has(host) })),
     )
     .sort((a, b) => a.host.localeCompare(b.host));
   const isFound = ({ status }: Share) => !unfound.has(status?.address?.split('/')[2] ?? '');
@@ -77,11 +78,16 @@ export default function AddressesPage() {
       )}
       <ShareAddresses shares={shares} machine={machine} />
       <NetworkView names={names} />
+      {!isMember() && <DomainSection />}
       {!isMember() && <Reach />}
       {!openedBundle() && <Certificate problem={routes.items[0]?.status?.httpsProblem} />}
     </>
   );
 }
+
+const hostsOf = ({ spec, status }: Route) => [
+  ...new Set([...spec.hosts, ...(status?.domainHost ? [status.domainHost] : [])]),
+];
 
 function appOf({ metadata }: Route, apps: App[]): App | undefined {
   return apps.find(
@@ -89,8 +95,9 @@ function appOf({ metadata }: Route, apps: App[]): App | undefined {
   );
 }
 
-/** Only the first name of an app can be secure. The others share the port of its plain address. */
-function urlOf(host: string, app?: App): string {
+/** Only the first name of an app and that in the domain can be secure. The others share the port of its plain address. */
+function urlOf(host: string, { status }: Route, app?: App): string {
+  if (host === status?.domainHost) return app?.status?.domainUrl ?? `https://${host}`;
   const own = new URL(app?.status?.url ?? `http://${host}`);
   if (own.hostname === host) return own.origin;
   return own.protocol === 'http:' && own.port ? `http://${host}:${own.port}` : `http://${host}`;
@@ -116,7 +123,7 @@ interface AddressRowProps {
 }
 
 function AddressRow({ host, route, works, app, machine }: AddressRowProps) {
-  const url = urlOf(host, app);
+  const url = urlOf(host, route, app);
   const byNumber = route.status?.port && `${machine}:${route.status.port}`;
   return (
     <tr>

@@ -56,6 +56,21 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `The mirror ${name} has damaged files`,
     advice: 'Some files are damaged on both drives. Restore them from a backup, and check the drives.',
   },
+  DnsRecordWrong: {
+    state: 'does not lead to this server',
+    title: () => 'The names of your domain do not lead to this server',
+    advice: 'The page Addresses says what was found and what to do. The .local names keep working.',
+  },
+  CertificateFailed: {
+    state: 'needs a new certificate',
+    title: () => 'Your domain needs a new certificate',
+    advice: 'Browsers refuse its addresses once the certificate has expired. The page Addresses says what to do.',
+  },
+  DomainUnreachable: {
+    state: 'does not work at home',
+    title: () => 'Your domain does not work at home',
+    advice: 'The page Addresses says what was found and what to do. The .local names keep working.',
+  },
   EraseFailed: {
     state: 'could not be erased',
     title: (name) => `Erasing the drive for ${name} has failed`,

@@ -126,6 +126,9 @@ impl Visit<'_> {
             Some(host) if has_own_host(self.route, &self.url) && host.ends_with(".local") => {
                 dashboard.set_host(Some("hearth.local")).ok()?;
             }
+            Some(host) if self.route.status()["domainHost"] == host => {
+                dashboard.set_host(Some(&format!("hearth.{}", host.split_once('.')?.1))).ok()?;
+            }
             // A device that uses a further host name may not resolve `.local`.
             Some(_) if has_own_host(self.route, &self.url) => {
                 dashboard.set_ip_host(self.sessions.addresses.preferred()).ok()?

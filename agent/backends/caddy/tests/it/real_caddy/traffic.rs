@@ -59,7 +59,7 @@ async fn serve_wrapped_app(fixture: &Fixture, wrap: impl FnOnce(RouteAction) -> 
                 https_hosts: hosts,
                 ports,
                 underscore_headers: vec!["api_key".into(), "x_token".into()],
-                home_only: None,
+                ..Listeners::default()
             },
         )
         .await

@@ -1,0 +1,121 @@
+//! Carries out one step, and records its result or its failure in the ledger.
+//!
+//! The engine would repeat a failed step within seconds, and after every restart. Providers and authorities lock out
+//! clients that do so, which is why a failure begins a [`Pause`].
+
+use hearth_backends::BackendError;
+use hearth_backends::acme::Answer;
+use hearth_engine::controller::StepError;
+use hearth_kinds::Domain;
+use hearth_meta::{Reason, Time, Timestamp};
+
+use super::ledger::{Kept, Ledger, Pause};
+use super::observe::authority;
+use super::{DomainController, DomainStep, after};
+
+/// The first and the longest pause, in seconds.
+const UNANSWERED: (i64, i64) = (60, 1800);
+/// Let's Encrypt allows five failed validations an hour.
+const REFUSED: (i64, i64) = (900, 6 * 3600);
+const MAX_RATE_LIMIT_SECONDS: i64 = 7 * 24 * 3600;
+
+enum Failure {
+    Backend(BackendError),
+    RateLimited { message: String, seconds: i64 },
+}
+
+fn accept<T>(answer: Result<Answer<T>, BackendError>) -> Result<T, Failure> {
+    match answer.map_err(Failure::Backend)? {
+        Answer::Done(value) => Ok(value),
+        Answer::RateLimited { message, retry_after } => {
+            let seconds = retry_after.map_or(3600, |time| i64::try_from(time.as_secs()).unwrap_or(i64::MAX));
+            Err(Failure::RateLimited { message, seconds: seconds.clamp(1, MAX_RATE_LIMIT_SECONDS) })
+        }
+    }
+}
+
+fn pause(
+    failure: &Failure,
+    earlier: Option<&Pause>,
+    is_provider: bool,
+    inputs: &str,
+    now: Timestamp,
+) -> Pause {
+    let count = earlier.filter(|it| it.inputs.as_deref() == Some(inputs)).map_or(0, |it| it.count) + 1;
+    let (message, seconds, inputs) = match failure {
+        Failure::RateLimited { message, seconds } => {
+            (format!("The certificate authority limits how often it is asked: {message}"), *seconds, None)
+        }
+        Failure::Backend(error) => {
+            let is_mild =
+                is_provider || matches!(error, BackendError::Unavailable(_) | BackendError::NotFound(_));
+            let (first, longest) = if is_mild { UNANSWERED } else { REFUSED };
+            (error.message().to_owned(), (first << (count - 1).min(10)).min(longest), Some(inputs.to_owned()))
+        }
+    };
+    Pause { message, until: Time(after(now, seconds)), count, inputs }
+}
+
+impl DomainController {
+    pub(super) async fn execute(&self, step: &DomainStep, domain: &Domain) -> Result<(), StepError> {
+        let (mut ledger, inputs) = (self.load_ledger(domain), self.load_zone(domain).1);
+        let failure = self.advance(step, domain, &mut ledger).await.err();
+        let is_provider = matches!(step, DomainStep::WriteRecord { .. });
+        if let Some(failure) = &failure {
+            let own = if is_provider { &mut ledger.provider_pause } else { &mut ledger.authority_pause };
+            *own = Some(pause(failure, own.as_ref(), is_provider, &inputs, self.store.clock().now()));
+        }
+        let failed = |message: String| StepError::new(Reason::StepFailed, message);
+        ledger.save(&self.store, &domain.spec.name).await.map_err(|error| failed(error.to_string()))?;
+        match failure.filter(|_| !matches!(step, DomainStep::Abandon(_))) {
+            Some(Failure::Backend(error)) => Err(failed(error.message().to_owned())),
+            Some(Failure::RateLimited { message, .. }) => Err(failed(message)),
+            None => Ok(()),
+        }
+    }
+
+    async fn advance(&self, step: &DomainStep, domain: &Domain, ledger: &mut Ledger) -> Result<(), Failure> {
+        let (acme, now) = (&self.backends.acme, || self.store.clock().now());
+        match (step, ledger.account.clone(), ledger.order.clone()) {
+            (DomainStep::WriteRecord { record, value }, ..) => {
+                let (zone, inputs) = self.load_zone(domain);
+                let zone = zone.map_err(|problem| Failure::Backend(BackendError::Rejected(problem)))?;
+                self.backends
+                    .dns
+                    .write_record(&zone, record, value.as_deref())
+                    .await
+                    .map_err(Failure::Backend)?;
+                ledger.record_write(record, value.as_deref(), &inputs, now());
+            }
+            (DomainStep::CreateAccount, None, _) => {
+                let email = domain.spec.acme.email.as_deref();
+                ledger.account = Some(accept(acme.create_account(&authority(domain), email).await)?);
+            }
+            (DomainStep::CreateOrder, Some(account), None) => {
+                let answer = acme.create_order(&account, &domain.spec.name).await;
+                ledger.account.take_if(|_| matches!(answer, Err(BackendError::NotFound(_))));
+                (ledger.order, ledger.validated_at) = (Some(accept(answer)?), None);
+            }
+            (DomainStep::Validate, Some(account), Some(order)) => {
+                accept(acme.validate(&account, &order).await)?;
+                ledger.validated_at = Some(Time(now()));
+            }
+            (DomainStep::Finalize, Some(account), Some(order)) => {
+                accept(acme.finalize(&account, &order).await)?
+            }
+            (DomainStep::Keep(certificate), Some(account), Some(order)) => {
+                let (certificate, directory) = (certificate.clone(), account.authority.directory);
+                ledger.certificate = Some(Kept { certificate, key: order.key, directory });
+                (ledger.order, ledger.authority_pause) = (None, None);
+            }
+            (DomainStep::Abandon(why), ..) => {
+                ledger.order = None;
+                let message = format!("The certificate authority has refused the order: {why}");
+                return Err(Failure::Backend(BackendError::Rejected(message)));
+            }
+            // It was done before a restart.
+            _ => {}
+        }
+        Ok(())
+    }
+}

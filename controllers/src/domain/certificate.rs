@@ -1,0 +1,106 @@
+//! Checks the certificate, and takes an order from step to step.
+
+use hearth_backends::acme::OrderState;
+use hearth_engine::controller::Desired;
+use hearth_kinds::Domain;
+use hearth_kinds::domain::DomainCheckName;
+use hearth_kinds::domain::DomainCheckResult::{Failed, Passed, Pending, Unknown};
+
+use super::ledger::Kept;
+use super::observe::authority;
+use super::record::{self, POLL_SECONDS};
+use super::{DomainObservation, DomainStep, Finding, after};
+
+const AUTHORITY_POLL_SECONDS: i64 = 2;
+/// After this time without a result, the authority is asked to look again.
+const VALIDATION_SECONDS: i64 = 300;
+/// A renewal may fail for a thirtieth of the certificate's life before a person is needed: 3 of 90 days, with 27 left.
+const ALARM_THIRTIETHS: i64 = 21;
+
+fn day(kept: &Kept) -> String {
+    kept.certificate.not_after.0.strftime("%Y-%m-%d").to_string()
+}
+
+/// The first certificate waits for the record, which proves that the credentials and the name servers are right.
+pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation, has_record: bool) -> Finding {
+    let (spec, now, ledger) = (&desired.object.spec, desired.now, &observed.ledger);
+    let finding =
+        Finding::new(DomainCheckName::Certificate, format!("A valid certificate for *.{}", spec.name));
+    let Some(kept) =
+        ledger.certificate.as_ref().filter(|kept| kept.directory == authority(&desired.object).directory)
+    else {
+        let may_order = has_record || ledger.order.is_some();
+        return if may_order {
+            order(finding, desired, observed)
+        } else {
+            finding.found(Pending, "Waiting for the record")
+        };
+    };
+    if now < kept.renew_at() {
+        let finding = finding
+            .found(Passed, format!("Issued by {}, valid until {}", kept.certificate.issuer, day(kept)));
+        let (record, is_paused) =
+            (record::challenge(spec), ledger.provider_pause.is_some() || observed.zone.is_err());
+        return match ledger.find_written(&record).filter(|_| !is_paused) {
+            Some(_) => finding.then(DomainStep::WriteRecord { record, value: None }),
+            None => finding.again_at(kept.renew_at()),
+        };
+    }
+    let renewal = order(finding, desired, observed);
+    let result = match renewal.check.result {
+        _ if now >= kept.at(ALARM_THIRTIETHS) && renewal.check.result != Pending => Failed,
+        Pending => Pending,
+        _ => Unknown,
+    };
+    let verb = if now < kept.certificate.not_after.0 { "expires" } else { "expired" };
+    let observed = format!(
+        "The certificate {verb} on {}, and is not renewed yet. {}",
+        day(kept),
+        renewal.check.observed
+    );
+    renewal.found(result, observed)
+}
+
+fn order(finding: Finding, desired: &Desired<Domain>, observed: &DomainObservation) -> Finding {
+    let (now, ledger) = (desired.now, &observed.ledger);
+    if let Some(pause) = ledger.authority_pause.as_ref().filter(|pause| pause.holds(&observed.inputs, now)) {
+        let advice = format!("Hearth tries again at {} UTC", pause.until.0.strftime("%Y-%m-%d %H:%M"));
+        return finding.found(Failed, &pause.message).advise(advice).again_at(pause.until.0);
+    }
+    let finding = finding.found(Pending, "Waiting for the certificate authority");
+    let is_validating =
+        ledger.validated_at.as_ref().is_some_and(|at| (at.0..after(at.0, VALIDATION_SECONDS)).contains(&now));
+    match &observed.order {
+        None if ledger.account.is_none() => finding.then(DomainStep::CreateAccount),
+        None => finding.then(DomainStep::CreateOrder),
+        Some(Err(error)) => finding.found(Failed, error).again_at(after(now, POLL_SECONDS)),
+        Some(Ok(OrderState::Challenged(text))) if !is_validating => prove(finding, text, desired, observed),
+        Some(Ok(OrderState::Challenged(_) | OrderState::Processing)) => {
+            finding.again_at(after(now, AUTHORITY_POLL_SECONDS))
+        }
+        Some(Ok(OrderState::Ready)) => finding.then(DomainStep::Finalize),
+        Some(Ok(OrderState::Issued(certificate))) => finding.then(DomainStep::Keep(certificate.clone())),
+        Some(Ok(OrderState::Invalid(why))) => finding.then(DomainStep::Abandon(why.clone())),
+    }
+}
+
+fn prove(finding: Finding, text: &str, desired: &Desired<Domain>, observed: &DomainObservation) -> Finding {
+    match &observed.challenge {
+        Some(Ok(published))
+            if published.is_unanimous && published.values.iter().any(|value| value == text) =>
+        {
+            finding.then(DomainStep::Validate)
+        }
+        Some(Ok(published)) => record::publish(
+            finding,
+            (record::challenge(&desired.object.spec), text),
+            published,
+            desired,
+            observed,
+        ),
+        Some(Err(error)) => {
+            record::unreadable(finding.found(Failed, error)).again_at(after(desired.now, POLL_SECONDS))
+        }
+        None => finding,
+    }
+}

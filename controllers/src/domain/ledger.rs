@@ -1,0 +1,170 @@
+//! What Hearth must remember about a domain. It is a Secret, so it is encrypted and a part of every backup of the home.
+//!
+//! It outlives its Domain, because authorities limit how often the same certificate is issued.
+
+use std::collections::BTreeMap;
+
+use hearth_backends::acme::{Account, Certificate, Order};
+use hearth_backends::dns::RecordKey;
+use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
+use hearth_kinds::SYSTEM;
+use hearth_kinds::core::Secret;
+use hearth_kinds::domain::DomainCertificate;
+use hearth_meta::{ObjectMeta, Time, Timestamp};
+use k8s_openapi::ByteString;
+use serde::{Deserialize, Serialize};
+
+use super::after;
+
+const FILE: &str = "ledger.json";
+/// A record that is written again within this time has never been published.
+const SAME_ATTEMPT_SECONDS: i64 = 2 * 3600;
+
+#[derive(Clone, Default, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase", default)]
+pub(super) struct Ledger {
+    pub(super) account: Option<Account>,
+    pub(super) order: Option<Order>,
+    /// When the authority was asked to look for the TXT record of that order.
+    pub(super) validated_at: Option<Time>,
+    pub(super) certificate: Option<Kept>,
+    pub(super) written: Vec<Written>,
+    pub(super) provider_pause: Option<Pause>,
+    pub(super) authority_pause: Option<Pause>,
+}
+
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Kept {
+    #[serde(flatten)]
+    pub(super) certificate: Certificate,
+    pub(super) key: String,
+    /// Of its authority.
+    pub(super) directory: String,
+}
+
+/// A record as the provider has last accepted it.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Written {
+    pub(super) record: RecordKey,
+    pub(super) value: String,
+    pub(super) at: Time,
+    /// The first of the attempts to publish this value.
+    pub(super) since: Time,
+    pub(super) inputs: String,
+}
+
+/// The time after a failure in which a server is left alone.
+#[derive(Clone, Serialize, Deserialize)]
+pub(super) struct Pause {
+    pub(super) message: String,
+    pub(super) until: Time,
+    /// Failures in a row.
+    pub(super) count: u32,
+    /// It ends when these change. `None` for a rate limit, which nothing but another authority ends.
+    pub(super) inputs: Option<String>,
+}
+
+impl Pause {
+    pub(super) fn holds(&self, inputs: &str, now: Timestamp) -> bool {
+        // A clock that was once far ahead must not stop renewals.
+        (now..after(now, 8 * 24 * 3600)).contains(&self.until.0)
+            && self.until.0 != now
+            && self.inputs.as_ref().is_none_or(|own| own == inputs)
+    }
+}
+
+impl Kept {
+    pub(super) fn pem(&self) -> String {
+        format!("{}\n{}", self.certificate.chain.trim_end(), self.key)
+    }
+
+    /// The time at which this many thirtieths of its life have passed.
+    pub(super) fn at(&self, thirtieths: i64) -> Timestamp {
+        let Certificate { not_before, not_after, .. } = &self.certificate;
+        after(not_before.0, (not_after.0.as_second() - not_before.0.as_second()) * thirtieths / 30)
+    }
+
+    /// After two thirds, as authorities recommend.
+    pub(super) fn renew_at(&self) -> Timestamp {
+        self.at(20)
+    }
+
+    pub(super) fn describe(&self) -> DomainCertificate {
+        let Certificate { issuer, not_after, .. } = self.certificate.clone();
+        DomainCertificate { issuer, not_after, renew_at: Time(self.renew_at()) }
+    }
+}
+
+fn key(domain: &str) -> Key {
+    Key::of::<Secret>(SYSTEM, format!("certificate.{domain}"))
+}
+
+/// Empty if it does not exist.
+pub(super) fn read_secret(store: &Store, key: &Key) -> BTreeMap<String, ByteString> {
+    store
+        .get(key)
+        .and_then(|secret| Deserialize::deserialize(secret.body.get("data")?).ok())
+        .unwrap_or_default()
+}
+
+impl Ledger {
+    /// One that a person has deleted or damaged starts again.
+    pub(super) fn load(store: &Store, domain: &str) -> Self {
+        let data = read_secret(store, &key(domain));
+        data.get(FILE).and_then(|bytes| serde_json::from_slice(&bytes.0).ok()).unwrap_or_default()
+    }
+
+    pub(super) async fn save(&self, store: &Store, domain: &str) -> Result<(), WriteError> {
+        let (key, options) = (key(domain), WriteOptions::controller("domain"));
+        let bytes = serde_json::to_vec(self).expect("a ledger has only texts as keys");
+        let metadata = ObjectMeta {
+            name: Some(key.name.clone()),
+            namespace: Some(SYSTEM.into()),
+            ..ObjectMeta::default()
+        };
+        let secret = Object::from_typed(&Secret {
+            metadata,
+            data: Some([(FILE.into(), ByteString(bytes))].into()),
+            ..Secret::default()
+        });
+        if store.get(&key).is_none() {
+            return store.create(secret, &options).await.map(drop);
+        }
+        let change = move |stored: &Object| {
+            let mut changed = stored.clone();
+            changed.body.extend(secret.body.clone());
+            Ok(changed)
+        };
+        store.update(&key, &options, change).await.map(drop)
+    }
+
+    pub(super) fn find_written(&self, record: &RecordKey) -> Option<&Written> {
+        self.written.iter().find(|written| written.record == *record)
+    }
+
+    pub(super) fn record_write(
+        &mut self,
+        record: &RecordKey,
+        value: Option<&str>,
+        inputs: &str,
+        now: Timestamp,
+    ) {
+        let is_repeated = |earlier: &&Written| {
+            Some(earlier.value.as_str()) == value
+                && earlier.inputs == inputs
+                && now < after(earlier.at.0, SAME_ATTEMPT_SECONDS)
+        };
+        let since =
+            self.find_written(record).filter(is_repeated).map_or(Time(now), |earlier| earlier.since.clone());
+        self.written.retain(|written| written.record != *record);
+        let written = |value: &str| Written {
+            record: record.clone(),
+            value: value.into(),
+            at: Time(now),
+            since,
+            inputs: inputs.into(),
+        };
+        self.written.extend(value.map(written));
+        self.provider_pause = None;
+    }
+}

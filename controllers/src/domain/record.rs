@@ -1,0 +1,112 @@
+//! Checks the wildcard record, and decides when any record is written.
+
+use std::net::IpAddr;
+
+use hearth_backends::dns::{Published, RecordKey, RecordKind};
+use hearth_engine::controller::Desired;
+use hearth_kinds::domain::DomainCheckResult::{Failed, Passed, Pending, Unknown};
+use hearth_kinds::domain::{DnsProvider, DomainCheckName};
+use hearth_kinds::home_network::is_private;
+use hearth_kinds::{Domain, DomainSpec};
+
+use super::{DomainObservation, DomainStep, Finding, after};
+
+/// Most providers publish within seconds, and some take minutes.
+const FAST_POLL_SECONDS: i64 = 2;
+const FAST_PHASE_SECONDS: i64 = 120;
+const PATIENCE_SECONDS: i64 = 15 * 60;
+pub(super) const POLL_SECONDS: i64 = 60;
+/// deSEC allows 300 writes a day.
+const REWRITE_SECONDS: i64 = 30 * 60;
+
+pub(super) fn wildcard(spec: &DomainSpec) -> RecordKey {
+    RecordKey { name: format!("*.{}", spec.name), kind: RecordKind::A }
+}
+
+pub(super) fn challenge(spec: &DomainSpec) -> RecordKey {
+    RecordKey { name: format!("_acme-challenge.{}", spec.name), kind: RecordKind::Txt }
+}
+
+pub(super) fn shows(published: &Published, value: &str) -> bool {
+    published.is_unanimous && published.values == [value]
+}
+
+pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> Finding {
+    let (spec, soon) = (&desired.object.spec, after(desired.now, POLL_SECONDS));
+    let (record, address) = (wildcard(spec), observed.address.map(|address| address.to_string()));
+    let target = address.as_deref().unwrap_or("this machine");
+    let finding = Finding::new(DomainCheckName::Record, format!("{} leads to {target}", record.name));
+    // Once everything has worked, this is most likely a lost connection to the internet, which changes no record.
+    let without_answer = if observed.ledger.certificate.is_some() { Unknown } else { Failed };
+    let (published, address) = match (&observed.wildcard, &address) {
+        (_, None) => {
+            let finding = finding.found(
+                without_answer,
+                "The machine has no IPv4 address in a local network, so the record stays as it is",
+            );
+            return finding.advise("Connect it, or set spec.address");
+        }
+        (Err(error), _) => return unreadable(finding.found(without_answer, error)).again_at(soon),
+        (Ok(published), Some(address)) => (published, address),
+    };
+    let written = observed.ledger.find_written(&record).map(|written| &written.value);
+    let is_foreign = |value: &&String| {
+        *value != address && Some(*value) != written && !value.parse::<IpAddr>().is_ok_and(is_private)
+    };
+    // Duck DNS gives every new name the address from which it was created.
+    let may_replace = spec.dns.replace_record || spec.dns.provider == DnsProvider::Duckdns;
+    match published.values.iter().find(is_foreign) {
+        _ if shows(published, address) => finding.found(Passed, format!("It leads to {address}")),
+        // After Hearth has written it, this is what the wrong name servers say.
+        Some(other) if !may_replace && written.is_none() => {
+            let advice = "If no other server needs that record, let Hearth replace it; otherwise choose another name, such as home.";
+            let mut finding = finding.found(Failed, format!("{} leads to {other} already", record.name));
+            finding.check.is_replaceable = true;
+            finding.advise(format!("{advice}{}", spec.name)).again_at(soon)
+        }
+        _ => publish(finding, (record, address), published, desired, observed),
+    }
+}
+
+pub(super) fn unreadable(finding: Finding) -> Finding {
+    finding.advise(
+        "Check the spelling of the domain, and its name servers at your registrar. If your network blocks other DNS \
+         servers, set spec.dns.resolvers to one that it allows",
+    )
+}
+
+/// For a record that the name servers do not show yet: writes it, or waits for them.
+pub(super) fn publish(
+    finding: Finding,
+    (record, value): (RecordKey, &str),
+    published: &Published,
+    desired: &Desired<Domain>,
+    observed: &DomainObservation,
+) -> Finding {
+    let (now, provider, ledger) = (desired.now, desired.object.spec.dns.provider.title(), &observed.ledger);
+    let advice = "Check the domain and its credentials, and enter them again";
+    if let Err(problem) = &observed.zone {
+        return finding.found(Failed, problem).advise(advice);
+    }
+    if let Some(pause) = ledger.provider_pause.as_ref().filter(|pause| pause.holds(&observed.inputs, now)) {
+        return finding.found(Failed, &pause.message).advise(advice).again_at(pause.until.0);
+    }
+    let written = ledger.find_written(&record).filter(|it| it.value == value && it.inputs == observed.inputs);
+    let Some(written) = written.filter(|it| (it.at.0..after(it.at.0, REWRITE_SECONDS)).contains(&now)) else {
+        let step = DomainStep::WriteRecord { record: record.clone(), value: Some(value.into()) };
+        return finding.found(Pending, format!("Writing the {record}")).then(step);
+    };
+    let waited = now.as_second() - written.since.0.as_second();
+    let finding = finding
+        .again_at(after(now, if waited < FAST_PHASE_SECONDS { FAST_POLL_SECONDS } else { POLL_SECONDS }));
+    let servers = match published.name_servers.as_slice() {
+        [] => "the name servers".to_owned(),
+        names => format!("the name servers ({})", names.join(", ")),
+    };
+    if waited < PATIENCE_SECONDS {
+        return finding.found(Pending, format!("Waiting for {servers} to publish the {record}"));
+    }
+    finding
+        .found(Failed, format!("The {record} was accepted by {provider}, but {servers} do not show it"))
+        .advise(format!("At your registrar, the name servers of the domain must be those of {provider}. Hearth continues by itself once they are"))
+}

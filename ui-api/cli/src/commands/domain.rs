@@ -1,0 +1,196 @@
+//! `hearth domain`: gives the home a domain of its own, and shows its checks.
+
+use std::time::Duration;
+
+use clap::{Args, Subcommand, ValueEnum};
+use hearth_kinds::domain::{DnsProvider, DomainAcme, DomainCheckResult, DomainDns};
+use hearth_kinds::{Domain, DomainSpec, SYSTEM};
+use hearth_meta::{CommonStatus, Reason, Summary};
+use http::Method;
+use serde_json::json;
+use tokio::time::Instant;
+
+use super::notify::save;
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+use crate::resource::{Target, find_kind};
+
+const PATH: &str = "/apis/hearth.dev/v1/domains";
+const CREDENTIALS: &str = "dns-token";
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+/// The status may still be that of the earlier credentials.
+const SETTLING_TIME: Duration = Duration::from_secs(5);
+const TIMEOUT: Duration = Duration::from_mins(20);
+
+/// Show whether your own domain works, or set one up.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth domain\n  hearth domain set family.dedyn.io --provider desec\n  hearth delete domain/home"
+)]
+pub(super) struct DomainArgs {
+    #[command(subcommand)]
+    command: Option<DomainCommand>,
+}
+
+#[derive(Debug, Subcommand)]
+enum DomainCommand {
+    Set(Box<Set>),
+}
+
+/// Set up a domain, or correct its settings.
+///
+/// The token of the provider is asked for, or read from a pipe. Using a certificate authority accepts its terms.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth domain set home.example.org --provider cloudflare\n  hearth domain set home.example.org --provider rfc2136 --name-server ns1.example.org --key-name hearth"
+)]
+struct Set {
+    /// The domain. Apps get the names in it, such as photos.home.example.org.
+    #[arg(value_name = "DOMAIN")]
+    name: String,
+    /// Where its DNS records are kept.
+    #[arg(long, value_enum, value_name = "cloudflare|desec|duckdns|rfc2136", hide_possible_values = true)]
+    provider: Provider,
+    /// For rfc2136: the server that takes updates.
+    #[arg(long, value_name = "HOST[:PORT]", required_if_eq("provider", "rfc2136"))]
+    name_server: Option<String>,
+    /// For rfc2136: the name of the TSIG key, whose secret is the token.
+    #[arg(long, value_name = "NAME", required_if_eq("provider", "rfc2136"))]
+    key_name: Option<String>,
+    /// For rfc2136: the algorithm of that key [default: hmac-sha256].
+    #[arg(long, value_name = "NAME", hide_short_help = true)]
+    algorithm: Option<String>,
+    /// Replace a wildcard record that leads to another server.
+    #[arg(long)]
+    replace_record: bool,
+    /// Your address for the certificate authority.
+    #[arg(long, value_name = "ADDRESS")]
+    email: Option<String>,
+    /// Do not wait until it works.
+    #[arg(long)]
+    no_wait: bool,
+}
+
+#[derive(Clone, Copy, Debug, ValueEnum)]
+enum Provider {
+    Cloudflare,
+    Desec,
+    Duckdns,
+    Rfc2136,
+}
+
+async fn find(client: &Client) -> Result<Option<Domain>, Failure> {
+    Ok(parse_answer::<Vec<Domain>>(&client.get(PATH).await?["items"])?.pop())
+}
+
+pub(super) async fn run(args: DomainArgs, client: &Client, out: &Output) -> Outcome {
+    if let Some(DomainCommand::Set(args)) = args.command {
+        let before = find(client).await?.and_then(|domain| domain.status).map(|status| status.common);
+        set(&args, client, out).await?;
+        if args.no_wait {
+            return Ok(Exit::Done);
+        }
+        follow(before, client, out).await?;
+    }
+    match find(client).await? {
+        Some(domain) => Ok(show(&domain, out)),
+        None => {
+            Err(Failure::new(Exit::NotFound, "this home has no domain")
+                .hint("see `hearth domain set --help`"))
+        }
+    }
+}
+
+/// Keeps the settings that have no flag.
+async fn set(args: &Set, client: &Client, out: &Output) -> Result<(), Failure> {
+    let provider = match args.provider {
+        Provider::Cloudflare => DnsProvider::Cloudflare,
+        Provider::Desec => DnsProvider::Desec,
+        Provider::Duckdns => DnsProvider::Duckdns,
+        Provider::Rfc2136 => DnsProvider::Rfc2136,
+    };
+    let stored = find(client).await?;
+    let (path, method) = match stored.as_ref().and_then(|it| it.metadata.name.as_ref()) {
+        Some(name) => (format!("{PATH}/{name}"), Method::PUT),
+        None => (PATH.to_owned(), Method::POST),
+    };
+    let Domain { mut metadata, spec, .. } =
+        stored.unwrap_or_else(|| Domain::new("home", DomainSpec::default()));
+    let server =
+        args.name_server.clone().or(spec.dns.server.clone().filter(|_| spec.dns.provider == provider));
+    let dns = DomainDns {
+        provider,
+        server,
+        credentials: CREDENTIALS.into(),
+        replace_record: args.replace_record,
+        ..spec.dns
+    };
+    let acme = DomainAcme { email: args.email.clone().or(spec.acme.email.clone()), ..spec.acme };
+    let spec = DomainSpec { name: args.name.trim().trim_end_matches('.').to_lowercase(), dns, acme, ..spec };
+    // It ends the pause after a failure, also if nothing else has changed.
+    let request = (hearth_meta::labels::RECONCILE_REQUESTED_AT.to_owned(), client.now().to_string());
+    metadata.annotations.get_or_insert_default().extend([request]);
+    let mut domain = Domain { metadata, spec, status: None };
+    // Before the token is asked for. The status may change meanwhile, so the version is read again.
+    let refresh = async |domain: &mut Domain| {
+        domain.metadata.resource_version = find(client).await?.and_then(|it| it.metadata.resource_version);
+        Ok::<_, Failure>(json!(domain))
+    };
+    client.send(method.clone(), &format!("{path}?dryRun=All"), JSON, &refresh(&mut domain).await?).await?;
+    let mut data = json!({ "token": prompt::read_hidden("Token", out).await? });
+    for (key, value) in [("keyName", &args.key_name), ("algorithm", &args.algorithm)] {
+        value.iter().for_each(|value| data[key] = value.as_str().into());
+    }
+    let secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": CREDENTIALS }, "stringData": data });
+    save(&Target::new(find_kind("secret")?, SYSTEM, CREDENTIALS), secret, client).await?;
+    client.send(method, &path, JSON, &refresh(&mut domain).await?).await?;
+    Ok(())
+}
+
+/// Returns once it works or needs a person.
+async fn follow(before: Option<CommonStatus>, client: &Client, out: &Output) -> Result<(), Failure> {
+    let (started_at, mut shown) = (Instant::now(), None);
+    let is_stale = |status: &CommonStatus| {
+        before.as_ref().is_some_and(|before| before.message == status.message)
+            && started_at.elapsed() < SETTLING_TIME
+    };
+    while started_at.elapsed() < client.wait_timeout(TIMEOUT) {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let Some(Domain { metadata, status, .. }) = find(client).await? else { break };
+        let Some(status) = status
+            .map(|status| status.common)
+            .filter(|it| it.observed_generation == metadata.generation && !is_stale(it))
+        else {
+            continue;
+        };
+        if matches!(status.summary, Some(Summary::Ready | Summary::NeedsYou | Summary::Paused)) {
+            break;
+        }
+        let message = status.message.filter(|_| status.reason == Some(Reason::Applying));
+        if message.is_some() && message != shown {
+            out.note(message.as_deref().unwrap_or_default());
+            shown = message;
+        }
+    }
+    Ok(())
+}
+
+fn show(domain: &Domain, out: &Output) -> Exit {
+    let status = domain.status.clone().unwrap_or_default();
+    for check in &status.checks {
+        out.line(&format!("{:?}: {}", check.name, format!("{:?}", check.result).to_lowercase()));
+        out.line(&format!("  expected: {}", check.expected));
+        out.line(&format!("  found:    {}", check.observed));
+        check.advice.iter().for_each(|advice| out.line(&format!("  to do:    {advice}")));
+    }
+    if status.checks.is_empty() || status.checks.iter().any(|check| check.result != DomainCheckResult::Passed)
+    {
+        return Exit::Unhealthy;
+    }
+    out.note(&format!(
+        "the dashboard is at https://hearth.{0}, and each app at https://APP.{0}",
+        domain.spec.name
+    ));
+    Exit::Done
+}

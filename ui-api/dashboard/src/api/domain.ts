@@ -1,0 +1,53 @@
+/** The home's own domain. */
+import { request } from './client';
+import { useObjects } from './live';
+import { collectionPath, type Domain, objectPath } from './resources';
+import { removeSecret, saveSecret, secretOf } from './secrets';
+
+export type Provider = Domain['spec']['dns']['provider'];
+export const PROVIDERS: Provider[] = ['desec', 'duckdns', 'cloudflare', 'rfc2136'];
+
+const CREDENTIALS = { namespace: 'system', name: 'dns-token' };
+
+export function useDomain(): { domain?: Domain; isComplete: boolean } {
+  const { items, isComplete } = useObjects<Domain>('domains');
+  return { domain: items[0], isComplete };
+}
+
+function patch({ metadata }: Domain, body: object, query = ''): Promise<unknown> {
+  const contentType = 'application/merge-patch+json';
+  return request(objectPath('domains', metadata) + query, { method: 'PATCH', contentType, body });
+}
+
+export interface DomainSettings {
+  name: string;
+  provider: Provider;
+  server: string | null;
+  credentials: Record<string, string>;
+}
+
+/** Creates the domain, or changes `stored`, which keeps the settings that the form lacks. */
+export async function saveDomain({ name, provider, server, credentials }: DomainSettings, stored?: Domain) {
+  const keepsServer = provider !== 'rfc2136' && stored?.spec.dns.provider === provider;
+  const spec = { name, dns: { provider, server: keepsServer ? undefined : server, credentials: CREDENTIALS.name } };
+  const body = { apiVersion: 'hearth.dev/v1', kind: 'Domain', metadata: { name: 'home' }, spec };
+  const send = (query: string) =>
+    stored ? patch(stored, { spec }, query) : request(collectionPath('domains') + query, { method: 'POST', body });
+  // A refused domain must not change the token.
+  await send('?dryRun=All');
+  await saveSecret(secretOf(CREDENTIALS.name, CREDENTIALS.namespace, credentials));
+  await send('');
+}
+
+export const replaceRecord = (domain: Domain) => patch(domain, { spec: { dns: { replaceRecord: true } } });
+
+export function checkAgain(domain: Domain): Promise<unknown> {
+  return patch(domain, {
+    metadata: { annotations: { 'hearth.dev/reconcile-requested-at': new Date().toISOString() } },
+  });
+}
+
+export async function removeDomain({ metadata, spec }: Domain): Promise<void> {
+  await request(objectPath('domains', metadata), { method: 'DELETE' });
+  if (spec.dns.credentials === CREDENTIALS.name) await removeSecret(CREDENTIALS);
+}

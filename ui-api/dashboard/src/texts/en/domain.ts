@@ -1,0 +1,40 @@
+/** The home's own domain, on the page Addresses. */
+export const domain = {
+  title: 'Your own domain',
+  lead: 'With a domain, every app gets a secure address that all phones and televisions trust. It opens nothing to the internet.',
+  add: 'Use a domain',
+  manual: 'How to get one',
+  name: 'Domain',
+  nameHint: 'Such as home.example.org. Apps get the names in it, such as photos.home.example.org.',
+  provider: 'Who keeps its DNS records',
+  providers: {
+    desec: 'deSEC (also free names in dedyn.io)',
+    duckdns: 'Duck DNS (free names in duckdns.org)',
+    cloudflare: 'Cloudflare',
+    rfc2136: 'Your own name server (RFC 2136)',
+  },
+  token: 'Token',
+  tokenHints: {
+    desec: 'Create one under Token Management.',
+    duckdns: 'It is at the top of your page at Duck DNS.',
+    cloudflare: 'Create one from the template “Edit zone DNS”, for this zone only.',
+    rfc2136: 'The secret of the TSIG key, for hmac-sha256.',
+  },
+  server: 'Name server that takes updates',
+  keyName: 'Name of the key',
+  terms:
+    'Let’s Encrypt issues the certificate, and publishes the name of the domain. By going on you accept its terms.',
+  save: 'Save',
+  change: 'Enter the token again',
+  again: 'Check again',
+  replace: 'Replace the record',
+  remove: 'Remove',
+  removeTitle: (name: string) => `Stop using ${name}?`,
+  removeLead:
+    'Its addresses stop working, and some apps restart. The record stays at your provider until you delete it there.',
+  failed: 'That did not work',
+  checks: { Record: 'Name', Certificate: 'Certificate', Reachability: 'At home' },
+  expected: (text: string) => `Expected: ${text}`,
+  results: { Passed: 'Works', Pending: 'Under way', Failed: 'Needs you', Unknown: 'Not known' },
+  see: 'See what was found, and what to do.',
+};
