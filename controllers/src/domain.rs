@@ -9,21 +9,22 @@
 //!   changes no record while it cannot read it, and removes nothing when the Domain is deleted.
 //! - **When something is wrong**, [`record`], [`certificate`] and [`reachability`] each say what they have found.
 
+use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
 use async_trait::async_trait;
-use hearth_backends::Backends;
 use hearth_backends::acme::OrderState;
 use hearth_backends::dns::{Published, Zone};
 use hearth_backends::proxy::Wildcard;
+use hearth_backends::{BackendError, Backends};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext, StepError,
     Unavailable, Wait, Watch, Watches,
 };
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::core::Secret;
-use hearth_kinds::domain::{DomainCheck, DomainCheckName, DomainCheckResult};
-use hearth_kinds::{Domain, DomainStatus, SYSTEM};
+use hearth_kinds::domain::{DomainCheck, DomainCheckName, DomainCheckResult, alias};
+use hearth_kinds::{Domain, DomainStatus, Route, SYSTEM};
 use hearth_meta::{Reason, Summary, Timestamp};
 
 use crate::ready::ready_condition;
@@ -45,24 +46,43 @@ pub struct ServedDomain {
     pub name: String,
     /// Whether apps take it for their main address.
     pub is_in_use: bool,
+    /// The names in it that a Route or the dashboard has declared.
+    declared: BTreeSet<String>,
 }
 
 pub fn find_served(store: &Store) -> Option<ServedDomain> {
-    read_served(store.list(&Query::of::<Domain>()).items.first()?)
+    let served = read_served(store.list(&Query::of::<Domain>()).items.first()?)?;
+    let routes = store.list(&Query::of::<Route>()).items;
+    let of_routes = routes.iter().filter_map(|route| route.spec()["hosts"].as_array()).flatten();
+    let home = crate::home_network::load(store);
+    let hosts = of_routes.filter_map(|host| host.as_str()).chain(home.host_names().map(String::as_str));
+    let declared = hosts.filter(|host| host.ends_with(&served.name)).map(str::to_owned).collect();
+    Some(ServedDomain { declared, ..served })
+}
+
+impl ServedDomain {
+    /// The name that stands for a `.local` name. One that is declared stays with the holder, whose names are `own`.
+    pub(crate) fn alias(&self, host: &str, own: &[String]) -> Option<String> {
+        alias(host, &self.name).filter(|alias| own.contains(alias) || !self.declared.contains(alias))
+    }
 }
 
 /// Reads stored JSON, because this runs for every App.
 fn read_served(domain: &Object) -> Option<ServedDomain> {
     let name = domain.spec()["name"].as_str().filter(|_| domain.status()["certificate"].is_object())?;
-    Some(ServedDomain { name: name.to_owned(), is_in_use: domain.status()["inUse"] == true })
+    Some(ServedDomain {
+        name: name.to_owned(),
+        is_in_use: domain.status()["inUse"] == true,
+        declared: BTreeSet::new(),
+    })
 }
 
 pub(crate) fn has_new_names(old: &Object, new: &Object) -> bool {
     read_served(old) != read_served(new)
 }
 
-pub(crate) fn find_wildcard(store: &Store) -> Option<Wildcard> {
-    let domain = find_served(store)?.name;
+pub(crate) fn find_wildcard(store: &Store, served: &ServedDomain) -> Option<Wildcard> {
+    let domain = served.name.clone();
     Ledger::load(store, &domain).certificate.map(|kept| Wildcard { domain, pem: kept.pem() })
 }
 
@@ -80,7 +100,7 @@ pub struct DomainObservation {
     inputs: String,
     /// Where the names should lead; `None` while the machine has no address.
     address: Option<Ipv4Addr>,
-    wildcard: Result<Published, String>,
+    wildcard: Result<Published, BackendError>,
     order: Option<Result<OrderState, String>>,
     /// Only read while the authority waits for it.
     challenge: Option<Result<Published, String>>,

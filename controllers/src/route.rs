@@ -207,7 +207,7 @@ impl Controller for RouteController {
             let address = self.find_address(route.namespace(), upstream)?;
             upstreams.extend(address.map(|address| (route.uid().to_owned(), address)));
         }
-        let aliases = aliases::Aliases::load(&self.store, desired);
+        let aliases = aliases::Aliases::load(&self.store);
         let refusing_route = app_access::refusing_route(&self.store, &self.typed, self.pool, &aliases)?;
         let (mut dashboard, home) = (self.dashboard.clone(), home_network::load(&self.store));
         if let Some(route) = &mut dashboard {

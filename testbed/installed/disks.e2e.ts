@@ -154,7 +154,8 @@ test('an old disk is adopted, and an app’s photos move to a new one', LONG, ({
       await server.run(`ls ${ROOT}/new/hearth/apps/*/data/state/last; ! ls /var/lib/hearth/instances/*/data/state`);
       expect(await server.run('hearth disk')).toContain('household/album, on the disk new');
       await apply(server, 'BackupTarget', 'usb', { folder: '/srv/backups', suspend: true });
-      await server.run('hearth agent approve backuptarget/usb --yes; hearth backup now app/album');
+      await server.run('hearth agent approve backuptarget/usb --yes');
+      await eventually(() => server.run('hearth backup now app/album'));
       await server.run('hearth backup restore app/album --yes');
       await expectUploads(server);
     });

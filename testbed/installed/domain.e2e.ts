@@ -49,8 +49,9 @@ test('apps answer at a domain with a trusted certificate', { tag: ['@real', '@bo
         const args = [...(launchOptions.args ?? []), trust];
         const browser = await startBrowser(laptop.visit, directory, { ...launchOptions, args });
         try {
-          const page = await (await browser.newContext({ ignoreHTTPSErrors: false })).newPage();
-          await expect(page.goto('https://hearth.local')).rejects.toThrow('ERR_CERT');
+          const context = await browser.newContext({ ignoreHTTPSErrors: false });
+          await expect((await context.newPage()).goto('https://hearth.local')).rejects.toThrow('ERR_CERT');
+          const page = await context.newPage();
           await page.goto(`http://diary.${DOMAIN}/`);
           await expect(page).toHaveURL(new RegExp(`^https://hearth.${DOMAIN}/`));
           await signIn(page, 'Ben');

@@ -13,6 +13,7 @@ use crate::layer::Observation;
 #[backend(Internet)]
 pub trait Dns: Send + Sync {
     /// Makes this the only record of its name and type, or with `None` removes them. It may take minutes to be published.
+    /// An address also replaces an alias.
     /// Returns [`BackendError::Rejected`] for wrong credentials, and for a domain that the provider does not have.
     #[write(WriteRecord, target = record.name)]
     async fn write_record(
@@ -23,6 +24,7 @@ pub trait Dns: Send + Sync {
     ) -> Result<(), BackendError>;
 
     /// Asks the name servers of the record, which `resolvers` name. So no cache and no resolver of the home changes the answer.
+    /// Returns [`BackendError::NotFound`] if a resolver answers that the domain has no working name server.
     #[read(LookUpRecord, target = record.name)]
     async fn look_up(&self, record: &RecordKey, resolvers: &[SocketAddr]) -> Result<Published, BackendError>;
 

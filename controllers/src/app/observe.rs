@@ -148,9 +148,9 @@ impl AppController {
             AppSettings { domain: crate::domain::find_served(&self.store), ..self.settings.clone() };
         let mut observed = evaluate(desired, declared, saved.clone(), children, &settings);
         observed.granted_hosts = granted_hosts(&self.store, desired.namespace(), &desired.object);
-        observed
-            .granted_hosts
-            .extend(Vec::from_iter(observed.granted_hosts.iter().filter_map(|it| settings.domain_host(it))));
+        observed.granted_hosts.extend(Vec::from_iter(
+            observed.granted_hosts.iter().filter_map(|it| settings.domain.as_ref()?.alias(it, &[])),
+        ));
         observed.holder =
             holder.filter(|it| super::update::yields(super::hold::is_restore(it), desired, &observed));
         observed.preparing_for = super::hold::find_preparing(&self.store, desired);

@@ -3,7 +3,6 @@
 use std::sync::Arc;
 
 use hearth_kinds::App;
-use hearth_kinds::domain::alias;
 use hearth_kinds::network::Pool;
 
 use crate::domain::ServedDomain;
@@ -48,13 +47,13 @@ impl AppSettings {
         Some(format!("{}://{}{port}", scheme(app), app.spec.host()?))
     }
 
-    pub(super) fn domain_host(&self, host: &str) -> Option<String> {
-        alias(host, &self.domain.as_ref()?.name)
+    fn domain_host(&self, app: &App) -> Option<String> {
+        self.domain.as_ref()?.alias(&app.spec.host()?, &app.spec.host_names)
     }
 
     pub fn domain_url(&self, app: &App) -> Option<String> {
         let port = if self.https_port == 443 { String::new() } else { format!(":{}", self.https_port) };
-        Some(format!("https://{}{port}", self.domain_host(&app.spec.host()?)?))
+        Some(format!("https://{}{port}", self.domain_host(app)?))
     }
 
     /// The variables that Hearth defines for every app.
@@ -65,7 +64,7 @@ impl AppSettings {
             false => self.network_pool.to_string(),
         };
         // An app that redirects to its main address would stop working if that did not work yet.
-        let in_domain = app.spec.host().and_then(|host| self.domain_host(&host));
+        let in_domain = self.domain_host(app);
         let (url, host, other_host, scheme) =
             match in_domain.filter(|_| self.domain.as_ref().is_some_and(|it| it.is_in_use)) {
                 Some(host) => (self.domain_url(app), Some(host), app.spec.host(), "https"),

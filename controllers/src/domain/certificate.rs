@@ -3,8 +3,8 @@
 use hearth_backends::acme::OrderState;
 use hearth_engine::controller::Desired;
 use hearth_kinds::Domain;
-use hearth_kinds::domain::DomainCheckName;
 use hearth_kinds::domain::DomainCheckResult::{Failed, Passed, Pending, Unknown};
+use hearth_kinds::domain::{DnsProvider, DomainCheckName};
 
 use super::ledger::Kept;
 use super::observe::authority;
@@ -12,6 +12,8 @@ use super::record::{self, POLL_SECONDS};
 use super::{DomainObservation, DomainStep, Finding, after};
 
 const AUTHORITY_POLL_SECONDS: i64 = 2;
+/// A provider's name server has one address in many places, and the authority asks others than this machine does.
+const SPREAD_SECONDS: i64 = 75;
 /// After this time without a result, the authority is asked to look again.
 const VALIDATION_SECONDS: i64 = 300;
 /// A renewal may fail for a thirtieth of the certificate's life before a person is needed: 3 of 90 days, with 27 left.
@@ -89,7 +91,17 @@ fn prove(finding: Finding, text: &str, desired: &Desired<Domain>, observed: &Dom
         Some(Ok(published))
             if published.is_unanimous && published.values.iter().any(|value| value == text) =>
         {
-            finding.then(DomainStep::Validate)
+            let spec = &desired.object.spec;
+            let written = observed.ledger.find_written(&record::challenge(spec));
+            let spreading = written
+                .filter(|_| spec.dns.provider != DnsProvider::Rfc2136)
+                .map(|written| written.at.0..after(written.at.0, SPREAD_SECONDS));
+            match spreading.filter(|time| time.contains(&desired.now)) {
+                Some(time) => finding
+                    .found(Pending, "Waiting a minute for the proof to reach all places of the provider")
+                    .again_at(time.end),
+                None => finding.then(DomainStep::Validate),
+            }
         }
         Some(Ok(published)) => record::publish(
             finding,

@@ -79,7 +79,7 @@ impl DomainController {
             Some((state, challenge))
         };
         let (wildcard, order) = futures::join!(
-            async { backends.dns.look_up(&record::wildcard(spec), &resolvers).await.map_err(text) },
+            async { backends.dns.look_up(&record::wildcard(spec), &resolvers).await },
             read_order
         );
         let (order, challenge) = order.unzip();

@@ -2,6 +2,7 @@
 
 use std::net::IpAddr;
 
+use hearth_backends::BackendError;
 use hearth_backends::dns::{Published, RecordKey, RecordKind};
 use hearth_engine::controller::Desired;
 use hearth_kinds::domain::DomainCheckResult::{Failed, Passed, Pending, Unknown};
@@ -46,23 +47,35 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> 
             );
             return finding.advise("Connect it, or set spec.address");
         }
-        (Err(error), _) => return unreadable(finding.found(without_answer, error)).again_at(soon),
+        (Err(error), _) => {
+            let result = if matches!(error, BackendError::NotFound(_)) { Failed } else { without_answer };
+            return unreadable(finding.found(result, error.message())).again_at(soon);
+        }
         (Ok(published), Some(address)) => (published, address),
     };
-    let written = observed.ledger.find_written(&record).map(|written| &written.value);
+    let written = observed.ledger.find_written(&record);
+    // New credentials are tried at once, and not only at the next renewal.
+    let is_proven = written.is_some_and(|written| written.inputs == observed.inputs);
+    let written = written.map(|written| &written.value);
     let is_foreign = |value: &&String| {
         *value != address && Some(*value) != written && !value.parse::<IpAddr>().is_ok_and(is_private)
     };
     // Duck DNS gives every new name the address from which it was created.
     let may_replace = spec.dns.replace_record || spec.dns.provider == DnsProvider::Duckdns;
     match published.values.iter().find(is_foreign) {
-        _ if shows(published, address) => finding.found(Passed, format!("It leads to {address}")),
+        _ if shows(published, address) && is_proven => {
+            finding.found(Passed, format!("It leads to {address}"))
+        }
         // After Hearth has written it, this is what the wrong name servers say.
         Some(other) if !may_replace && written.is_none() => {
-            let advice = "If no other server needs that record, let Hearth replace it; otherwise choose another name, such as home.";
+            let advice = format!(
+                "If no other server needs the names below {}, let Hearth replace the record; the wildcard of a domain \
+                 above it stays as it is. Otherwise choose a name that is not in use",
+                spec.name
+            );
             let mut finding = finding.found(Failed, format!("{} leads to {other} already", record.name));
             finding.check.is_replaceable = true;
-            finding.advise(format!("{advice}{}", spec.name)).again_at(soon)
+            finding.advise(advice).again_at(soon)
         }
         _ => publish(finding, (record, address), published, desired, observed),
     }

@@ -4,28 +4,25 @@ use std::collections::BTreeSet;
 
 use hearth_backends::proxy::Wildcard;
 use hearth_engine::Store;
-use hearth_engine::controller::Desired;
-use hearth_kinds::Route;
-use hearth_kinds::domain::alias;
+
+use crate::domain::{ServedDomain, find_served, find_wildcard};
 
 #[derive(Default)]
 pub(super) struct Aliases {
     /// `None` without a Domain, and until it has a certificate.
     pub(super) wildcard: Option<Wildcard>,
-    /// A name that a Route declares stays with that Route.
-    declared: BTreeSet<String>,
+    domain: Option<ServedDomain>,
 }
 
 impl Aliases {
-    pub(super) fn load(store: &Store, routes: &[Desired<Route>]) -> Self {
-        let wildcard = crate::domain::find_wildcard(store);
-        let hosts = routes.iter().filter(|_| wildcard.is_some()).flat_map(|route| &route.object.spec.hosts);
-        Self { declared: hosts.cloned().collect(), wildcard }
+    pub(super) fn load(store: &Store) -> Self {
+        let domain = find_served(store);
+        let wildcard = domain.as_ref().and_then(|domain| find_wildcard(store, domain));
+        Self { domain: domain.filter(|_| wildcard.is_some()), wildcard }
     }
 
     fn list<'a>(&'a self, hosts: &'a [String]) -> impl Iterator<Item = String> + 'a {
-        let all = hosts.iter().filter_map(|host| alias(host, &self.wildcard.as_ref()?.domain));
-        all.filter(|alias| hosts.contains(alias) || !self.declared.contains(alias))
+        hosts.iter().filter_map(|host| self.domain.as_ref()?.alias(host, hosts))
     }
 
     pub(super) fn find(&self, hosts: &[String]) -> Option<String> {

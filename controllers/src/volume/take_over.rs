@@ -22,6 +22,8 @@ pub(super) enum Destination {
     /// The Folder can be used, and lacks the subfolder.
     Absent,
     Present,
+    /// The files went to this other directory, which still exists.
+    Elsewhere(String),
 }
 
 impl VolumeController {
@@ -39,28 +41,36 @@ impl VolumeController {
             return Ok(None);
         };
         let recorded = volume.object.status.as_ref().and_then(|status| status.folder.as_ref());
-        if *state == DataDirState::Absent && recorded == Some(reference) {
-            return Ok(Some(Destination::Present));
+        match recorded.filter(|_| *state == DataDirState::Absent) {
+            Some(recorded) if recorded == reference => return Ok(Some(Destination::Present)),
+            Some(recorded) if matches!(self.inspect(volume, recorded).await?, Destination::Present) => {
+                return Ok(Some(Destination::Elsewhere(recorded.clone())));
+            }
+            _ => {}
         }
+        self.inspect(volume, reference).await.map(Some)
+    }
+
+    async fn inspect(&self, volume: &Desired<Volume>, reference: &str) -> Result<Destination, Unavailable> {
         let (name, subfolder) = split_reference(reference);
         let wait = |reason, message| wait_for_machine(reason, message, volume.now);
         let Some(folder) = self.find_folder(volume, name).map_err(Unavailable)? else {
-            return Ok(Some(Destination::Unusable(wait(
+            return Ok(Destination::Unusable(wait(
                 Reason::FolderMissing,
                 format!("Folder {name} does not exist"),
-            ))));
+            )));
         };
         let subfolders = BTreeSet::from([subfolder.to_owned()]);
         let observed =
             self.backends.folders.inspect(&folder_ref(&folder), &subfolders).await.map_err(unavailable)?;
-        Ok(Some(if find_problem(&folder, &observed).is_some() || observed.state == FolderState::Absent {
+        Ok(if find_problem(&folder, &observed).is_some() || observed.state == FolderState::Absent {
             let wait = wait(Reason::DependencyNotReady, format!("Waiting for folder {name}"));
             Destination::Unusable(wait.on(vec![folder.reference()]))
         } else if observed.subfolders.is_empty() {
             Destination::Absent
         } else {
             Destination::Present
-        }))
+        })
     }
 
     pub(super) async fn take_over(
@@ -80,6 +90,13 @@ pub(super) fn plan(volume: &Volume, destination: &Destination, state: &DataDirSt
     let (path, folder) = (volume.spec.path.clone(), volume.spec.folder.clone().unwrap_or_default());
     match (destination, state) {
         (Destination::Unusable(wait), _) => Plan::wait(wait.clone()),
+        (Destination::Elsewhere(recorded), _) => Plan::blocked(
+            Reason::DataMissing,
+            format!(
+                "Its files are in the folder {recorded}; name that in spec.data of the app again, or move them to \
+                 {folder} and remove {recorded}"
+            ),
+        ),
         (Destination::Present, DataDirState::Absent) => Plan::nothing(),
         _ => Plan::steps(vec![VolumeStep::TakeOver { path, folder }]),
     }

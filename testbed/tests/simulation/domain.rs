@@ -21,7 +21,8 @@ const MINUTE: Duration = Duration::from_secs(61);
 const DAY: Duration = Duration::from_hours(24);
 
 fn domain() -> Value {
-    let spec = json!({ "name": "home.example.org", "dns": { "provider": "cloudflare", "credentials": "dns-token" } });
+    let dns = json!({ "provider": "rfc2136", "server": "ns.example.org", "credentials": "dns-token" });
+    let spec = json!({ "name": "home.example.org", "dns": dns });
     object("Domain", "home", &spec)
 }
 
@@ -127,6 +128,33 @@ fn certificate_comes_once_the_name_servers_are_right() {
 }
 
 #[test]
+fn proof_gets_time_to_spread_and_a_new_token_is_tried() {
+    let (mut simulation, mut domain) = (home(79), domain());
+    domain["spec"]["dns"] = json!({ "provider": "cloudflare", "credentials": "dns-token" });
+    simulation.apply(&domain);
+    simulation.wait(MINUTE).unwrap();
+    expect_problem(&simulation, "Applying", "all places of the provider");
+    simulation.wait(MINUTE).unwrap();
+    expect_working(&simulation);
+    simulation.apply(&token(WRONG_TOKEN));
+    simulation.wait(MINUTE / 2).unwrap();
+    expect_problem(&simulation, "DnsRecordWrong", "The token is not accepted");
+}
+
+#[test]
+fn declared_name_is_not_given_to_another_app() {
+    let (mut simulation, mut other) = (with_domain(80, |_| ()), page("diary"));
+    other["spec"]["hostNames"] = json!(["wiki.home.example.org"]);
+    simulation.apply(&other);
+    simulation.wait(MINUTE).unwrap();
+    let web = json!({ "image": "registry.home/web:1", "expose": ["8080"], "environment": { "URL": "${HEARTH_APP_URL}" } });
+    simulation.apply(&app("wiki", &json!({ "web": web })));
+    simulation.wait(MINUTE).unwrap();
+    let container = simulation.store().get(&key("Container", "wiki-web")).unwrap();
+    assert!(container.spec()["env"].to_string().contains("http://wiki.local"));
+}
+
+#[test]
 fn rate_limit_is_shown_and_outlasts_a_restart() {
     let mut simulation = home(73);
     let until = Time(simulation.clock.now().saturating_add(DAY).unwrap());
@@ -147,13 +175,13 @@ fn rate_limit_is_shown_and_outlasts_a_restart() {
 fn failing_renewal_needs_a_person_weeks_before_the_end() {
     let mut simulation = with_domain(74, |_| ());
     let first = status(&simulation)["certificate"].clone();
-    simulation.apply(&token(WRONG_TOKEN));
+    simulation.machine.change_internet(|internet| internet.revoked_token = Some("right".into()));
     skip(&mut simulation, 61 * DAY);
     assert_eq!(status(&simulation)["summary"], "Ready");
     skip(&mut simulation, 3 * DAY);
     expect_problem(&simulation, "CertificateFailed", "is not renewed yet. The token is not accepted");
     simulation.machine.change_internet(|internet| internet.refusal = Some("CAA forbids it".into()));
-    simulation.apply(&token("right"));
+    simulation.apply(&token("new"));
     simulation.wait(40 * MINUTE).unwrap();
     expect_problem(&simulation, "CertificateFailed", "CAA forbids it");
     assert_eq!(orders(&simulation), 3, "a failed validation is repeated after 15 minutes, and then after 30");

@@ -45,7 +45,7 @@ test('two drives become an encrypted mirror, and the photos move there', async (
   await page.getByRole('button', { name: 'Install Navidrome' }).click();
   await page.getByLabel('Keep its data on').selectOption('safe');
   await page.getByRole('dialog').getByRole('button', { name: 'Install Navidrome' }).click();
-  await expect(page.getByRole('dialog')).toBeHidden();
+  await press('Done');
   await page.goto('/disks');
   await expect(page.getByRole('listitem').filter({ hasText: 'Navidrome: all its data' })).toContainText('safe');
 });

@@ -19,12 +19,14 @@ test('a domain works once its name and its token are corrected', async ({ ownHom
   await expect(section).toContainText('The token is not accepted by deSEC');
 
   await press('Enter the token again');
+  await page.getByRole('dialog').getByRole('combobox').selectOption('rfc2136');
+  await page.locator('[name=server]').fill('ns.example.org');
+  await page.locator('[name=keyName]').fill('hearth');
   await token.fill('right');
   await press('Save');
   await expect(section).toContainText('At home: Works', { timeout: 30_000 });
-  await expect(page.getByRole('rowheader', { name: /\.family\.dedyn\.io$/ }).first()).toBeVisible();
   await expectAccessible(page);
   await press('Remove');
   await press('Remove');
-  await expect(page.getByRole('rowheader', { name: /dedyn/ })).toHaveCount(0);
+  await expect(section.getByRole('button', { name: 'Use a domain' })).toBeVisible();
 });

@@ -49,20 +49,22 @@ async fn resolve(
         Box::pin(async move {
             match ask(*resolver, name, kind).await {
                 Ok(answer) if is_answer(&answer) => Ok((*resolver, answer)),
-                Ok(answer) => Err(format!(
+                Ok(answer) => Err(BackendError::NotFound(format!(
                     "{} finds no working name server for {} ({})",
                     resolver.ip(),
                     plain(name),
                     answer.metadata.response_code
-                )),
-                Err(_) => Err(format!("The resolver {} does not answer", resolver.ip())),
+                ))),
+                Err(_) => {
+                    Err(BackendError::Unavailable(format!("The resolver {} does not answer", resolver.ip())))
+                }
             }
         })
     });
     if resolvers.is_empty() {
         return Err(BackendError::Unavailable("There is no resolver to ask".into()));
     }
-    select_ok(attempts).await.map(|(answer, _)| answer).map_err(BackendError::Unavailable)
+    select_ok(attempts).await.map(|(answer, _)| answer)
 }
 
 /// Those of the closest zone above a name, with the resolver that has named them.
@@ -78,10 +80,7 @@ async fn find_name_servers(
         }
         zone = zone.base_name();
     }
-    Err(BackendError::Unavailable(format!(
-        "The internet does not know the domain {}",
-        plain(&name.base_name())
-    )))
+    Err(BackendError::NotFound(format!("The internet does not know the domain {}", plain(&name.base_name()))))
 }
 
 async fn ask_name_server(

@@ -65,8 +65,10 @@ impl<'a> Api<'a> {
             .unwrap_or(&text);
         let (provider, detail) =
             (self.zone.provider.title(), crate::quote(&detail.replace(&self.zone.token, "…")));
+        // This is how Cloudflare answers a token that does not have the form of one.
+        let is_malformed = answer["errors"][0]["code"] == 6003;
         Err(match status {
-            StatusCode::UNAUTHORIZED | StatusCode::FORBIDDEN => {
+            _ if is_malformed || [StatusCode::UNAUTHORIZED, StatusCode::FORBIDDEN].contains(&status) => {
                 BackendError::Rejected(format!("The token is not accepted by {provider}: {detail}"))
             }
             _ if status.is_server_error() || status == StatusCode::TOO_MANY_REQUESTS => {
@@ -83,6 +85,11 @@ impl<'a> Api<'a> {
             provider.title()
         ))
     }
+}
+
+/// An alias allows no other record beside it. One for the proof is a person's delegation, and stays.
+fn replaces_alias(record: &RecordKey, value: Option<&str>) -> bool {
+    record.kind == RecordKind::A && value.is_some()
 }
 
 /// As in a zone file.

@@ -23,6 +23,7 @@ const LIFETIME: Duration = Duration::from_hours(90 * 24);
 pub struct Internet {
     /// What the provider has, by name.
     pub records: BTreeMap<String, String>,
+    pub revoked_token: Option<String>,
     /// While it is set, the domain has other name servers, which have no records.
     pub has_other_name_servers: bool,
     /// What the home's resolver answers for every name, instead of the records.
@@ -78,7 +79,7 @@ impl Dns for Machine {
         value: Option<&str>,
     ) -> Result<(), BackendError> {
         let write = |state: &mut State| {
-            if zone.token == WRONG_TOKEN {
+            if zone.token == WRONG_TOKEN || state.internet.revoked_token.as_ref() == Some(&zone.token) {
                 return Err(BackendError::Rejected(format!(
                     "The token is not accepted by {}",
                     zone.provider.title()

@@ -3,11 +3,13 @@
 //! [`work`] has the steps of a move. [`verified`] copies, [`users`] finds what still has a directory mounted, and
 //! [`take_over`] turns a data directory into a folder. [`crate::place`] has the records that make each step safe to interrupt.
 
-use std::sync::Arc;
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, PoisonError};
+use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use hearth_backends::folders::FolderRef;
-use hearth_backends::moves::{MoveWork, Moved, Placement};
+use hearth_backends::moves::{MoveWork, Moved, Place, Placement};
 use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Moves};
@@ -25,16 +27,34 @@ mod work;
 
 use work::Move;
 
+/// Every attempt to switch stops the apps, so one that has failed is not repeated sooner.
+const SWITCH_PAUSE: Duration = Duration::from_mins(30);
+
 pub struct LinuxMoves {
     folders: LinuxFolders,
     volumes: LinuxVolumes,
     /// One for each folder and app.
     lanes: Arc<Lanes<String, MoveWork, Result<(), BackendError>>>,
+    /// By lane: where the last switch has failed to go, when and why.
+    failures: Mutex<BTreeMap<String, (Place, Instant, String)>>,
 }
 
 impl LinuxMoves {
     pub fn new(folders: LinuxFolders, volumes: LinuxVolumes) -> Self {
-        Self { folders, volumes, lanes: Arc::default() }
+        Self { folders, volumes, lanes: Arc::default(), failures: Mutex::default() }
+    }
+
+    /// Any other work than another attempt ends the pause.
+    fn check_pause(&self, lane: &str, work: &MoveWork) -> Result<(), BackendError> {
+        let mut failures = self.failures.lock().unwrap_or_else(PoisonError::into_inner);
+        match (work, failures.remove(lane)) {
+            (MoveWork::Copy(to), Some(failure)) if *to == failure.0 && failure.1.elapsed() < SWITCH_PAUSE => {
+                let message = format!("{}. The move is tried again within half an hour", failure.2);
+                failures.insert(lane.to_owned(), failure);
+                Err(BackendError::Failed(message))
+            }
+            _ => Ok(()),
+        }
     }
 }
 
@@ -51,9 +71,16 @@ impl Moves for LinuxMoves {
         let execute = move |work: &MoveWork, job: &Job| {
             Move { movable: &movable, unmount: &unmount, job }.execute(work)
         };
-        match self.lanes.poll(&moved.to_string(), work, execute).await? {
-            Polled::Running(progress) => Ok(Some(progress)),
-            Polled::Ended(result) => result.map(|()| None),
+        let lane = moved.to_string();
+        self.check_pause(&lane, work)?;
+        match (self.lanes.poll(&lane, work, execute).await?, work) {
+            (Polled::Running(progress), _) => Ok(Some(progress)),
+            (Polled::Ended(Err(BackendError::Failed(why))), MoveWork::Switch { to, .. }) => {
+                let failure = (to.clone(), Instant::now(), why.clone());
+                self.failures.lock().unwrap_or_else(PoisonError::into_inner).insert(lane, failure);
+                Err(BackendError::Failed(why))
+            }
+            (Polled::Ended(result), _) => result.map(|()| None),
         }
     }
 

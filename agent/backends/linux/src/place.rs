@@ -28,6 +28,7 @@ use crate::folders::{FUSE, file_system_type, has_files};
 use crate::volumes::create_root;
 use crate::volumes::directory::{Directory, Lookup};
 use crate::volumes::error::{ReadResultExt, WriteResultExt};
+use crate::volumes::snapshots::SNAPSHOTS_DIR;
 use crate::{disks, private_files};
 
 /// Stands for the data directory in a file name. It is no name of a Disk.
@@ -182,15 +183,38 @@ impl Movable {
         set_link(&self.ensure_records()?, &format!(".place.{}", self.name), place.disk())
     }
 
-    /// Removes all records, and no files.
+    /// Removes all records, and no files. A copy on a Disk keeps its token, so that it is never taken for whole.
     pub(crate) fn forget(&self) -> Result<(), BackendError> {
+        let present = self.find_place()?;
         // The place last, or a crash could leave its directory marked as a copy.
-        self.list_copies()?.iter().try_for_each(|place| self.unmark_copy(place, None))?;
-        if self.find_place()? == Place::DataDirectory {
-            Ok(())
-        } else {
-            self.set_place(&Place::DataDirectory)
+        for place in self.list_copies()? {
+            let is_in_use_next = place == present || place == Place::DataDirectory;
+            let parent = self.find_parent(&place, Directory::find)?.filter(|_| is_in_use_next);
+            if let Some(parent) = parent.as_ref().filter(|_| place != present)
+                && self.is_copy(&place, parent)?
+            {
+                self.set_aside(parent)?;
+            }
+            self.unmark_copy(&place, parent.as_ref())?;
         }
+        if present == Place::DataDirectory { Ok(()) } else { self.set_place(&Place::DataDirectory) }
+    }
+
+    /// A copy may be all that is left of a lost disk, so it is kept under another name.
+    fn set_aside(&self, parent: &Directory) -> Result<(), BackendError> {
+        let id = private_files::random_id()?;
+        for name in [self.name.as_str()].into_iter().chain(self.is_app().then_some(SNAPSHOTS_DIR)) {
+            match rustix::fs::renameat(parent.fd(), name, parent.fd(), format!("{name}_unfinished_{id}")) {
+                Err(Errno::NOENT) => {}
+                other => other.map_write_error("rename", &parent.path_of(name))?,
+            }
+        }
+        Ok(())
+    }
+
+    /// Whether any installation has marked the directory in `parent` as a copy.
+    pub(crate) fn has_token(&self, parent: &Directory) -> Result<bool, BackendError> {
+        Ok(read_link(parent, &self.token_name())?.is_some())
     }
 
     pub(crate) fn list_copies(&self) -> Result<Vec<Place>, BackendError> {

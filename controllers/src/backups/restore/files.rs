@@ -34,11 +34,11 @@ pub(super) async fn ensure_folder(
         folder.metadata.namespace = Some(namespace.to_owned());
         home.store.create(Object::from_typed(&folder), &write_options()).await?;
     }
-    let settled = || {
-        let folder = home.store.get(&key)?.typed::<Folder>().ok()?;
-        folder.summary().is_some_and(|summary| summary != Summary::Progressing).then_some(folder)
-    };
-    let folder = phase.wait_for(FOLDER_DEADLINE, settled).await;
+    let load = || home.store.get(&key)?.typed::<Folder>().ok();
+    let settled = || load().filter(|it| it.summary().is_some_and(|summary| summary != Summary::Progressing));
+    // A new one goes to its disk first. One that takes longer is being moved with its files, and can be used meanwhile.
+    let moving = || load().filter(|it| it.status.as_ref().is_some_and(|status| status.path.is_some()));
+    let folder = phase.wait_for(FOLDER_DEADLINE, settled).await.or_else(moving);
     let folder =
         folder.ok_or_else(|| format!("The Folder did not become ready; see `hearth why folder/{name}`"))?;
     let observed = home.backends.folders.inspect(&folder_ref(&folder), &BTreeSet::new()).await?;

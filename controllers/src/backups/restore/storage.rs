@@ -22,14 +22,17 @@ pub(super) async fn place(
     disk: Option<&str>,
     phase: &mut Phase<'_>,
 ) -> Result<(), Halt> {
-    let Some(disk) = disk.filter(|disk| home.store.get(&Key::of::<Disk>("", *disk)).is_some()) else {
-        return Ok(());
-    };
+    let (moves, moved) = (&home.backends.moves, Moved::AppData(instance.to_owned()));
+    let exists = |disk: &&str| home.store.get(&Key::of::<Disk>("", *disk)).is_some();
+    // The app was removed before its disk was.
+    if moves.find_placement(instance).await?.place.disk().is_some_and(|disk| !exists(&disk)) {
+        while moves.run(&moved, &MoveWork::Forget).await?.is_some() {}
+    }
+    let Some(disk) = disk.filter(exists) else { return Ok(()) };
     if !crate::disk::is_usable(&home.store, disk) {
         return Err(not_mounted(disk));
     }
-    let (moves, moved, to) =
-        (&home.backends.moves, Moved::AppData(instance.to_owned()), Place::Disk(disk.to_owned()));
+    let to = Place::Disk(disk.to_owned());
     let switch = MoveWork::Switch { to: to.clone(), shares: Vec::new() };
     for work in [MoveWork::Copy(to), switch, MoveWork::RemoveCopy(Place::DataDirectory)] {
         while moves.run(&moved, &work).await?.is_some() {}

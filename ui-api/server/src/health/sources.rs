@@ -117,6 +117,7 @@ fn severity_of(issue: &Issue) -> Severity {
         (Diagnosis::Status(R::BackupFailed | R::BackupOverdue | R::BackupTargetUnavailable), _)
         | (Diagnosis::Status(R::DataMissing | R::FolderMissing | R::ObserveOnly), _)
         | (Diagnosis::Status(R::DiskMissing | R::DiskLocked | R::DiskUnusable), _)
+        | (Diagnosis::Status(R::DnsRecordWrong | R::CertificateFailed | R::DomainUnreachable), _)
         | (_, overview::Severity::Failed) => Severity::Error,
         _ => Severity::Warning,
     }

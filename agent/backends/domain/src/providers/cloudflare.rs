@@ -5,7 +5,7 @@ use hearth_backends::dns::{RecordKey, Zone};
 use http::Method;
 use serde_json::json;
 
-use super::{Api, TTL_SECONDS, content};
+use super::{Api, TTL_SECONDS, content, replaces_alias};
 
 /// The zone is the domain itself or one above it.
 async fn find_zone_id(api: &Api<'_>) -> Result<String, BackendError> {
@@ -23,10 +23,13 @@ async fn find_zone_id(api: &Api<'_>) -> Result<String, BackendError> {
 pub(crate) async fn write(zone: &Zone, record: &RecordKey, value: Option<&str>) -> Result<(), BackendError> {
     let api = Api::new(zone, "https://api.cloudflare.com/client/v4", Some("Bearer"));
     let (path, kind) = (format!("/zones/{}/dns_records", find_zone_id(&api).await?), record.kind.as_str());
-    let listed = api.call(Method::GET, &path, &[("type", kind), ("name", &record.name)], None).await?;
+    let listed = api.call(Method::GET, &path, &[("name", &record.name)], None).await?;
     let existing = listed["result"].as_array().into_iter().flatten();
     // A filter that the API ignores must not lead to the deletion of other records.
-    let existing = existing.filter(|it| it["type"] == kind && it["name"] == record.name);
+    let existing = existing.filter(|it| {
+        let is_replaced_alias = it["type"] == "CNAME" && replaces_alias(record, value);
+        (it["type"] == kind || is_replaced_alias) && it["name"] == record.name
+    });
     let mut paths = Vec::from_iter(existing.filter_map(|it| Some(format!("{path}/{}", it["id"].as_str()?))));
     let kept = value.and_then(|_| paths.pop());
     for path in paths {

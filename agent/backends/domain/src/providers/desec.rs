@@ -5,7 +5,7 @@ use hearth_backends::dns::{RecordKey, Zone};
 use http::Method;
 use serde_json::json;
 
-use super::{Api, TTL_SECONDS, content};
+use super::{Api, TTL_SECONDS, content, replaces_alias};
 
 /// It refuses anything shorter, unless a domain says otherwise.
 const USUAL_MINIMUM_TTL: u64 = 3600;
@@ -17,6 +17,15 @@ pub(crate) async fn write(zone: &Zone, record: &RecordKey, value: Option<&str>) 
     let subname = record.name.strip_suffix(&format!(".{name}")).ok_or_else(|| api.unknown_domain())?;
     let ttl = found[0]["minimum_ttl"].as_u64().unwrap_or(USUAL_MINIMUM_TTL).max(TTL_SECONDS.into());
     let records = Vec::from_iter(value.map(|value| content(record, value)));
-    let body = json!([{ "subname": subname, "type": record.kind.as_str(), "ttl": ttl, "records": records }]);
-    api.call(Method::PATCH, &format!("/domains/{name}/rrsets/"), &[], Some(body)).await.map(drop)
+    let mut sets =
+        vec![json!({ "subname": subname, "type": record.kind.as_str(), "ttl": ttl, "records": records })];
+    let path = format!("/domains/{name}/rrsets/");
+    // A token may be limited to some types, so an alias is only removed if it exists.
+    if replaces_alias(record, value)
+        && api.call(Method::GET, &path, &[("subname", subname), ("type", "CNAME")], None).await?[0]
+            .is_object()
+    {
+        sets.push(json!({ "subname": subname, "type": "CNAME", "records": [] }));
+    }
+    api.call(Method::PATCH, &path, &[], Some(sets.into())).await.map(drop)
 }

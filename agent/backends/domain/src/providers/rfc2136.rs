@@ -10,9 +10,9 @@ use hearth_kinds::domain::parse_server;
 use hickory_proto::op::{ResponseCode, update_message};
 use hickory_proto::rr::rdata::TXT;
 use hickory_proto::rr::rdata::tsig::TsigAlgorithm;
-use hickory_proto::rr::{Name, RData, Record, RecordType, TSigner};
+use hickory_proto::rr::{DNSClass, Name, RData, Record, RecordType, TSigner};
 
-use super::TTL_SECONDS;
+use super::{TTL_SECONDS, replaces_alias};
 use crate::wire::{ask, parse_name, record_type, send_reliably};
 
 /// How far the clocks of both sides may differ.
@@ -78,6 +78,14 @@ pub(crate) async fn write(zone: &Zone, record: &RecordKey, value: Option<&str>) 
         origin,
         false,
     );
+    // A key may be limited to some types, so an alias is only removed if it exists.
+    if replaces_alias(record, value)
+        && !ask(address, &name, RecordType::CNAME).await.map_err(silent)?.answers.is_empty()
+    {
+        let mut alias = Record::update0(name.clone(), 0, RecordType::CNAME);
+        alias.dns_class = DNSClass::ANY;
+        update.add_authority(alias);
+    }
     if let Some(value) = value {
         let data = match record.kind {
             RecordKind::A => RData::A(value.parse::<Ipv4Addr>().map_err(|error| invalid(&error))?.into()),

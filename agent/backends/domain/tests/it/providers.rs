@@ -63,14 +63,14 @@ async fn write(
 
 #[tokio::test]
 async fn cloudflare_keeps_one_record_and_spares_others() {
-    let listed = r#"{"result": [{"id": "1", "type": "A", "name": "*.home.example.org"},
+    let listed = r#"{"result": [{"id": "1", "type": "CNAME", "name": "*.home.example.org"},
         {"id": "2", "type": "A", "name": "*.home.example.org"}, {"id": "3", "type": "A", "name": "example.org"}]}"#;
     let answers =
         [r#"{"result": []}"#, r#"{"result": [{"id": "z"}]}"#, listed, "{}", "{}"].map(|body| (200, body));
     let (result, requests) = write(DnsProvider::Cloudflare, "*", Some("10.0.0.5"), &answers).await;
     assert_eq!(result, Ok(()));
     assert_eq!(requests[1], "GET /zones?name=example.org Bearer s3cret");
-    assert_eq!(requests[2], "GET /zones/z/dns_records?type=A&name=*.home.example.org Bearer s3cret");
+    assert_eq!(requests[2], "GET /zones/z/dns_records?name=*.home.example.org Bearer s3cret");
     assert_eq!(requests[3], "DELETE /zones/z/dns_records/1 Bearer s3cret");
     assert!(
         requests[4].starts_with("PUT /zones/z/dns_records/2 ") && requests[4].contains(r#""proxied":false"#)
@@ -104,6 +104,11 @@ async fn refusals_name_their_cause_and_never_the_token() {
             DnsProvider::Cloudflare,
             (403, invalid),
             "rejected: The token is not accepted by Cloudflare: Invalid access token",
+        ),
+        (
+            DnsProvider::Cloudflare,
+            (400, r#"{"errors": [{"code": 6003, "message": "Invalid request headers"}]}"#),
+            "rejected: The token is not accepted by Cloudflare: Invalid request headers",
         ),
         (
             DnsProvider::Desec,

@@ -64,6 +64,12 @@ async fn knot_and_pebble_keep_the_contracts() {
         (alias.values, alias.name_servers),
         (vec!["pages.example.org".into()], vec!["ns.family.test".into()])
     );
+    assert_eq!(
+        InternetDns.write_record(&zone, &record("*.blog.family.test"), Some("10.0.0.1")).await,
+        Ok(())
+    );
+    let replaced = InternetDns.look_up(&record("*.blog.family.test"), &fixture.resolvers).await.unwrap();
+    assert_eq!(replaced.values, ["10.0.0.1"]);
     let elsewhere = InternetDns.write_record(&zone, &record("*.other.test"), Some("10.0.0.1")).await;
     assert!(
         matches!(&elsewhere, Err(BackendError::Rejected(why)) if why.contains("has no zone")),
@@ -71,7 +77,7 @@ async fn knot_and_pebble_keep_the_contracts() {
     );
     assert!(matches!(
         InternetDns.look_up(&record("*.other.test"), &fixture.resolvers).await,
-        Err(BackendError::Unavailable(_))
+        Err(BackendError::NotFound(_))
     ));
     let untrusted = AcmeClient.create_account(&Authority { root: None, ..fixture.authority }, None).await;
     assert!(matches!(untrusted, Err(BackendError::Unavailable(why)) if why.contains("certificate")));

@@ -89,12 +89,13 @@ impl Move<'_> {
             && !movable.is_copy(to, &parent)?
             && has_files(&existing)?
         {
-            let conflict = format!("{} holds other files already; move them away", existing.path().display());
-            return if has_files(&original)? {
-                Err(BackendError::Rejected(conflict))
-            } else {
-                Ok(Vec::new())
+            let content = match (movable.has_token(&parent)?, has_files(&original)?) {
+                (true, _) => "files of an earlier move, which may be incomplete",
+                (false, true) => "other files already",
+                (false, false) => return Ok(Vec::new()),
             };
+            let path = existing.path().display();
+            return Err(BackendError::Rejected(format!("{path} holds {content}; move them away")));
         }
         movable.mark_copy(to, &parent)?;
         let mut pairs = vec![(original, parent.ensure_own(&movable.name)?)];

@@ -10,8 +10,7 @@ async fn apply(server: &TestServer, token: &str) -> RootCause {
     let metadata = json!({ "name": "dns-token", "namespace": "system" });
     let secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": { "token": token } });
     server.apply(&secret).await;
-    let spec =
-        json!({ "name": "home.example.org", "dns": { "provider": "desec", "credentials": "dns-token" } });
+    let spec = json!({ "name": "home.example.org", "dns": { "provider": "rfc2136", "server": "ns.example.org", "credentials": "dns-token" } });
     server.apply(&json!({ "apiVersion": "hearth.dev/v1", "kind": "Domain", "metadata": { "name": "home" }, "spec": spec })).await;
     ("domain/home", "domain/home")
 }

@@ -148,7 +148,14 @@ async fn ensure_data_folder(
         .replace(|it: char| !it.is_ascii_alphanumeric(), "-");
     let new = folder(name[..name.len().min(63)].trim_end_matches('-'), namespace)?;
     if client.find(&new).await?.is_none() {
-        create(&new, json!({ "description": format!("Files of {}", target.name) }), client).await?;
+        // Otherwise its files would first move to the disk of Hearth's own data.
+        let storage = app.status.as_ref().and_then(|status| status.storage.as_ref());
+        create(
+            &new,
+            json!({ "description": format!("Files of {}", target.name), "storage": storage }),
+            client,
+        )
+        .await?;
     }
     let mut all = app.spec.data.clone();
     let declared = all.extract_if(.., |it| plain(&it.path) == data.path).next().map(|it| it.path);
