@@ -30,7 +30,7 @@ def write_full_history(hearth: Hearth) -> None:
     def steps(seconds: int, count: int) -> dict[str, object]:
         return {"last": int(time.time()) // seconds, "count": 1, "averages": [random.random() for _ in range(count)]}
 
-    apps = json.loads(hearth.run("get", "apps", "-o", "json"))["items"]
+    apps = json.loads(hearth.run("get", "apps", "-o", "json").stdout)["items"]
     subjects = {app["metadata"]["uid"]: {name: [steps(*it) for it in PERIODS] for name in METRICS} for app in apps}
     (hearth.folder / "data/usage.json").write_text(json.dumps({"format": 1, "subjects": subjects}))
 

@@ -27,8 +27,11 @@ class Drive {
   /** Pulls it, and plugs it in at the other port. */
   async pull(to?: Drive): Promise<void> {
     if (to) await run('cp', ['--sparse=always', this.file, to.file]);
-    await run('truncate', ['--size', '0', this.file]);
-    await this.rescan();
+    // The kernel may write between the two commands, which makes the file long again.
+    while ((await run('blockdev', ['--getsize64', this.device])) !== '0') {
+      await run('truncate', ['--size', '0', this.file]);
+      await this.rescan();
+    }
   }
 
   readonly rescan = () => run('losetup', ['--set-capacity', this.device]);

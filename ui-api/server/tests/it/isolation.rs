@@ -116,12 +116,8 @@ fn tries(place: &str, kind: &Kind, namespace: &str, name: &str) -> Vec<Try> {
     for part in ["status", "scale", "log", "history", "beyond"] {
         tries.push(one(Method::GET, format!("{path}/{part}")));
         tries.push(with(Method::PUT, format!("{path}/{part}"), JSON, &whole));
-        tries.push(with(
-            Method::PATCH,
-            format!("{path}/{part}"),
-            "application/merge-patch+json",
-            &json!({ "status": {} }),
-        ));
+        let status = json!({ "status": {} });
+        tries.push(with(Method::PATCH, format!("{path}/{part}"), "application/merge-patch+json", &status));
     }
     for selector in [
         format!("fieldSelector=metadata.name%3D{name}"),

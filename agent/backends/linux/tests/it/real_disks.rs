@@ -135,8 +135,10 @@ impl DiskFixture for Fixture {
     /// What was not written to it yet is lost, as with a real drive.
     fn pull(&self, device: &str) {
         let image = self.image(device);
+        // The kernel may write between the two commands, which makes the file long again.
         shell(&format!(
-            "cp --sparse=always {image} {image}.pulled; truncate -s 0 {image}; losetup --set-capacity {device}"
+            "cp --sparse=always {image} {image}.pulled
+            until [ $(blockdev --getsize64 {device}) = 0 ]; do truncate -s 0 {image}; losetup --set-capacity {device}; done"
         ));
     }
 
