@@ -1,8 +1,8 @@
 //! The controllers of backups.
 //!
-//! - [`target`] connects a BackupTarget, schedules its Backups and restore tests, and says whether the home is safe.
-//! - [`backup`] and [`restore`] are procedures: series of phases that [`procedure`] drives and records in the status.
-//! - [`description`] is what an item holds besides its data, and [`home`] which objects belong to the item `home`.
+//! - `target` connects a BackupTarget, schedules its Backups and restore tests, and says whether the home is safe.
+//! - `backup` and `restore` are procedures: series of phases that `procedure` drives and records in the status.
+//! - `description` is what an item holds besides its data, and `home` which objects belong to the item `home`.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;

@@ -2,12 +2,12 @@
 //!
 //! - **Reads** the records from the domain's own name servers, what the home's resolver makes of them, the order at the
 //!   certificate authority, and what the proxy serves.
-//! - **Owns** the wildcard record, the TXT record during an order, and its [`ledger`], a Secret. The Route controller
+//! - **Owns** the wildcard record, the TXT record during an order, and its `ledger`, a Secret. The Route controller
 //!   gives the certificate in it to the proxy.
 //! - **Triggered by** the Domain, its credentials and the address of the machine, and by the time of the renewal.
 //! - **Never** lets the authority look for a record that the name servers do not show yet, since it limits failures. It
 //!   changes no record while it cannot read it, and removes nothing when the Domain is deleted.
-//! - **When something is wrong**, [`record`], [`certificate`] and [`reachability`] each say what they have found.
+//! - **When something is wrong**, `record`, `certificate` and `reachability` each say what they have found.
 
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;

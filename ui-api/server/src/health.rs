@@ -1,7 +1,7 @@
 //! The one list of what is wrong: the HealthIssues.
 //!
-//! [`monitor`] samples the root causes and the checks of [`crate::diagnose`]. [`sources`] says which of their results are
-//! issues, and [`ledger`] when one begins and ends.
+//! `monitor` samples the root causes and the checks of [`crate::diagnose`]. `sources` says which of their results are
+//! issues, and `ledger` when one begins and ends.
 //!
 //! The list is in memory, and the objects are its copy. A disk that is full or read-only is the issue that matters most,
 //! and it must be shown and sent although the store cannot be written.

@@ -1,6 +1,6 @@
 //! The history of what the machine, its disks and each app use.
 //!
-//! [`sampler`] measures once a minute. [`series`] keeps averages for an hour, a day and 30 days, in a fixed amount of
+//! `sampler` measures once a minute. `series` keeps averages for an hour, a day and 30 days, in a fixed amount of
 //! memory. The history is in no object, so it causes no write to the store; it has a file of its own, whose loss costs
 //! only the graphs.
 

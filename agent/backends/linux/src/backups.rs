@@ -1,12 +1,12 @@
 //! [`Repositories`] and [`Transfers`] with the program restic.
 //!
 //! restic runs as root on files that apps can change meanwhile, and on a repository that may hold anything. So it reaches
-//! every such directory only through a [`view`], in which the kernel follows no link. What it restores lands in a private
+//! every such directory only through a `view`, in which the kernel follows no link. What it restores lands in a private
 //! directory, and is checked before it moves to its place.
 //!
-//! - [`restic`] runs the program, and [`diagnosis`] names the cause of its failures.
-//! - [`keys`] is what the machine remembers of a target, [`target`] reaches it, and [`disks`] finds disks.
-//! - [`catalog`] reads a repository, [`upload`] adds to it, and [`download`] and [`merge`] restore from it.
+//! - `restic` runs the program, and `diagnosis` names the cause of its failures.
+//! - `keys` is what the machine remembers of a target, `target` reaches it, and `disks` finds disks.
+//! - `catalog` reads a repository, `upload` adds to it, and `download` and `merge` restore from it.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};

@@ -9,8 +9,8 @@
 //! STATE/erasures/UID             how far a request has come
 //! ```
 //!
-//! [`devices`] lists what is plugged in. [`mounting`] mounts one file system, with [`encryption`] below it and the
-//! upkeep of a [`mirror`] above it. [`combined`] joins several, and [`erase`] creates them.
+//! `devices` lists what is plugged in. `mounting` mounts one file system, with `encryption` below it and the
+//! upkeep of a `mirror` above it. `combined` joins several, and `erase` creates them.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;

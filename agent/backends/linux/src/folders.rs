@@ -1,6 +1,6 @@
 //! [`Folders`] on this machine.
 //!
-//! Hearth's own folders are in the data directory or on a Disk; a [`Movable`] says where. Only root may enter their parents;
+//! Hearth's own folders are in the data directory or on a Disk; a `Movable` says where. Only root may enter their parents;
 //! inside, a default ACL lets every app change and hard-link the files of the others, whichever user it runs as. They
 //! belong to the user that most apps run as, which Samba passes on to new files.
 

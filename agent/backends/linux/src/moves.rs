@@ -1,7 +1,7 @@
 //! [`Moves`] on this machine.
 //!
-//! [`work`] has the steps of a move. [`verified`] copies, [`users`] finds what still has a directory mounted, and
-//! [`take_over`] turns a data directory into a folder. [`crate::place`] has the records that make each step safe to interrupt.
+//! `work` has the steps of a move. `verified` copies, `users` finds what still has a directory mounted, and
+//! `take_over` turns a data directory into a folder. `crate::place` has the records that make each step safe to interrupt.
 
 use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex, PoisonError};

@@ -1,4 +1,4 @@
-//! [`Sensors`] of this machine. Only [`drives`] and the clock need a program; the rest is read from the kernel.
+//! [`Sensors`] of this machine. Only `drives` and the clock need a program; the rest is read from the kernel.
 
 use std::fs;
 use std::io;

@@ -11,7 +11,7 @@
 //! instances/.hearth-reserve/               empty files with allocated blocks, for writes on a full disk
 //! ```
 //!
-//! All but `files` and `given` may be [on another disk](on_disk).
+//! All but `files` and `given` may be on another disk; see `on_disk`.
 //!
 //! An app owns the contents of its data directory and is not trusted with it. Therefore:
 //!

@@ -2,8 +2,8 @@
 //!
 //! [`summarize`] is a pure function of the objects. It reads the fields that every status has, so a new kind appears without
 //! a change here. [`causes`] finds root causes, `diagnosis` names them, and `fixes` lists what a caller can do.
-//! [`records`] joins them with the HealthIssues. Root causes are shown before they have one, so that the answer is never
-//! behind a status. [`read`] collects the arguments from a running server.
+//! `records` joins them with the HealthIssues. Root causes are shown before they have one, so that the answer is never
+//! behind a status. `read` collects the arguments from a running server.
 //!
 //! Every text has a code and parameters, so that clients can use their own language, and an English fallback.
 
