@@ -72,14 +72,9 @@ pub(super) fn check_available() -> Result<(), BackendError> {
 /// Binds the key to the state of Secure Boot only, so that it survives updates of the kernel.
 fn give_key_to_tpm(uuid: &str, device: &Device) -> Result<(), BackendError> {
     let key = format!("--unlock-key-file={}", key_path(uuid)?.display());
-    let enroll = [
-        "systemd-cryptenroll",
-        "--wipe-slot=tpm2",
-        "--tpm2-device=auto",
-        "--tpm2-pcrs=7",
-        &key,
-        &device.path,
-    ];
+    let enroll = ["systemd-cryptenroll", "--tpm2-device=auto", "--tpm2-pcrs=7", &key, &device.path];
+    // In one call it would keep a slot with the same policy, although a new or cleared TPM cannot open that.
+    program::run_long(&DISKS, &["systemd-cryptenroll", "--wipe-slot=tpm2", &device.path], "")?;
     program::run_long(&DISKS, &enroll, "")
 }
 
