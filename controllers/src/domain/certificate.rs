@@ -12,7 +12,7 @@ use super::record::{self, POLL_SECONDS};
 use super::{DomainObservation, DomainStep, Finding, after};
 
 const AUTHORITY_POLL_SECONDS: i64 = 2;
-/// A provider's name server has one address in many places, and the authority asks others than this machine does.
+/// Providers use anycast, so the authority may ask a server that gets a record later than the one this machine asks.
 const SPREAD_SECONDS: i64 = 75;
 /// After this time without a result, the authority is asked to look again.
 const VALIDATION_SECONDS: i64 = 300;
@@ -87,29 +87,31 @@ fn order(finding: Finding, desired: &Desired<Domain>, observed: &DomainObservati
 }
 
 fn prove(finding: Finding, text: &str, desired: &Desired<Domain>, observed: &DomainObservation) -> Finding {
+    let spec = &desired.object.spec;
+    // After a crash the record may exist without an entry in the ledger. It is written again, or it would never be removed.
+    let written = observed.ledger.find_written(&record::challenge(spec)).filter(|it| it.value == text);
     match &observed.challenge {
         Some(Ok(published))
-            if published.is_unanimous && published.values.iter().any(|value| value == text) =>
+            if written.is_some()
+                && published.is_unanimous
+                && published.values.iter().any(|value| value == text) =>
         {
-            let spec = &desired.object.spec;
-            let written = observed.ledger.find_written(&record::challenge(spec));
             let spreading = written
                 .filter(|_| spec.dns.provider != DnsProvider::Rfc2136)
                 .map(|written| written.at.0..after(written.at.0, SPREAD_SECONDS));
             match spreading.filter(|time| time.contains(&desired.now)) {
                 Some(time) => finding
-                    .found(Pending, "Waiting a minute for the proof to reach all places of the provider")
+                    .found(
+                        Pending,
+                        "Waiting a minute for the TXT record to reach all servers of the provider",
+                    )
                     .again_at(time.end),
                 None => finding.then(DomainStep::Validate),
             }
         }
-        Some(Ok(published)) => record::publish(
-            finding,
-            (record::challenge(&desired.object.spec), text),
-            published,
-            desired,
-            observed,
-        ),
+        Some(Ok(published)) => {
+            record::publish(finding, (record::challenge(spec), text), published, desired, observed)
+        }
         Some(Err(error)) => {
             record::unreadable(finding.found(Failed, error)).again_at(after(desired.now, POLL_SECONDS))
         }

@@ -133,7 +133,7 @@ fn proof_gets_time_to_spread_and_a_new_token_is_tried() {
     domain["spec"]["dns"] = json!({ "provider": "cloudflare", "credentials": "dns-token" });
     simulation.apply(&domain);
     simulation.wait(MINUTE).unwrap();
-    expect_problem(&simulation, "Applying", "all places of the provider");
+    expect_problem(&simulation, "Applying", "all servers of the provider");
     simulation.wait(MINUTE).unwrap();
     expect_working(&simulation);
     simulation.apply(&token(WRONG_TOKEN));
