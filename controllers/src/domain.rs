@@ -61,7 +61,7 @@ pub fn find_served(store: &Store) -> Option<ServedDomain> {
 }
 
 impl ServedDomain {
-    /// The name that stands for a `.local` name. One that is declared stays with the holder, whose names are `own`.
+    /// Returns the alias of a `.local` name, unless another object has declared it. `own` are the names of the caller.
     pub(crate) fn alias(&self, host: &str, own: &[String]) -> Option<String> {
         alias(host, &self.name).filter(|alias| own.contains(alias) || !self.declared.contains(alias))
     }

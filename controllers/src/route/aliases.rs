@@ -1,4 +1,4 @@
-//! The names in the home's Domain. Each stands for a `.local` name, so no Route has to declare it.
+//! The names in the home's Domain. Each is an alias of a `.local` name, so no Route has to declare it.
 
 use std::collections::BTreeSet;
 

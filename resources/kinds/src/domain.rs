@@ -208,7 +208,7 @@ pub fn parse_server(text: &str) -> Option<SocketAddr> {
     text.parse().ok().or_else(|| Some((text.parse::<IpAddr>().ok()?, 53).into()))
 }
 
-/// The name in the domain that stands for a `.local` name.
+/// Returns the alias of a `.local` name in the domain.
 pub fn alias(host: &str, domain: &str) -> Option<String> {
     // A wildcard certificate covers one label.
     host.strip_suffix(".local").filter(|label| !label.contains('.')).map(|label| format!("{label}.{domain}"))

@@ -93,6 +93,8 @@ fn only_apps_on_a_missing_disk_wait_for_it() {
     // It never starts on an empty directory instead.
     apply_and_wait(&mut simulation, &[album(None)]);
     assert_eq!(status(&simulation, "Volume", "album-library")["reason"], "DataMissing");
+    apply_and_wait(&mut simulation, &[object("Folder", "empty", &json!({})), album(Some("empty"))]);
+    assert_eq!(status(&simulation, "Volume", "album-library")["reason"], "DataMissing");
 }
 
 #[test]

@@ -15,7 +15,7 @@ use crate::wire::{ask, parse_name, plain, record_type};
 
 const TIMEOUT: Duration = Duration::from_secs(12);
 const MAX_NAME_SERVERS: usize = 8;
-/// Stands for every name that has only the wildcard. No app can have it.
+/// A label that no app can have, so that only the wildcard record answers for it.
 const ANY_LABEL: &str = "hearth---wildcard";
 
 fn is_answer(message: &Message) -> bool {

@@ -31,7 +31,7 @@ use crate::volumes::error::{ReadResultExt, WriteResultExt};
 use crate::volumes::snapshots::SNAPSHOTS_DIR;
 use crate::{disks, private_files};
 
-/// Stands for the data directory in a file name. It is no name of a Disk.
+/// Represents the data directory in a file name. No Disk can have this name.
 const DATA_DIRECTORY: &str = "-";
 const FOLDERS: &str = "folders";
 const APPS: &str = "apps";

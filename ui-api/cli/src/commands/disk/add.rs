@@ -22,7 +22,7 @@ use crate::output::{Output, prompt};
 pub(super) struct Add {
     #[command(flatten)]
     disk: DiskName,
-    /// A device or a UUID that `hearth disk list` shows. One drive of a mirror stands for both.
+    /// A device or a UUID that `hearth disk list` shows. For a mirror, name either drive.
     #[arg(value_name = "DEVICE")]
     device: String,
 }

@@ -14,7 +14,7 @@ import { useEntries } from '../shares/use-entries';
 import { CredentialForm } from '../sign-in/credential-form';
 
 const texts = t.storage.places;
-/** The empty name stands for the disk of Hearth's data. */
+/** The empty name means the disk of Hearth's data. */
 const diskName = (name?: string | null) => name || t.storage.ownDisk;
 
 export function Places({ disks }: { disks: Disk[] }) {

@@ -75,6 +75,46 @@ async fn small_disk_is_refused_and_full_one_is_left() {
     assert_eq!(describe(&inspect_photos(backends).await.path), before);
 }
 
+#[tokio::test]
+async fn forgotten_copy_is_kept_and_never_used() {
+    let Some(fixture) = Fixture::new() else { return };
+    let (backends, place) = (&fixture.backends, Place::Disk("lost".into()));
+    create(backends, "lost", &[&fixture.plug_in()]).await;
+    let top = fill(&fixture, 2).await;
+    let copy_and_forget = async |to: &Place| {
+        for work in [MoveWork::Copy(to.clone()), MoveWork::Reopen, MoveWork::Forget] {
+            complete(backends, work).await.unwrap();
+        }
+    };
+    copy_and_forget(&place).await;
+    shell(&format!("mv {top} {top}-saved; mkdir {top}"));
+    let refusal = complete(backends, MoveWork::Copy(place.clone())).await.unwrap_err();
+    assert!(refusal.message().contains("may be incomplete"), "{refusal}");
+
+    shell(&format!("rm -r /mnt/hearth-disks/lost/hearth {top}; mv {top}-saved {top}"));
+    move_photos(backends, &place).await;
+    copy_and_forget(&Place::DataDirectory).await;
+    shell(&format!("test ! -e {top}; test -f {top}_unfinished_*/linked"));
+}
+
+#[tokio::test]
+async fn failed_switch_is_reported_instead_of_repeated() {
+    let Some(fixture) = Fixture::new() else { return };
+    let (backends, small) = (&fixture.backends, Place::Disk("tight".into()));
+    create(backends, "tight", &[&fixture.attach("truncate -s 16M $1")]).await;
+    let top = fill(&fixture, 2).await;
+    complete(backends, MoveWork::Copy(small.clone())).await.unwrap();
+    shell(&format!("head -c 20M /dev/urandom >{top}/film"));
+    assert!(complete(backends, switch(&small)).await.is_err());
+    shell(&format!("rm {top}/film"));
+    let refusal = complete(backends, MoveWork::Copy(small)).await.unwrap_err();
+    assert!(
+        refusal.message().contains("too full") && refusal.message().contains("half an hour"),
+        "{refusal}"
+    );
+    assert_eq!(inspect_photos(backends).await.placement.closed_for, None);
+}
+
 /// Hearth's own data is on a loop device too, so that both disks lose power.
 async fn survives_power_cuts(delays: impl Iterator<Item = u64>) {
     let Some(mut fixture) = Fixture::new() else { return };
