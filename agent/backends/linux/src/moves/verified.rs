@@ -23,6 +23,8 @@ const BUFFER_BYTES: usize = 256 << 10;
 /// At most this much work is lost by an interruption, and the list of a batch takes a few MiB.
 const BATCH_BYTES: u64 = 2 << 30;
 const BATCH_FILES: usize = 20_000;
+/// Smaller files reach the disk faster together, with the sync of their batch.
+const LARGE_FILE_BYTES: u64 = 1 << 20;
 
 /// Whether apps may still change the original.
 #[derive(Clone, Copy, PartialEq)]
@@ -113,6 +115,10 @@ impl Verified<'_> {
         })?;
         if extents.last().map_or(0, |extent| extent.end) < stat.stx_size {
             copy.set_len(stat.stx_size)?;
+        }
+        if stat.stx_size >= LARGE_FILE_BYTES {
+            // This starts the write without waiting for it, so both disks work at the same time.
+            rustix::fs::fadvise(&copy, 0, None, Advice::DontNeed)?;
         }
         let mut node = walk::describe(b"", Kind::Pipe, stat, Some(&original))?;
         let modified = node.modified;
