@@ -4,6 +4,7 @@ use std::collections::BTreeSet;
 use std::path::Path;
 use std::time::Duration;
 
+use hearth_backends::BackendError;
 use hearth_backends::folders::{FolderRef, FolderState};
 use hearth_backends::transfers::{Destination, Saved, Selection, Work};
 use hearth_backends::volumes::DataDir;
@@ -43,6 +44,10 @@ pub(super) async fn ensure_folder(
         folder.ok_or_else(|| format!("The Folder did not become ready; see `hearth why folder/{name}`"))?;
     let observed = home.backends.folders.inspect(&folder_ref(&folder), &BTreeSet::new()).await?;
     match find_problem(&folder, &observed) {
+        // The last part of a move is short.
+        Some(problem) if observed.placement.closed_for.is_some() => {
+            Err(BackendError::Unavailable(problem.message).into())
+        }
         Some(problem) => Err(format!("{}; then restore this folder again", problem.message).into()),
         None if observed.state == FolderState::Absent => {
             Err("Its directory does not exist".to_owned().into())

@@ -1,0 +1,64 @@
+//! Restores of what is on a further disk.
+
+use std::time::Duration;
+
+use hearth_backends::contract::disks::photos;
+use hearth_fake::{FILMS_UUID, Op};
+use hearth_simulation::{Fault, Operation};
+use serde_json::json;
+
+use super::{backup, home, read_state, restore, status, succeed, wait_until, wait_until_ready};
+use crate::manifests::{object, with};
+use crate::simulation::Simulation;
+use crate::updates::ledger::{self, OLD};
+
+fn home_with_disk(seed: u64) -> Simulation {
+    let mut simulation = home(Simulation::new(seed));
+    simulation.apply(&object("Disk", "tank", &json!({ "uuid": FILMS_UUID })));
+    wait_until(&mut simulation, "the mount", |it| status(it, "Disk", "/tank")["summary"] == "Ready");
+    simulation
+}
+
+#[test]
+fn app_returns_after_its_disk_is_lost() {
+    let mut simulation = home_with_disk(71);
+    simulation.apply(&with(ledger::manifest(OLD), &json!({ "storage": "tank" })));
+    wait_until(&mut simulation, "the move", |it| status(it, "App", "ledger")["storage"] == "tank");
+    wait_until_ready(&mut simulation, "ledger");
+    succeed(&mut simulation, &backup("first"));
+    wait_until_ready(&mut simulation, "ledger");
+
+    simulation.machine.plug_drive("FAKE-7F2K", None);
+    wait_until(&mut simulation, "the loss", |it| status(it, "App", "ledger")["reason"] == "DiskMissing");
+    simulation.apply(&with(ledger::manifest(OLD), &json!({ "storage": null })));
+    simulation.delete("Disk", "/tank");
+    wait_until(&mut simulation, "giving it up", |it| status(it, "App", "ledger")["reason"] == "DataMissing");
+    succeed(&mut simulation, &restore("back", json!({ "item": "app/ledger" })));
+    wait_until_ready(&mut simulation, "ledger");
+    assert_eq!(read_state(&simulation, "ledger"), ("saved".into(), OLD));
+}
+
+#[test]
+fn folder_is_restored_while_it_is_moved() {
+    // The restore stops waiting for the move after two minutes: during its last part, or during its first.
+    [100, 150].into_iter().for_each(restore_during_move);
+}
+
+fn restore_during_move(seconds_per_part: u64) {
+    let mut simulation = home_with_disk(72);
+    simulation.apply(&object("Folder", "photos", &json!({})));
+    wait_until(&mut simulation, "the folder", |it| status(it, "Folder", "photos")["summary"] == "Ready");
+    simulation.machine.write_to_folder(&photos(), "beach", "sand");
+    succeed(&mut simulation, &backup("first"));
+
+    let slow = Fault::Slow(Duration::from_secs(seconds_per_part));
+    let is_move = |operation: &Operation| matches!(operation, Operation::Call(Op::MoveFiles, _));
+    simulation.faults =
+        Box::new(move |operation| if is_move(operation) { slow.clone() } else { Fault::None });
+    simulation.apply(&object("Folder", "photos", &json!({ "storage": "tank" })));
+    simulation.wait(Duration::from_secs(5)).unwrap();
+    succeed(&mut simulation, &restore("back", json!({ "item": "folder/photos" })));
+    wait_until(&mut simulation, "the move", |it| status(it, "Folder", "photos")["summary"] == "Ready");
+    let files = simulation.machine.folder_files();
+    assert_eq!(files["/mnt/hearth-disks/tank/hearth/folders/household/photos/beach"], "sand", "{files:?}");
+}

@@ -1,0 +1,26 @@
+//! `hearth disk`.
+
+use hearth_cli::exit::Exit;
+
+use super::full_server::FullServer;
+
+const ALBUM: &str = "apiVersion: hearth.dev/v1
+kind: App
+metadata: { name: album }
+spec:
+  storage: tank
+  data: [{ path: ./library, class: Files }]
+  compose: 'services: { web: { image: registry.home/web:1, volumes: [./library:/library] } }'
+";
+
+#[tokio::test(flavor = "multi_thread")]
+async fn directory_becomes_a_folder_on_the_disk_of_its_app() {
+    let server = FullServer::start().await;
+    assert_eq!(server.run(&["disk", "add", "tank", "/dev/sdb"]).await.exit, Exit::Done);
+    assert_eq!(server.apply(ALBUM, &["--wait"]).await.exit, Exit::Done);
+    let moved = server.run(&["disk", "move", "app/album", "tank", "--path", "library"]).await;
+    assert_eq!(moved.exit, Exit::Done, "{moved:?}");
+    // A second generation would mean that its files were on the disk of Hearth's own data in between.
+    let fields = "jsonpath={.metadata.generation} {.status.storage}";
+    assert_eq!(server.run(&["get", "folder/album-library", "-o", fields]).await.stdout.trim(), "1 tank");
+}
