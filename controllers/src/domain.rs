@@ -24,7 +24,7 @@ use hearth_engine::controller::{
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::domain::{DomainCheck, DomainCheckName, DomainCheckResult, alias};
-use hearth_kinds::{Domain, DomainStatus, Route, SYSTEM};
+use hearth_kinds::{Domain, DomainStatus, RemoteAccess, Route, SYSTEM};
 use hearth_meta::{Reason, Summary, Timestamp};
 
 use crate::ready::ready_condition;
@@ -35,6 +35,7 @@ mod ledger;
 mod observe;
 mod reachability;
 mod record;
+mod remote_record;
 mod step;
 
 use ledger::Ledger;
@@ -106,6 +107,7 @@ pub struct DomainObservation {
     challenge: Option<Result<Published, String>>,
     /// Only read once record and certificate exist, since resolvers remember that a name does not.
     home: Option<reachability::Home>,
+    remote: Option<remote_record::Remote>,
 }
 
 /// The result of one check, and what follows from it.
@@ -149,22 +151,26 @@ fn after(time: Timestamp, seconds: i64) -> Timestamp {
     time.saturating_add(hearth_meta::SignedDuration::from_secs(seconds)).unwrap_or(Timestamp::MAX)
 }
 
-fn check_all(desired: &Desired<Domain>, observed: &DomainObservation) -> [Finding; 3] {
+fn check_all(desired: &Desired<Domain>, observed: &DomainObservation) -> Vec<Finding> {
     let record = record::check(desired, observed);
     let certificate = certificate::check(desired, observed, record.check.result == DomainCheckResult::Passed);
     [record, certificate, reachability::check(desired, observed)]
+        .into_iter()
+        .chain(remote_record::check(desired, observed))
+        .collect()
 }
 
 fn plan(desired: &Desired<Domain>, observed: &DomainObservation) -> Plan<DomainStep> {
     let findings = check_all(desired, observed);
-    if let Some(step) = findings.iter().find_map(|finding| finding.step.clone()) {
+    let step = findings.iter().find_map(|finding| finding.step.clone());
+    if let Some(step) = step.or_else(|| remote_record::plan_removal(&desired.object.spec, observed)) {
         return Plan::steps(vec![step]);
     }
     let with = |result| findings.iter().map(|finding| &finding.check).find(|check| check.result == result);
     let wait = match (with(DomainCheckResult::Failed), with(DomainCheckResult::Pending)) {
         (Some(failed), _) => {
             let reason = match failed.name {
-                DomainCheckName::Record => Reason::DnsRecordWrong,
+                DomainCheckName::Record | DomainCheckName::RemoteRecord => Reason::DnsRecordWrong,
                 DomainCheckName::Certificate => Reason::CertificateFailed,
                 DomainCheckName::Reachability => Reason::DomainUnreachable,
             };
@@ -199,7 +205,13 @@ impl Controller for DomainController {
             let is_own = secret.metadata.namespace.as_deref() == Some(SYSTEM);
             if is_own { crate::disk::all_keys::<Domain>(secret, store) } else { Vec::new() }
         };
-        Watches { owned: Vec::new(), related: vec![Watch::of::<Secret>(of_secret)] }
+        Watches {
+            owned: Vec::new(),
+            related: vec![
+                Watch::of::<Secret>(of_secret),
+                Watch::of::<RemoteAccess>(crate::disk::all_keys::<Domain>),
+            ],
+        }
     }
 
     /// Only the address of the machine is read every minute, since the rest is on other people's servers.
@@ -252,9 +264,11 @@ impl Controller for DomainController {
             vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
         let mut status = DomainStatus { common, ..desired.object.status.clone().unwrap_or_default() };
         if let Ok(observed) = observed {
-            status.checks = check_all(desired, observed).map(|finding| finding.check).into();
+            status.checks = check_all(desired, observed).into_iter().map(|finding| finding.check).collect();
             status.certificate = observed.ledger.certificate.as_ref().map(ledger::Kept::describe);
-            status.in_use |= status.checks.iter().all(|check| check.result == DomainCheckResult::Passed);
+            status.in_use |= status.checks.iter().all(|check| {
+                check.result == DomainCheckResult::Passed || check.name == DomainCheckName::RemoteRecord
+            });
         }
         StatusReport { status, conditions }
     }

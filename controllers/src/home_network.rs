@@ -22,7 +22,7 @@ use hearth_engine::store::EventKind;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::home_network::{NAME, Reach, VISITOR_REFUSED};
 use hearth_kinds::permissions::{HostPort, Protocol};
-use hearth_kinds::{Container, HomeNetwork, HomeNetworkSpec, HomeNetworkStatus, Power, Share};
+use hearth_kinds::{Container, HomeNetwork, HomeNetworkSpec, HomeNetworkStatus, Power, RemoteAccess, Share};
 use hearth_meta::{Reason, Summary};
 
 use crate::errors::{step_error, unavailable};
@@ -89,7 +89,10 @@ impl HomeNetworkController {
         }
         let filter = PortFilter { ports, networks: spec.all_networks(&networks) };
         let state = self.perimeter.inspect_filter(&filter).await.map_err(|error| error.to_string());
-        Ok(HomeObservation { networks, names: machine::names(&surroundings), filter, state })
+        let mut names = machine::names(&surroundings);
+        let in_tailnet = crate::remote_access::find(&self.store).and_then(|it| it.status?.tailscale?.name);
+        names.extend(in_tailnet.filter(|name| !names.contains(name)));
+        Ok(HomeObservation { networks, names, filter, state })
     }
 
     async fn granted_ports(&self) -> Result<BTreeSet<HostPort>, Unavailable> {
@@ -137,7 +140,9 @@ impl Controller for HomeNetworkController {
                     || ["reason", "state"].iter().any(|field| old.status()[field] != new.status()[field]))
         });
         let shares = Watch::of::<Share>(home).if_changed(|_, _| false);
-        Watches { owned: Vec::new(), related: vec![containers, shares] }
+        let remote = Watch::of::<RemoteAccess>(home)
+            .if_changed(|old, new| old.status()["tailscale"] != new.status()["tailscale"]);
+        Watches { owned: Vec::new(), related: vec![containers, shares, remote] }
     }
 
     /// Devices use a new IPv6 prefix as soon as a name leads into it.

@@ -11,6 +11,8 @@
 pub mod naming;
 mod typed;
 pub mod domain;
+pub mod remote_access;
+pub mod remote_device;
 mod errors;
 mod moves;
 mod backend_events;

@@ -1,5 +1,6 @@
 //! The controllers of the machine's own kinds. The agent runs them, or the server if it has no agent.
 
+use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use hearth_backends::{BackendError, Backends};
@@ -10,6 +11,8 @@ use hearth_meta::Resource;
 use crate::disk::DiskController;
 use crate::erasure::ErasureController;
 use crate::errors::unavailable;
+use crate::remote_access::RemoteAccessController;
+use crate::remote_device::RemoteDeviceController;
 use crate::{FolderController, HomeNetworkController, MdnsNameController, ShareController, host};
 
 type Check = dyn Fn(&Object) -> Result<(), BackendError> + Send + Sync;
@@ -28,12 +31,25 @@ impl CheckApproval {
     }
 }
 
-/// `server_ports` are those that Docker publishes for the server, which only the packet filter can guard.
+/// Where Hearth itself listens.
+pub struct OwnPorts {
+    /// Those that Docker publishes for the server, which only the packet filter can guard.
+    pub server: Vec<u16>,
+    /// Those of the proxy: HTTP, HTTPS and the ports of Routes.
+    pub proxy: Vec<RangeInclusive<u16>>,
+}
+
+impl OwnPorts {
+    pub fn new(server: Vec<u16>, http: u16, https: u16, routes: RangeInclusive<u16>) -> Self {
+        Self { server, proxy: vec![http..=http, https..=https, routes] }
+    }
+}
+
 pub fn add_controllers(
     engine: &mut Engine,
     store: &Store,
     backends: &Backends,
-    server_ports: Vec<u16>,
+    ports: OwnPorts,
     check_approval: CheckApproval,
 ) {
     let Backends { disks, folders, moves, shares, names, host, perimeter, host_config, .. } =
@@ -41,12 +57,18 @@ pub fn add_controllers(
     engine.add(FolderController::new(store.clone(), folders.clone(), moves));
     engine.add(ShareController::new(store.clone(), shares, folders, "hearth.local".into()));
     engine.add(MdnsNameController::new(names.clone()));
-    engine.add(HomeNetworkController::new(store.clone(), perimeter, host, names, server_ports));
+    engine.add(HomeNetworkController::new(store.clone(), perimeter, host, names, ports.server));
     host::add_controllers(engine, store, &host_config);
     engine.add(DiskController {
         store: store.clone(),
         disks: disks.clone(),
         check_approval: check_approval.clone(),
     });
-    engine.add(ErasureController { store: store.clone(), disks, check_approval });
+    engine.add(ErasureController { store: store.clone(), disks, check_approval: check_approval.clone() });
+    engine.add(RemoteAccessController { store: store.clone(), backends: backends.clone(), check_approval });
+    engine.add(RemoteDeviceController {
+        store: store.clone(),
+        tunnel: backends.tunnel.clone(),
+        proxy_ports: ports.proxy,
+    });
 }

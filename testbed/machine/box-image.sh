@@ -4,6 +4,7 @@
 BARE_PACKAGES=systemd,systemd-sysv,dbus,procps,iproute2
 # What Hearth's package depends on or recommends for disks, and the clients that tests use.
 BOX_PACKAGES='docker.io avahi-daemon samba samba-vfs-modules zstd btrfs-progs mergerfs e2fsprogs acl ca-certificates libnss-mdns smbclient curl'
+BOX_PACKAGES+=' wireguard-tools wireguard-go dnsmasq-base miniupnpc natpmpc'
 
 # Debian's testing release moves, so no version is pinned. These need no newer library than Debian 13 has.
 NEWEST_DOCKER_PACKAGES='docker.io docker-cli containerd runc tini tini-static'

@@ -4,6 +4,7 @@ use hearth_engine::Object;
 use hearth_kinds::backup_target::Location;
 use hearth_kinds::disk::split_path;
 use hearth_kinds::permissions::{CapabilityGrant, DeviceGrant, HOST_NETWORK_SENTENCE};
+use hearth_kinds::remote_access::RemoteAccessSpec;
 use hearth_kinds::{ErasureSpec, RestoreSpec};
 use hearth_meta::{APP_CAPABILITIES, DeviceClass, ObjectRef, canonical_capability};
 use serde::{Deserialize, Serialize};
@@ -45,6 +46,15 @@ pub enum Privilege {
         fingerprints: Vec<String>,
         uuid: String,
     },
+    /// It covers every device that people add.
+    WireGuard {
+        port: u16,
+        network: String,
+    },
+    /// A UDP port that the router is asked to forward.
+    RouterPort(u16),
+    /// With the address of the login server.
+    Tailscale(String),
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -108,11 +118,28 @@ impl Grant {
             Privilege::Erase { drives, .. } => {
                 format!("Everything on {drives} is erased, which cannot be undone.")
             }
+            Privilege::WireGuard { port, network } => format!(
+                "Devices that people add reach apps and shares from anywhere, through UDP port {port} and the network \
+                 {network}."
+            ),
+            Privilege::RouterPort(port) => {
+                format!("The router is asked to open UDP port {port} to the internet.")
+            }
+            Privilege::Tailscale(server) => format!(
+                "This machine joins a network at {server}. Every device in it reaches the machine as if it were at home."
+            ),
             Privilege::SshKey(key) => {
                 format!("This key gets a shell, which can take over the machine: {key}")
             }
         }
     }
+}
+
+fn remote_privileges(RemoteAccessSpec { wireguard, tailscale }: RemoteAccessSpec) -> Vec<Privilege> {
+    let router = wireguard.as_ref().filter(|it| it.open_port).map(|it| Privilege::RouterPort(it.port));
+    let tunnel = wireguard.map(|it| Privilege::WireGuard { port: it.port, network: it.network });
+    let tailnet = tailscale.map(|it| Privilege::Tailscale(it.server().to_owned()));
+    [tunnel, router, tailnet].into_iter().flatten().collect()
 }
 
 fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
@@ -140,6 +167,7 @@ fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
         "User" if list("allow").any(|way| way == "SSH") => {
             list("sshKeys").map(|key| Privilege::SshKey(key.into())).collect()
         }
+        "RemoteAccess" => remote_privileges(RemoteAccessSpec::deserialize(spec).unwrap_or_default()),
         "BackupTarget" => {
             vec![Privilege::BackupLocation(Location::deserialize(spec).unwrap_or_default().describe())]
         }

@@ -96,6 +96,12 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
             &config.name_prefix,
             hearth_avahi::interface_addresses,
         )),
+        tunnel: Arc::new(hearth_linux::LinuxTunnel::new(
+            &config.name_prefix,
+            config.agent_dir().join("wireguard.key"),
+        )),
+        tailnet: Arc::new(hearth_linux::LinuxTailnet::new("tailscale", config.agent_dir().join("tailscale"))),
+        uplink: Arc::new(hearth_linux::LinuxUplink::default()),
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
         sensors: Arc::new(hearth_linux::LinuxSensors::default()),
         host_config: Arc::new(hearth_linux::LinuxHostConfig),

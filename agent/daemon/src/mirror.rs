@@ -12,7 +12,7 @@ use std::time::Duration;
 
 use hearth_agent_client::mirror::messages::Metric;
 use hearth_backends::Backends;
-use hearth_controllers::machine::{CheckApproval, add_controllers};
+use hearth_controllers::machine::{CheckApproval, OwnPorts, add_controllers};
 use hearth_engine::{Engine, Store};
 use hearth_meta::Timestamp;
 use tokio_util::sync::CancellationToken;
@@ -60,7 +60,13 @@ impl Mirror {
             published.filter(|address| !address.ip().is_loopback()).map(|address| address.port());
         let mut engine = Engine::new(store.clone(), store.epoch().unsigned_abs());
         let check = CheckApproval(Some(Arc::new(move |object| approvals.check(object))));
-        add_controllers(&mut engine, &store, backends, server_ports.collect(), check);
+        let ports = OwnPorts::new(
+            server_ports.collect(),
+            config.edge_http_port,
+            config.edge_https_port,
+            config.route_ports.clone(),
+        );
+        add_controllers(&mut engine, &store, backends, ports, check);
         Self {
             engine,
             store,

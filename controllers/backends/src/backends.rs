@@ -92,4 +92,7 @@ backends! {
     transfers: Transfers, TransfersRequest;
     dns: Dns, DnsRequest;
     acme: Acme, AcmeRequest;
+    tunnel: Tunnel, TunnelRequest;
+    uplink: Uplink, UplinkRequest;
+    tailnet: Tailnet, TailnetRequest;
 }

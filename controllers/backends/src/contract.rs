@@ -35,6 +35,7 @@ pub mod volumes;
 pub mod snapshots;
 pub mod disks;
 pub mod domain;
+pub mod tunnel;
 pub mod folders;
 pub mod shares;
 pub mod host;

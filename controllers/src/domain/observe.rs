@@ -6,13 +6,13 @@ use hearth_backends::dns::Zone;
 use hearth_engine::Key;
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::core::Secret;
-use hearth_kinds::domain::LETS_ENCRYPT;
+use hearth_kinds::domain::{DnsProvider, LETS_ENCRYPT};
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Domain, SYSTEM};
 
 use super::ledger::{Ledger, read_secret};
 use super::reachability::Home;
-use super::{DomainController, DomainObservation, record};
+use super::{DomainController, DomainObservation, record, remote_record};
 
 pub(super) fn authority(domain: &Domain) -> Authority {
     let acme = &domain.spec.acme;
@@ -61,6 +61,19 @@ impl DomainController {
         (zone.ok_or_else(|| format!("The Secret {SYSTEM}/{name} has no key token")), inputs)
     }
 
+    async fn observe_remote(&self, Domain { spec, .. }: &Domain) -> Option<remote_record::Remote> {
+        let record = remote_record::key(spec);
+        // Duck DNS has one address for all names.
+        let access =
+            crate::remote_access::find(&self.store).filter(|_| spec.dns.provider != DnsProvider::Duckdns)?;
+        (access.spec.wireguard.as_ref()?.endpoint.as_ref() == Some(&record.name)).then_some(())?;
+        let published = self.backends.dns.look_up(&record, &spec.dns.resolver_addresses()).await;
+        Some(remote_record::Remote {
+            public_address: access.status.and_then(|it| it.public_address),
+            published,
+        })
+    }
+
     pub(super) async fn observe_domain(&self, domain: &Domain) -> DomainObservation {
         let (spec, backends) = (&domain.spec, &self.backends);
         let (ledger, (zone, inputs), resolvers) =
@@ -106,6 +119,7 @@ impl DomainController {
             None => None,
         };
         DomainObservation {
+            remote: self.observe_remote(domain).await,
             ledger,
             zone,
             inputs,

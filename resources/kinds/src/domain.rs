@@ -160,6 +160,8 @@ pub enum DomainCheckName {
     Certificate,
     /// The home's resolver gives the same address, and the proxy answers there.
     Reachability,
+    /// The name through which devices connect from outside leads to the public address of the home.
+    RemoteRecord,
 }
 
 /// The result of a check.

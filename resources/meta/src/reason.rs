@@ -140,6 +140,12 @@ reasons! {
     CertificateFailed: NeedsInput, "`hearth domain` shows what was found and what to do; Hearth keeps trying";
     /// The names of a domain are right on the internet, but do not lead to the proxy at home.
     DomainUnreachable: NeedsInput, "`hearth domain` shows what was found and what to do; the .local names keep working";
+    /// Devices cannot reach the home from outside.
+    RemoteAccessBlocked: NeedsInput, "`hearth remote` shows what to do; everything keeps working at home";
+    /// This machine is not signed in to Tailscale, or its key expires soon.
+    TailscaleNeedsSignIn: NeedsInput, "`hearth remote` shows what to do, and the link for signing in";
+    /// A device has not connected in time, or the server has other settings than when it was added.
+    DeviceNotPaired: NeedsInput, "Remove the device, and add it again";
     /// The path leads outside its directory, for example through a symbolic link.
     UnsafePath: NeedsInput, "Replace the link with a regular directory";
     /// Docker gave a new container or network more access than declared, so Hearth does not use it.

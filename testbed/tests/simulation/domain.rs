@@ -20,13 +20,13 @@ const WILDCARD: &str = "*.home.example.org";
 const MINUTE: Duration = Duration::from_secs(61);
 const DAY: Duration = Duration::from_hours(24);
 
-fn domain() -> Value {
+pub(crate) fn domain() -> Value {
     let dns = json!({ "provider": "rfc2136", "server": "ns.example.org", "credentials": "dns-token" });
     let spec = json!({ "name": "home.example.org", "dns": dns });
     object("Domain", "home", &spec)
 }
 
-fn token(text: &str) -> Value {
+pub(crate) fn token(text: &str) -> Value {
     let metadata = json!({ "name": "dns-token", "namespace": "system" });
     json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": { "token": text } })
 }

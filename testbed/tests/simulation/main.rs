@@ -32,6 +32,8 @@ mod case_steps;
 mod crash;
 mod disks;
 mod domain;
+#[cfg(test)]
+mod remote;
 mod edits;
 mod expectations;
 mod faults;

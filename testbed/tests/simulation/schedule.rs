@@ -90,7 +90,10 @@ const UNUSED_BACKENDS: &[&str] = &[
     "Repositories",
     "Sensors",
     "Shares",
+    "Tailnet",
     "Transfers",
+    "Tunnel",
+    "Uplink",
 ];
 
 /// Calls that only an app with grants or without a health check causes. `host_calls` makes them fail.

@@ -17,6 +17,7 @@ use crate::server_dir;
 
 mod agent;
 mod apply;
+mod approval;
 mod backup;
 pub(crate) mod completion;
 mod compose;
@@ -30,6 +31,7 @@ pub(crate) mod disk;
 mod doctor;
 mod domain;
 mod drift;
+mod remote;
 pub(crate) mod edit;
 mod events;
 mod explain;
@@ -201,6 +203,8 @@ enum Remote {
     Health(health::Health),
     Notify(notify::Notify),
     Domain(domain::DomainArgs),
+    #[command(name = "remote")]
+    Access(remote::RemoteArgs),
     Top(top::Top),
     Disk(disk::Disk),
     History(history::History),
@@ -331,6 +335,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Status(args) => status::run(args, client, out).await,
         Remote::Health(args) => health::run(args, client, out).await,
         Remote::Domain(args) => domain::run(args, client, out).await,
+        Remote::Access(args) => remote::run(args, client, out).await,
         Remote::Notify(args) => notify::run(args, client, out).await,
         Remote::Top(args) => top::run(args, client, out).await,
         Remote::Disk(args) => disk::run(args, client, out).await,

@@ -17,6 +17,7 @@ export const paths = {
   newBackupTarget: '/backups?add=true',
   disks: '/disks',
   addresses: '/names',
+  remote: '/remote',
   people: '/people',
   activity: '/activity',
   open: '/open',

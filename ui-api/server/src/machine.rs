@@ -94,6 +94,12 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         accounts: Arc::new(hearth_linux::LinuxAccounts::new(&config.data_dir)),
         shares: Arc::new(hearth_linux::Samba),
         host,
+        tunnel: Arc::new(hearth_linux::LinuxTunnel::new(
+            &config.name_prefix,
+            config.data_dir.join("wireguard.key"),
+        )),
+        tailnet: Arc::new(hearth_linux::LinuxTailnet::new("tailscale", config.data_dir.join("tailscale"))),
+        uplink: Arc::new(hearth_linux::LinuxUplink::default()),
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
         sensors: Arc::new(hearth_linux::LinuxSensors::default()),
         host_config: Arc::new(hearth_linux::LinuxHostConfig),

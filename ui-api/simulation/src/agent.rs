@@ -125,10 +125,10 @@ impl Simulation {
     pub(crate) fn through_agent(&self, machine: Backends) -> (Backends, Client) {
         let (client, socket) = (self.client(Peer::Server), self.agent.socket.clone());
         let events = Arc::new(GatedEvents { events: machine.events.clone(), socket: socket.clone() });
-        let proxy = machine.proxy.clone();
+        let Backends { proxy, dns, acme, .. } = machine.clone();
         let Backends { containers, networks, images, .. } = machine.with_layer(Gate(socket));
         let remote = Backends::of(Remote::new(client.clone(), FOLDER_MOUNTS.into()));
-        (Backends { containers, networks, images, events, proxy, ..remote }, client)
+        (Backends { containers, networks, images, events, proxy, dns, acme, ..remote }, client)
     }
 
     fn client(&self, peer: Peer) -> Client {

@@ -22,6 +22,7 @@ use crate::networks::Network;
 use crate::proxy::ProxyState;
 use crate::sensors::Readings;
 use crate::shares::Samba;
+use crate::tunnel::RemoteState;
 use crate::volumes::Disk;
 
 /// Everything on the machine. All maps are ordered, so that each run is the same.
@@ -38,6 +39,7 @@ pub(crate) struct State {
     pub(crate) proxy: ProxyState,
     pub(crate) local_network: LocalNetwork,
     pub(crate) internet: Internet,
+    pub(crate) remote: RemoteState,
     pub(crate) samba: Samba,
     pub(crate) disk: Disk,
     pub(crate) storage: Storage,

@@ -18,7 +18,9 @@ fn examples() -> Vec<(String, String)> {
     };
     files
         .map(read_example)
-        .filter(|(name, _)| !["case", "token", "revision", "snapshot"].contains(&name.as_str()))
+        .filter(|(name, _)| {
+            !["case", "token", "revision", "snapshot", "remotedevice"].contains(&name.as_str())
+        })
         .collect()
 }
 

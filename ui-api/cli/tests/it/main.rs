@@ -15,6 +15,7 @@ mod rollback;
 mod edit;
 mod set;
 mod share;
+mod remote;
 mod disk;
 mod install;
 mod upgrade;

@@ -42,6 +42,15 @@ export function FixList({ issue }: { issue: Issue }) {
             </a>
           </li>
         )}
+        {issue.cause?.object.kind.startsWith('Remote') && location.pathname !== paths.remote && (
+          <li>
+            <Globe className="i" aria-hidden="true" />
+            <div>{t.remote.see}</div>
+            <a className="btn plain" href={paths.remote}>
+              {t.remote.title}
+            </a>
+          </li>
+        )}
         {findDisk(issue) && canVisit(paths.disks) && (
           <li>
             <HardDrive className="i" aria-hidden="true" />

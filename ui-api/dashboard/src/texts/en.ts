@@ -17,6 +17,7 @@ import { people } from './en/people';
 import { purposes } from './en/purposes';
 import { reach } from './en/reach';
 import { reasons } from './en/reasons';
+import { remote } from './en/remote';
 import { shares } from './en/shares';
 import { shell } from './en/shell';
 import { account, signIn } from './en/sign-in';
@@ -53,6 +54,7 @@ export const en = {
   account,
   storage,
   domain,
+  remote,
   update,
   usage,
   support,

@@ -114,10 +114,11 @@ fn record_rules() -> Vec<Rule> {
 
 /// Permissions of members in their namespaces.
 fn member_rules(namespace: &str) -> Vec<Rule> {
-    // The channels of the household and of admins get all issues, and reach the machine's own services.
+    // The channels of the household and of admins get all issues, and reach the machine's own services. A device
+    // of the household would outlast its creator.
     let mut writable = NAMESPACED.writable.clone();
-    writable
-        .retain(|kind| *kind != "notificationchannels" || ![HOUSEHOLD, ALL_NAMESPACES].contains(&namespace));
+    let is_shared = [HOUSEHOLD, ALL_NAMESPACES].contains(&namespace);
+    writable.retain(|kind| !is_shared || !["notificationchannels", "remotedevices"].contains(kind));
     vec![
         rule(&WRITE, GROUP, &writable),
         rule(&["update"], GROUP, &NAMESPACED.drift),

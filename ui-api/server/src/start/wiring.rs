@@ -8,7 +8,7 @@ use hearth_backends::{Backends, Containers};
 use hearth_controllers::app::{Findings, INSTALL_SLOTS};
 use hearth_controllers::catalog_source::{CatalogCopies, CatalogSourceController};
 use hearth_controllers::domain::DomainController;
-use hearth_controllers::machine::CheckApproval;
+use hearth_controllers::machine::{CheckApproval, OwnPorts};
 use hearth_controllers::{
     AppController, ContainerController, ImageController, Naming, NetworkController, RouteController,
     SnapshotController, UserController, VolumeController,
@@ -162,7 +162,12 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
             &mut engine,
             store,
             backends,
-            Vec::new(),
+            OwnPorts::new(
+                Vec::new(),
+                config.edge_http_port,
+                config.edge_https_port,
+                config.route_ports.clone(),
+            ),
             CheckApproval::default(),
         );
     }

@@ -219,7 +219,7 @@ async fn access_reviews_match_actual_permissions() {
     let writes = json!(["create", "update", "patch", "delete", "deletecollection"]);
     let found = rules["resourceRules"].as_array().unwrap().iter().any(|rule| {
         rule["verbs"] == writes
-            && rule["resources"] == json!(["apps", "shares", "notificationchannels"])
+            && rule["resources"] == json!(["apps", "shares", "notificationchannels", "remotedevices"])
             && rule["apiGroups"] == json!(["hearth.dev"])
     });
     assert!(found, "{rules}");

@@ -9,6 +9,8 @@ mod disks;
 #[cfg(test)]
 mod domain;
 #[cfg(test)]
+mod tunnel;
+#[cfg(test)]
 mod grants;
 #[cfg(test)]
 mod host_config;

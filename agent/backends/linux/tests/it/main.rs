@@ -20,3 +20,7 @@ mod real_host_config;
 mod real_backups;
 #[cfg(test)]
 mod real_disks;
+#[cfg(test)]
+mod real_tunnel;
+#[cfg(test)]
+mod tailnet;

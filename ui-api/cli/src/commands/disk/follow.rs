@@ -2,7 +2,6 @@
 
 use std::time::Duration;
 
-use hearth_api::overview::{Action, Overview};
 use hearth_api::storage::{self, DiskKey};
 use hearth_kinds::Disk;
 use hearth_meta::{CommonStatus, Reason, Summary};
@@ -12,6 +11,7 @@ use tokio::time::Instant;
 
 use super::{DiskName, KINDS_PATH};
 use crate::client::{Client, JSON, parse_answer};
+use crate::commands::approval;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 
@@ -69,27 +69,11 @@ pub(super) async fn until_mounted(disk: &DiskName, client: &Client, out: &Output
         .hint(format!("see `hearth why disk/{name}`")))
 }
 
-/// Uses the fix of the overview, which has the grants of the Disk and of its Erasure.
 async fn approve(name: &str, message: &str, client: &Client, out: &Output) -> Result<(), Failure> {
-    let overview: Overview = parse_answer(&client.get("/hearth/v1/overview").await?)?;
-    let is_its = |cause: &hearth_meta::ObjectRef| {
-        ["Disk", "Erasure"].contains(&cause.kind.as_str()) && cause.name == name
-    };
-    let issues =
-        overview.issues.into_iter().filter(|issue| issue.cause.as_ref().is_some_and(|it| is_its(&it.object)));
-    let fix = issues.flat_map(|issue| issue.fixes).find(|fix| fix.id == "Approve");
     let unapproved = || {
         Failure::new(Exit::Unhealthy, message).hint(format!("then continue with `hearth disk mount {name}`"))
     };
-    let Some((Action::Request { path, mut body, .. }, sentences)) = fix.map(|fix| (fix.action, fix.params))
-    else {
-        return Err(unapproved());
-    };
-    sentences.values().flat_map(|text| text.lines()).for_each(|line| out.message(line));
-    body["password"] =
-        prompt::read_hidden("Your password for approvals", out).await.map_err(|_| unapproved())?.into();
-    client.send(Method::POST, &path, JSON, &body).await?;
-    Ok(())
+    approval::approve(&["Disk", "Erasure"], name, client, out).await?.then_some(()).ok_or_else(unapproved)
 }
 
 async fn post(name: &str, action: &str, body: &Value, client: &Client) -> Result<Value, Failure> {

@@ -9,6 +9,7 @@ import { Button } from '../../ui/button';
 import { Choice } from '../../ui/field';
 import { Time } from '../../ui/time';
 import { NotificationsLine } from '../notifications/notifications-line';
+import { RemoteLine } from '../remote/remote-line';
 import { Keys } from '../shell/keys';
 import { AccountFacts } from './account-facts';
 import { AccountOffer } from './account-offer';
@@ -38,6 +39,7 @@ export default function AccountPage() {
         </section>
       )}
       <NotificationsLine />
+      <RemoteLine />
       <section>
         <h2>{texts.colours}</h2>
         <Choice label={texts.colours} options={SCHEMES} value={colorScheme} onChange={setColorScheme} />

@@ -12,6 +12,7 @@ import { CopyButton } from '../../ui/copy-button';
 import { Mark, type MarkName } from '../../ui/mark';
 import { Empty, Forbidden, Loading } from '../../ui/states';
 import '../../ui/table.css';
+import { RemoteLine } from '../remote/remote-line';
 import './addresses.css';
 import { Certificate } from './certificate';
 import { DomainSection } from './domain-section';
@@ -79,6 +80,7 @@ export default function AddressesPage() {
       <ShareAddresses shares={shares} machine={machine} />
       <NetworkView names={names} />
       {!isMember() && <DomainSection />}
+      <RemoteLine className="address-section" />
       {!isMember() && <Reach />}
       {!openedBundle() && <Certificate problem={routes.items[0]?.status?.httpsProblem} />}
     </>

@@ -66,6 +66,21 @@ export const reasons: Record<string, ReasonWords> = {
     title: () => 'Your domain needs a new certificate',
     advice: 'Browsers refuse its addresses once the certificate has expired. The page Addresses says what to do.',
   },
+  RemoteAccessBlocked: {
+    state: 'cannot be reached from outside',
+    title: () => 'Devices cannot reach your home from outside',
+    advice: 'The page Away from home says what to do. Everything keeps working at home.',
+  },
+  TailscaleNeedsSignIn: {
+    state: 'needs you to sign in',
+    title: () => 'Tailscale needs you',
+    advice: 'The page Away from home says what to do, and has the link for signing in.',
+  },
+  DeviceNotPaired: {
+    state: 'must be added again',
+    title: (name) => `The device ${name} must be added again`,
+    advice: 'Remove it on the page Away from home, and add it again.',
+  },
   DomainUnreachable: {
     state: 'does not work at home',
     title: () => 'Your domain does not work at home',

@@ -172,6 +172,8 @@ impl Redactor {
                     Some(applied) if applied["kind"] != "Secret" => self.value(&applied).to_string().into(),
                     _ => self.redacted(),
                 },
+                // Anybody with this link can add the machine to their own network.
+                ("signInUrl", _) => self.redacted(),
                 // It contains only names of fields.
                 ("managedFields", other) => other.clone(),
                 ("value" | "content", value) if own_name.is_some() => {

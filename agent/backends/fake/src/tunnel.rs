@@ -1,0 +1,126 @@
+//! [`Tunnel`] and [`Uplink`] of the fake machine, whose router has a public address and forwards ports.
+
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
+
+use async_trait::async_trait;
+use hearth_backends::tailnet::ObservedTailnet;
+use hearth_backends::tunnel::{ObservedTunnel, Peer, TunnelRules, TunnelSettings};
+use hearth_backends::uplink::{ObservedUplink, UplinkAnswers, UplinkWatch};
+use hearth_backends::{BackendError, Op, Tunnel, Uplink};
+use serde::{Deserialize, Serialize};
+
+use crate::machine::Machine;
+use crate::state::State;
+
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(default)]
+pub struct RemoteState {
+    pub tunnel: Option<ObservedTunnel>,
+    pub public_key: String,
+    /// The rules as they are printed for debugging.
+    pub rules: Option<String>,
+    pub watch: Option<UplinkWatch>,
+    /// The router forwards a port only if it is asked to.
+    pub answers: UplinkAnswers,
+    pub tailnet: ObservedTailnet,
+}
+
+impl Default for RemoteState {
+    fn default() -> Self {
+        let router_address = Some(Ipv4Addr::new(203, 0, 113, 7));
+        Self {
+            tunnel: None,
+            public_key: format!("{}=", "A".repeat(43)),
+            rules: None,
+            watch: None,
+            tailnet: crate::tailnet::signed_out(),
+            answers: UplinkAnswers { router_address, seen_address: None, is_forwarded: true },
+        }
+    }
+}
+
+impl Machine {
+    pub fn change_remote<T>(&self, change: impl FnOnce(&mut RemoteState) -> T) -> T {
+        self.update(|state| change(&mut state.remote))
+    }
+
+    /// Returns whether the tunnel accepts the device with this key.
+    pub fn connect_device(&self, key: &str) -> bool {
+        self.update(|State { remote, now, .. }| {
+            let peer = remote.tunnel.as_mut().and_then(|tunnel| tunnel.peers.get_mut(key));
+            peer.map(|peer| peer.last_handshake = Some(now.wall.clone())).is_some()
+        })
+    }
+}
+
+#[async_trait]
+impl Tunnel for Machine {
+    async fn inspect(&self) -> Result<Option<ObservedTunnel>, BackendError> {
+        self.call(Op::InspectTunnel, "", |state| Ok(state.remote.tunnel.clone())).await
+    }
+
+    async fn start(&self, settings: &TunnelSettings) -> Result<(), BackendError> {
+        self.call(Op::StartTunnel, "", |State { remote, .. }| {
+            let tunnel = remote.tunnel.get_or_insert_default();
+            (tunnel.settings, tunnel.public_key) = (Some(settings.clone()), Some(remote.public_key.clone()));
+            Ok(())
+        })
+        .await
+    }
+
+    async fn stop(&self) -> Result<(), BackendError> {
+        self.call(Op::StopTunnel, "", |State { remote, .. }| {
+            (remote.tunnel, remote.rules) = (None, None);
+            Ok(())
+        })
+        .await
+    }
+
+    async fn has_rules(&self, rules: &TunnelRules) -> Result<bool, BackendError> {
+        self.call(Op::InspectTunnelRules, "", |state| Ok(state.remote.rules == Some(format!("{rules:?}"))))
+            .await
+    }
+
+    async fn write_peers(
+        &self,
+        peers: &BTreeMap<String, Ipv4Addr>,
+        rules: &TunnelRules,
+    ) -> Result<(), BackendError> {
+        self.call(Op::WritePeers, "", |State { remote, .. }| {
+            let tunnel =
+                remote.tunnel.as_mut().ok_or_else(|| BackendError::NotFound("there is no tunnel".into()))?;
+            let peer = |(key, address): (&String, &Ipv4Addr)| {
+                (
+                    key.clone(),
+                    Peer { address: Some(*address), ..tunnel.peers.get(key).cloned().unwrap_or_default() },
+                )
+            };
+            tunnel.peers = peers.iter().map(peer).collect();
+            remote.rules = Some(format!("{rules:?}"));
+            Ok(())
+        })
+        .await
+    }
+}
+
+#[async_trait]
+impl Uplink for Machine {
+    async fn latest(&self) -> Result<Option<ObservedUplink>, BackendError> {
+        self.call(Op::ReadUplink, "", |State { remote, .. }| {
+            Ok(remote.watch.clone().map(|watch| {
+                let is_forwarded = remote.answers.is_forwarded && watch.forward.is_some();
+                ObservedUplink { watch, answers: Some(UplinkAnswers { is_forwarded, ..remote.answers }) }
+            }))
+        })
+        .await
+    }
+
+    async fn watch(&self, watch: Option<&UplinkWatch>) -> Result<(), BackendError> {
+        self.call(Op::WatchUplink, "", |state| {
+            state.remote.watch = watch.cloned();
+            Ok(())
+        })
+        .await
+    }
+}

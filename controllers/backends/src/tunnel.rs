@@ -1,0 +1,79 @@
+//! The machine's end of the private network: a WireGuard interface with a resolver, its peers, and what they may reach.
+
+use std::collections::{BTreeMap, BTreeSet};
+use std::net::Ipv4Addr;
+use std::ops::RangeInclusive;
+
+use hearth_backend_macros::backend;
+use hearth_kinds::permissions::HostPort;
+use hearth_meta::Time;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::layer::Observation;
+
+#[backend(Disk)]
+pub trait Tunnel: Send + Sync {
+    /// `None` if there is no interface.
+    #[read(InspectTunnel)]
+    async fn inspect(&self) -> Result<Option<ObservedTunnel>, BackendError>;
+
+    /// Creates or corrects the interface and the resolver. The key is created once, and outlasts [`Tunnel::stop`].
+    #[write(StartTunnel)]
+    async fn start(&self, settings: &TunnelSettings) -> Result<(), BackendError>;
+
+    #[write(StopTunnel)]
+    async fn stop(&self) -> Result<(), BackendError>;
+
+    /// Whether the packet filter has exactly these rules.
+    #[read(InspectTunnelRules)]
+    async fn has_rules(&self, rules: &TunnelRules) -> Result<bool, BackendError>;
+
+    /// Makes these the only peers, each with the address for its public key. No peer stays if the rules cannot be written.
+    #[write(WritePeers)]
+    async fn write_peers(
+        &self,
+        peers: &BTreeMap<String, Ipv4Addr>,
+        rules: &TunnelRules,
+    ) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct TunnelSettings {
+    pub port: u16,
+    /// In a network of 256 addresses. The resolver leads every `.local` name here.
+    pub address: Ipv4Addr,
+    /// The resolver also leads here what leads to this address.
+    pub lan_address: Option<Ipv4Addr>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ObservedTunnel {
+    /// `None` unless the interface and the resolver are complete, and agree.
+    pub settings: Option<TunnelSettings>,
+    pub public_key: Option<String>,
+    /// By public key.
+    pub peers: BTreeMap<String, Peer>,
+}
+
+impl Observation for ObservedTunnel {}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct Peer {
+    /// `None` unless it has exactly one.
+    pub address: Option<Ipv4Addr>,
+    /// A connected device repeats it every two minutes.
+    pub last_handshake: Option<Time>,
+}
+
+/// Peers reach these ports of the machine, its resolver and its answer to a ping, and no other machine.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TunnelRules {
+    /// Of the machine in the tunnel.
+    pub address: Ipv4Addr,
+    /// Over TCP.
+    pub proxy_ports: Vec<RangeInclusive<u16>>,
+    pub app_ports: BTreeSet<HostPort>,
+    /// The peers that also reach Samba.
+    pub with_shares: BTreeSet<Ipv4Addr>,
+}

@@ -1,0 +1,45 @@
+//! Keeps the name through which devices connect from outside, if RemoteAccess has chosen that of the Domain.
+
+use hearth_backends::BackendError;
+use hearth_backends::dns::{Published, RecordKey, RecordKind};
+use hearth_engine::controller::Desired;
+use hearth_kinds::domain::DomainCheckName;
+use hearth_kinds::domain::DomainCheckResult::{Passed, Unknown};
+use hearth_kinds::remote_access::endpoint_in;
+use hearth_kinds::{Domain, DomainSpec};
+
+use super::record::{self, POLL_SECONDS};
+use super::{DomainObservation, DomainStep, Finding, after};
+
+pub(super) struct Remote {
+    /// `None` while it has never been found out.
+    pub(super) public_address: Option<String>,
+    pub(super) published: Result<Published, BackendError>,
+}
+
+pub(super) fn key(spec: &DomainSpec) -> RecordKey {
+    RecordKey { name: endpoint_in(&spec.name), kind: RecordKind::A }
+}
+
+pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> Option<Finding> {
+    let (record, Remote { public_address, published }) =
+        (key(&desired.object.spec), observed.remote.as_ref()?);
+    let target = public_address.as_deref().unwrap_or("the public address of the home");
+    let finding = Finding::new(DomainCheckName::RemoteRecord, format!("{} leads to {target}", record.name));
+    Some(match (public_address, published) {
+        (None, _) => finding.found(Unknown, "The public address is not known, so the record stays as it is"),
+        (_, Err(error)) => finding.found(Unknown, error.message()).again_at(after(desired.now, POLL_SECONDS)),
+        (_, Ok(published)) if record::shows(published, target) => {
+            finding.found(Passed, format!("It leads to {target}"))
+        }
+        (_, Ok(published)) => record::publish(finding, (record, target), published, desired, observed),
+    })
+}
+
+/// A record that is no longer kept would soon lead to somebody else.
+pub(super) fn plan_removal(spec: &DomainSpec, observed: &DomainObservation) -> Option<DomainStep> {
+    let (record, ledger) = (key(spec), &observed.ledger);
+    let may_write = observed.zone.is_ok() && ledger.provider_pause.is_none();
+    (observed.remote.is_none() && may_write && ledger.find_written(&record).is_some())
+        .then_some(DomainStep::WriteRecord { record, value: None })
+}

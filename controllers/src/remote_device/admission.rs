@@ -1,0 +1,93 @@
+//! Decides whether one device may connect.
+
+use std::net::Ipv4Addr;
+
+use hearth_backends::tunnel::ObservedTunnel;
+use hearth_engine::controller::Wait;
+use hearth_engine::{Key, Store};
+use hearth_kinds::remote_device::{Connection, DeviceState, PAIRING_SECONDS};
+use hearth_kinds::user::Allow;
+use hearth_kinds::{HOUSEHOLD, RemoteAccess, RemoteDevice, User};
+use hearth_meta::{Reason, Time, Timestamp};
+
+/// Each change of the status is a write to two stores.
+const LAST_SEEN_SECONDS: i64 = 600;
+
+#[derive(Clone, Debug)]
+pub(super) struct Admission {
+    pub(super) state: DeviceState,
+    message: &'static str,
+    pub(super) connection: Option<Connection>,
+    pub(super) last_seen_at: Option<Time>,
+    /// Its key and address, if it may connect.
+    pub(super) peer: Option<(String, Ipv4Addr)>,
+    pub(super) has_shares: bool,
+}
+
+impl Admission {
+    pub(super) fn wait(&self) -> Wait {
+        let reason = match self.state {
+            DeviceState::Pairing => Reason::Applying,
+            DeviceState::Active | DeviceState::Suspended => Reason::InSync,
+            DeviceState::Invalid => Reason::DeviceNotPaired,
+        };
+        Wait::new(reason, self.message)
+    }
+}
+
+/// What a device that is added now gets.
+fn offer(device: &RemoteDevice, access: &RemoteAccess, tunnel: &ObservedTunnel) -> Option<Connection> {
+    let (spec, status) = (access.spec.wireguard.as_ref()?, access.status.as_ref()?);
+    Some(Connection {
+        address: spec.address(device.spec.number?)?.to_string(),
+        server_address: spec.address(1)?.to_string(),
+        lan_address: status.lan_address.clone(),
+        server_key: tunnel.public_key.clone()?,
+        endpoint: status.endpoint.clone()?,
+    })
+}
+
+pub(super) fn decide(
+    device: &RemoteDevice,
+    access: Option<&RemoteAccess>,
+    tunnel: Option<&ObservedTunnel>,
+    store: &Store,
+    now: Timestamp,
+) -> Admission {
+    let (key, before) = (&device.spec.public_key, device.status.clone().unwrap_or_default());
+    let created = device.metadata.creation_timestamp.as_ref().map_or(0, |time| time.0.as_second());
+    let is_in_time = |time: Timestamp| time.as_second() <= created + PAIRING_SECONDS;
+    let handshake = tunnel.and_then(|tunnel| tunnel.peers.get(key)?.last_handshake.clone());
+    let last_seen_at = match (before.last_seen_at, handshake) {
+        (Some(seen), Some(new)) if new.0.as_second() >= seen.0.as_second() + LAST_SEEN_SECONDS => Some(new),
+        (seen, new) => seen.or(new.filter(|time| is_in_time(time.0))),
+    };
+    let offered = access.zip(tunnel).and_then(|(access, tunnel)| offer(device, access, tunnel));
+    let connection = before.connection.or_else(|| offered.clone());
+    let is_outdated = connection
+        .iter()
+        .zip(&offered)
+        .any(|(own, new)| (&own.server_key, &own.address) != (&new.server_key, &new.address));
+    let namespace = device.metadata.namespace.as_deref().unwrap_or_default();
+    let person = store.get(&Key::of::<User>("", namespace)).and_then(|user| user.typed::<User>().ok());
+    let (state, message) = if last_seen_at.is_none() && !is_in_time(now) {
+        (DeviceState::Invalid, "It has not connected within five minutes, so its code is no longer valid")
+    } else if is_outdated {
+        (DeviceState::Invalid, "The server has another key or network than when it was added")
+    } else if namespace != HOUSEHOLD && !person.as_ref().is_some_and(User::is_active) {
+        (DeviceState::Suspended, "Its person is disabled")
+    } else if device.spec.expires_at.as_ref().is_some_and(|time| time.0 <= now) {
+        (DeviceState::Suspended, "Its time is over")
+    } else if offered.is_none() {
+        (DeviceState::Suspended, "Remote access is off, or does not work")
+    } else if last_seen_at.is_none() {
+        (DeviceState::Pairing, "Waiting for the device to connect")
+    } else {
+        (DeviceState::Active, "")
+    };
+    let may_connect = matches!(state, DeviceState::Pairing | DeviceState::Active)
+        && device.metadata.deletion_timestamp.is_none();
+    let peer = offered.filter(|_| may_connect).and_then(|it| Some((key.clone(), it.address.parse().ok()?)));
+    let has_shares = person.is_none_or(|person| person.spec.allow.contains(&Allow::Files));
+    Admission { state, message, connection, last_seen_at, peer, has_shares }
+}

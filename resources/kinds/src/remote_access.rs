@@ -1,0 +1,210 @@
+//! `RemoteAccess`: the private network through which people's devices reach the home from outside. There is at most one.
+
+use std::net::{IpAddr, Ipv4Addr};
+
+use hearth_meta::name::check_host_name;
+use hearth_meta::{Claim, CommonStatus, HasCommonStatus, KindInfo, Problem};
+use ipnet::Ipv4Net;
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::Settings;
+use crate::home_network::is_private;
+use crate::kind::{Kind, Placement, Rights};
+use crate::permissions::{Protocol, port_claim};
+
+mod tailscale;
+
+pub use tailscale::{TailscaleSettings, TailscaleState, TailscaleStatus};
+
+/// The name of the only RemoteAccess.
+pub const NAME: &str = "home";
+pub const DEFAULT_PORT: u16 = 51_820;
+const MAX_STUN_SERVERS: usize = 4;
+
+/// Desired state of RemoteAccess. Deleting it turns remote access off; devices work again once it is turned on.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "RemoteAccess",
+    plural = "remoteaccesses",
+    singular = "remoteaccess",
+    status = "RemoteAccessStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Endpoint","type":"string","jsonPath":".status.endpoint","description":"Where devices connect"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+pub struct RemoteAccessSpec {
+    /// Turns WireGuard on. It needs no account, but a home that the internet can reach.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub wireguard: Option<WireGuardSettings>,
+    /// Signs this machine in to Tailscale or Headscale. It needs `tailscaled` on the machine.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tailscale: Option<TailscaleSettings>,
+}
+
+/// The settings of WireGuard. Devices must be added again if its port, endpoint or network changes.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(default, rename_all = "camelCase")]
+pub struct WireGuardSettings {
+    /// The UDP port, on this machine and at the router.
+    #[schemars(with = "i32", range(min = 1, max = 65535))]
+    pub port: u16,
+    /// The name or address of the home on the internet. Defaults to its present public address. Hearth keeps the record
+    /// of `hearth-remote` in its Domain if that name is given.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub endpoint: Option<String>,
+    /// Whether the router is asked to forward the port, by UPnP or NAT-PMP.
+    pub open_port: bool,
+    /// A private network of 256 addresses that the home does not use. This machine has the first.
+    pub network: String,
+    /// Servers that are asked for the public address if the router does not have it, each as `HOST:PORT`.
+    pub stun_servers: Vec<String>,
+}
+
+impl Default for WireGuardSettings {
+    fn default() -> Self {
+        Self {
+            port: DEFAULT_PORT,
+            endpoint: None,
+            open_port: false,
+            network: "10.213.57.0/24".into(),
+            stun_servers: ["stun.nextcloud.com:3478", "stun.cloudflare.com:3478"].map(String::from).into(),
+        }
+    }
+}
+
+/// Observed state of RemoteAccess.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RemoteAccessStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// The public key of this machine, while WireGuard runs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public_key: Option<String>,
+    /// Where devices connect, as `HOST:PORT`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub endpoint: Option<String>,
+    /// The last known address of the home on the internet.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public_address: Option<String>,
+    /// The address of this machine at home.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lan_address: Option<String>,
+    /// Whether the router has agreed to forward the port.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_port_opened: bool,
+    /// What a person has to do or know, and Hearth cannot check.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub advice: Vec<String>,
+    /// The state of Tailscale, if it is turned on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub tailscale: Option<TailscaleStatus>,
+}
+
+impl HasCommonStatus for RemoteAccessStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+impl WireGuardSettings {
+    fn validate(&self) -> Vec<Problem> {
+        let mut problems = Vec::new();
+        if let Some(Err(message)) = self.endpoint.as_deref().map(check_endpoint) {
+            problems.push(Problem::new("spec.wireguard.endpoint", message));
+        }
+        if self.parse_network().is_none() {
+            let message = "must be a private network of 256 addresses, such as 10.213.57.0/24";
+            problems.push(Problem::new("spec.wireguard.network", message));
+        }
+        if self.stun_servers.len() > MAX_STUN_SERVERS
+            || !self.stun_servers.iter().all(|it| is_stun_server(it))
+        {
+            let message = format!("must be at most {MAX_STUN_SERVERS} servers such as stun.example.org:3478");
+            problems.push(Problem::new("spec.wireguard.stunServers", message));
+        }
+        problems
+    }
+
+    pub fn parse_network(&self) -> Option<Ipv4Net> {
+        let is_usable = |network: &Ipv4Net| {
+            let first = network.addr();
+            network.prefix_len() == 24 && *network == network.trunc() && first.is_private()
+        };
+        self.network.parse().ok().filter(is_usable)
+    }
+
+    /// The address with this last number. That of the machine has the number 1.
+    pub fn address(&self, number: u8) -> Option<Ipv4Addr> {
+        Some(Ipv4Addr::from_bits(self.parse_network()?.addr().to_bits() | u32::from(number)))
+    }
+}
+
+/// The name in a Domain whose record follows the public address.
+pub fn endpoint_in(domain: &str) -> String {
+    format!("hearth-remote.{domain}")
+}
+
+fn check_endpoint(text: &str) -> Result<(), String> {
+    match text.parse::<IpAddr>() {
+        Ok(address) if is_private(address) => {
+            Err("is a private address, which nobody reaches from outside".into())
+        }
+        Ok(_) => Ok(()),
+        Err(_) if text.contains([':', '/']) => {
+            Err("must be only a name or an address, without a port".into())
+        }
+        Err(_) if text.ends_with(".local") => Err("is a name that only works at home".into()),
+        Err(_) => check_host_name(text),
+    }
+}
+
+fn is_stun_server(text: &str) -> bool {
+    text.rsplit_once(':').is_some_and(|(host, port)| {
+        port.parse::<u16>().is_ok() && (host.parse::<Ipv4Addr>().is_ok() || check_host_name(host).is_ok())
+    })
+}
+
+fn claims(object: &Value) -> Vec<Claim> {
+    let settings = Some(&object["spec"]["wireguard"]).filter(|settings| settings.is_object());
+    let port = |settings: &Value| settings["port"].as_u64().and_then(|port| port.try_into().ok());
+    let claim = |it| port_claim(port(it).unwrap_or(DEFAULT_PORT), Protocol::Udp, "spec.wireguard.port");
+    settings.map(claim).into_iter().collect()
+}
+
+impl Kind for RemoteAccess {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &["publicAddress"] };
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        let RemoteAccessSpec { wireguard, tailscale } = &new.spec;
+        let mut problems = Vec::from_iter(wireguard.iter().flat_map(WireGuardSettings::validate));
+        problems.extend(tailscale.as_ref().and_then(TailscaleSettings::validate));
+        if new.metadata.name.as_deref() != Some(NAME) {
+            problems
+                .push(Problem::new("metadata.name", "must be home, because there is only one RemoteAccess"));
+        }
+        if wireguard.is_none() && tailscale.is_none() {
+            problems.push(Problem::new(
+                "spec",
+                "must have `wireguard: {}` or `tailscale: {}`; to turn both off, delete it",
+            ));
+        }
+        problems
+    }
+
+    fn extend(info: KindInfo, _: &Settings) -> KindInfo {
+        KindInfo { claims: Some(claims), ..info }
+    }
+}

@@ -1,0 +1,213 @@
+//! `RemoteDevice`: a phone or a computer that reaches the home from outside. Its private key never reaches the server.
+
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use hearth_meta::name::check_dns_label;
+use hearth_meta::resource::{Gate, ListObjects};
+use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::kind::{Kind, Placement, Rights};
+use crate::{HOUSEHOLD, Settings};
+
+/// A key that was shown as a code is worthless unless a device connects with it within this time.
+pub const PAIRING_SECONDS: i64 = 300;
+pub const MAX_PER_NAMESPACE: usize = 20;
+const NUMBERS: RangeInclusive<u8> = 2..=254;
+
+/// Desired state of a RemoteDevice. It belongs to the person of its namespace, or in `household` to nobody, and must
+/// connect within five minutes of its creation.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "RemoteDevice",
+    plural = "remotedevices",
+    singular = "remotedevice",
+    namespaced,
+    status = "RemoteDeviceStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"State","type":"string","jsonPath":".status.state","description":"Whether it can connect"}"#,
+    printcolumn = r#"{"name":"Address","type":"string","jsonPath":".status.connection.address","description":"Its address in the private network"}"#,
+    printcolumn = r#"{"name":"Seen","type":"date","jsonPath":".status.lastSeenAt","description":"Time since its last connection"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it cannot connect"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct RemoteDeviceSpec {
+    /// The name that people see, such as `Phone`.
+    #[serde(default, skip_serializing_if = "String::is_empty")]
+    #[schemars(length(max = 64))]
+    pub display_name: String,
+    /// Its public key, as `wg pubkey` prints it. It cannot be changed.
+    pub public_key: String,
+    /// The last number of its address. Hearth chooses it, and it cannot be changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<i32>", range(min = 2, max = 254))]
+    pub number: Option<u8>,
+    /// Time after which it no longer connects.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub expires_at: Option<Time>,
+}
+
+/// Observed state of a RemoteDevice.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RemoteDeviceStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// Whether it can connect.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub state: Option<DeviceState>,
+    /// The settings for the device. They stay as they were when it was added.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub connection: Option<Connection>,
+    /// Time of its last connection, to ten minutes. Absent until the first.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub last_seen_at: Option<Time>,
+}
+
+/// Whether a device can connect.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum DeviceState {
+    /// It can, and has not done so yet.
+    Pairing,
+    /// It can.
+    Active,
+    /// It cannot while its person is disabled, its time is over or remote access is off.
+    Suspended,
+    /// It never will; remove it and add it again.
+    Invalid,
+}
+
+/// What a device needs besides its private key.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct Connection {
+    /// Its address in the private network.
+    pub address: String,
+    /// The address of the server in that network, which also answers DNS.
+    pub server_address: String,
+    /// The address of the server at home, which the device also reaches through the tunnel.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub lan_address: Option<String>,
+    /// The public key of the server.
+    pub server_key: String,
+    /// Where it connects, as `HOST:PORT`.
+    pub endpoint: String,
+}
+
+impl HasCommonStatus for RemoteDeviceStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+/// Whether it is 32 bytes in base64. WireGuard refuses other spellings of the same bytes.
+pub fn is_key(text: &str) -> bool {
+    let is_digit = |byte: &u8| byte.is_ascii_alphanumeric() || b"+/".contains(byte);
+    matches!(text.as_bytes(), [start @ .., last, b'='] if start.len() == 42
+        && start.iter().all(is_digit)
+        && b"AEIMQUYcgkosw048".contains(last))
+}
+
+fn number_claim(number: u64) -> Claim {
+    Claim { space: "deviceNumber", name: number.to_string(), field: "spec.number" }
+}
+
+/// WireGuard would give a known key to the newer device, with its rights.
+fn claims(device: &Value) -> Vec<Claim> {
+    let key = |key: &str| Claim { space: "deviceKey", name: key.to_owned(), field: "spec.publicKey" };
+    let spec = &device["spec"];
+    spec["publicKey"].as_str().map(key).into_iter().chain(spec["number"].as_u64().map(number_claim)).collect()
+}
+
+fn needs_number(device: &Value) -> bool {
+    device["spec"].is_object() && device["spec"]["number"].is_null()
+}
+
+fn keep_number(new: &mut Value, old: Option<&Value>) {
+    if let Some(number) = old.and_then(|old| old["spec"].get("number")).filter(|_| needs_number(new)) {
+        new["spec"]["number"] = number.clone();
+    }
+}
+
+fn allocate(device: &mut Value, holder: &dyn Fn(&Claim) -> ClaimHolder) -> Vec<Problem> {
+    match NUMBERS.clone().find(|number| !holder(&number_claim((*number).into())).is_other()) {
+        _ if !needs_number(device) => {}
+        Some(number) => device["spec"]["number"] = number.into(),
+        None => return vec![Problem::new("spec.number", "all addresses are taken; remove a device")],
+    }
+    Vec::new()
+}
+
+/// Its five minutes would pass without a chance to connect.
+fn check_new(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    old.is_none().then_some(())?;
+    let namespace = new["metadata"]["namespace"].as_str().unwrap_or_default();
+    let is_its_person =
+        |user: &Value| user["metadata"]["name"] == namespace && user["spec"]["enabled"] != false;
+    let is_neighbour = |other: &&Value| other["metadata"]["namespace"] == namespace;
+    let works =
+        |access: &Value| ["publicKey", "endpoint"].iter().all(|field| access["status"][field].is_string());
+    match list("RemoteAccess").iter().find(|access| access["spec"]["wireguard"].is_object()) {
+        None => Some("remote access is off; an admin must turn it on first".into()),
+        Some(access) if !works(access) => Some("remote access does not work yet; an admin sees why".into()),
+        _ if namespace != HOUSEHOLD && !list("User").iter().any(is_its_person) => Some(format!(
+            "a device belongs to a person or to {HOUSEHOLD}, and {namespace} is no enabled person"
+        )),
+        _ => (list("RemoteDevice").iter().filter(is_neighbour).count() >= MAX_PER_NAMESPACE)
+            .then(|| format!("a person has at most {MAX_PER_NAMESPACE} devices; remove one")),
+    }
+}
+
+impl Kind for RemoteDevice {
+    const RIGHTS: Rights = Rights::Write;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &["connection", "lastSeenAt"] };
+    const NOT_EXPORTED: Option<&'static str> =
+        Some("a device only works with the machine that it was added to; add it again");
+    const GATE: Option<Gate> = Some(check_new);
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        let name = new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err());
+        let mut problems = Vec::from_iter(name.map(|message| Problem::new("metadata.name", message)));
+        if !is_key(&new.spec.public_key) {
+            problems.push(Problem::new(
+                "spec.publicKey",
+                "must be a key of 44 characters, as `wg pubkey` prints it",
+            ));
+        }
+        if new.spec.display_name.chars().any(char::is_control) {
+            problems.push(Problem::new("spec.displayName", "must be one line of text"));
+        }
+        let fixed = |field| Problem::new(field, "cannot be changed; remove the device and add it again");
+        problems.extend(
+            old.filter(|old| old.spec.public_key != new.spec.public_key).map(|_| fixed("spec.publicKey")),
+        );
+        problems.extend(old.filter(|old| old.spec.number != new.spec.number).map(|_| fixed("spec.number")));
+        problems
+    }
+
+    fn extend(info: KindInfo, _: &Settings) -> KindInfo {
+        // Its person must not extend the time that an admin has given it.
+        let privileged_fields = &["spec.expiresAt"];
+        KindInfo {
+            privileged_fields,
+            default: keep_number,
+            claims: Some(claims),
+            allocate: Arc::new(allocate),
+            ..info
+        }
+    }
+}

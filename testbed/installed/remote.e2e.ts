@@ -1,0 +1,205 @@
+/** The installed package behind a router with NAT. The laptop is that router, and a third box is a phone outside. */
+import { createHash, X509Certificate } from 'node:crypto';
+import { readFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '../../ui-api/dashboard/e2e/browser';
+import { Program } from '../../ui-api/dashboard/e2e/host';
+import {
+  DASHBOARD,
+  eventually,
+  LETTER,
+  passwordOf,
+  press,
+  signIn,
+  smbclient,
+  startBrowser,
+} from '../../ui-api/dashboard/e2e/household';
+import type { LaunchOptions, Page } from '../../ui-api/dashboard/e2e/playwright';
+import { docker, HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
+import { run } from '../../ui-api/dashboard/e2e/server';
+import { Box } from './box';
+import { apply, applyApp, expectStatus, type Home, installHome, timed, withBoxes } from './home';
+
+const MACHINE = join(import.meta.dirname, '../machine');
+const DOMAIN = 'home.family.test';
+const [PUBLIC, TUNNEL, HOME_IPV6] = ['44.0.0.1', '10.213.57.1', '2001:db8:1::5'];
+const CURL = 'curl --fail --silent --show-error --max-time 3 --cacert /root/root.crt';
+
+test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
+test.describe.configure({ timeout: 20 * 60_000 });
+
+const addressOf = (box: Box) => box.run("hostname -I | cut -d ' ' -f 1");
+
+/** Returns a function that starts the router's daemon in a mode. A box forgets its routes when it boots. */
+async function startRouter({ laptop, directory }: Home, phone: Box, programs: Program[]) {
+  const pid = await docker('inspect', '--format', '{{.State.Pid}}', `hearth-box-${phone.name}`);
+  const router = new Program('sh', ['-c', `exec ${laptop.visit} '${MACHINE}/router' '${directory}' ${pid}`]);
+  programs.push(router);
+  return async (mode: string) => {
+    router.process.stdin.write(`${mode}\n`);
+    await router.waitFor(new RegExp(`ready ${mode}`));
+  };
+}
+
+async function useRouter(server: Box, router: string): Promise<void> {
+  await run('sh', ['-c', `${server.visit} sysctl net.ipv6.conf.all.disable_ipv6=0 net.ipv6.conf.eth0.disable_ipv6=0`]);
+  await server.run(`echo nameserver ${router} >/etc/resolv.conf; ip route replace default via ${router}
+    ip address add ${HOME_IPV6}/64 dev eth0 nodad; ip route add ::/0 via 2001:db8:1::1`);
+}
+
+async function addDomain({ server, laptop, directory }: Home, phone: Box, programs: Program[]): Promise<void> {
+  const address = await addressOf(laptop);
+  const servers = new Program('sh', [
+    '-c',
+    `exec ${laptop.visit} '${MACHINE}/domain-servers' '${directory}' ${address} 53 14000 15000`,
+  ]);
+  programs.push(servers);
+  const token = await servers.waitFor(/\S{43}=/);
+  const dns = { provider: 'rfc2136', server: address, credentials: 'dns-token', resolvers: [address] };
+  const acme = { server: `https://${address}:14000/dir`, root: readFileSync(join(directory, 'server.crt'), 'utf8') };
+  await apply(server, 'Domain', 'home', { name: DOMAIN, dns, acme });
+  const set = `hearth domain set ${DOMAIN} --provider rfc2136 --name-server ${address} --key-name hearth`;
+  await server.run(`echo '${token}' | ${set}`);
+  await phone.copy(join(directory, 'root.crt'), '/root/root.crt');
+}
+
+/** Does what the app of a phone does with the file. Boxes have no resolvconf. */
+async function pair(person: Page, phone: Box): Promise<void> {
+  await person.goto(`${DASHBOARD}/remote`);
+  await press(person, 'Add my phone');
+  await press(person, 'Show the code');
+  const [download] = await Promise.all([person.waitForEvent('download'), press(person, 'Download as a file')]);
+  await phone.copy(await download.path(), '/root/file');
+  await phone.run(`echo nameserver ${PUBLIC} >/etc/resolv.conf
+    grep -v ^DNS /root/file >/etc/wireguard/home.conf; wg-quick up home >/dev/null 2>&1
+    sed -n 's/^DNS = /nameserver /p' /root/file >/etc/resolv.conf`);
+  await expect(person.getByText('Phone has connected.')).toBeVisible({ timeout: 30_000 });
+  await press(person, 'Done');
+}
+
+async function openDiaryByDomain({ directory }: Home, phone: Box, options: LaunchOptions): Promise<void> {
+  const certificate = new X509Certificate(readFileSync(join(directory, 'intermediate.crt')));
+  const key = createHash('sha256').update(certificate.publicKey.export({ type: 'spki', format: 'der' }));
+  const args = [...(options.args ?? []), `--ignore-certificate-errors-spki-list=${key.digest('base64')}`];
+  const browser = await startBrowser(phone.visit, directory, { ...options, args });
+  try {
+    const page = await (await browser.newContext({ ignoreHTTPSErrors: false })).newPage();
+    await page.goto(`https://diary.${DOMAIN}/`);
+    await signIn(page, 'Ben');
+    await expect(page.getByText('Hello from diary')).toBeVisible();
+  } finally {
+    await browser.close();
+  }
+}
+
+/** Neither a page nor a share, at the public address, at that of the home network, or over IPv6. */
+async function expectNothingReached(phone: Box, lan: string): Promise<void> {
+  for (const host of [PUBLIC, lan, TUNNEL, HOME_IPV6]) {
+    const url = `http://${host.includes(':') ? `[${host}]` : host}`;
+    await phone.run(`if ${CURL} --header 'Host: notes.local' ${url}; then exit 1; fi
+      if timeout 2 bash -c ': </dev/tcp/${host}/445'; then exit 1; fi`);
+  }
+  // The way there is open, so it is Hearth that refuses.
+  expect(await phone.run(`curl --silent --header 'Host: notes.local' 'http://[${HOME_IPV6}]'`)).toContain(
+    'At home only',
+  );
+}
+
+test('a phone reaches the home through a router', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>
+  withBoxes(launchOptions, [], async (boxes) => {
+    const { server, laptop } = boxes;
+    const [phone, programs] = [new Box(`${laptop.name}-phone`), [] as Program[]];
+    try {
+      await phone.remove();
+      await phone.up('--beside', server.name);
+      const home = await installHome(boxes);
+      const [{ anna, ben }, lan, router] = [home, await addressOf(server), await addressOf(laptop)];
+      const restartRouter = await startRouter(home, phone, programs);
+      await restartRouter('upnp');
+      await useRouter(server, router);
+      await applyApp(server, 'notes');
+      await addDomain(home, phone, programs);
+      const expectNotes = () => eventually(() => phone.run(`${CURL} https://notes.${DOMAIN}`));
+      const status = (field: string) => server.run(`hearth get remoteaccess/home -o 'jsonpath={.status.${field}}'`);
+
+      await timed('Anna turns WireGuard on, and the router opens its port', async () => {
+        await anna.goto(`${DASHBOARD}/remote`);
+        await press(anna, 'Turn WireGuard on');
+        await anna.getByLabel('Ask the router to open the port').check();
+        await press(anna, 'Save');
+        await press(anna, 'Approve');
+        await anna.getByLabel('Admin password').fill(passwordOf('anna'));
+        await anna.keyboard.press('Enter');
+        await expect(anna.getByText('The router forwards the port.')).toBeVisible({ timeout: 60_000 });
+        await eventually(async () => expect(await server.run('hearth domain')).toContain(`It leads to ${PUBLIC}`));
+        await expectNothingReached(phone, lan);
+      });
+
+      await timed('Ben pairs his phone, and uses his app and his files', async () => {
+        await pair(ben, phone);
+        await openDiaryByDomain(home, phone, launchOptions);
+        await phone.run(`${CURL} http://notes.local`);
+        expect(await phone.run(`${smbclient('ben', 'ben')} -c 'get letter.txt -'`)).toContain(LETTER);
+        const [key] = (await phone.run("sed -n 's/^PrivateKey = //p' /root/file")).split('\n');
+        await server.run(`if grep -rqF '${key}' /var/lib/hearth/server /var/lib/hearth/agent; then exit 1; fi`);
+      });
+
+      await timed('a phone that sends everything into the tunnel reaches nothing else', async () => {
+        await phone.run(
+          `wg set home peer $(wg show home peers) allowed-ips 0.0.0.0/0; ip route add ${router} dev home`,
+        );
+        for (const port of [`${router}/15000`, `${TUNNEL}/8421`]) {
+          await phone.run(`if timeout 2 bash -c ': </dev/tcp/${port}'; then exit 1; fi`);
+        }
+        await expectNotes();
+      });
+
+      await timed('disabling Ben ends its traffic, until he is enabled', async () => {
+        await server.run('hearth set user/ben enabled=false; sleep 3');
+        await expectNothingReached(phone, lan);
+        await server.run('hearth set user/ben enabled=true');
+        await expectNotes();
+      });
+
+      await timed('the phone is back after a reboot, with a router that speaks only NAT-PMP', async () => {
+        await restartRouter('natpmp');
+        await server.reboot();
+        await useRouter(server, router);
+        await server.run('systemctl restart hearth-agent');
+        await eventually(async () => expect(await status('isPortOpened')).toBe('true'));
+        await phone.run('wg set home listen-port 40001');
+        await expectNotes();
+      });
+
+      await timed('a removed phone reaches nothing, also over IPv6', async () => {
+        const useIpv6 = `wg set home peer $(wg show home peers) endpoint '[${HOME_IPV6}]:51820'`;
+        await phone.run(useIpv6);
+        await expectNotes();
+        await ben.goto(`${DASHBOARD}/remote`);
+        await press(ben, 'Remove');
+        await ben.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
+        await expect(ben.locator('.remote-devices li')).toHaveCount(0);
+        await expectNothingReached(phone, lan);
+      });
+
+      await timed('behind a second router the address comes from STUN', async () => {
+        await restartRouter('double');
+        await server.run('hearth set remoteaccess/home wireguard.stunServers=44.0.0.2:3478');
+        await eventually(async () => expect(await status('advice')).toContain('forward UDP port 51820'));
+        await expectStatus(server, 'remoteaccess/home', 'Ready');
+        await server.run('hearth remote off; if ip link show wg-hearth; then exit 1; fi');
+        await server.run(`hearth apply -f - <<END
+{apiVersion: hearth.dev/v1, kind: RemoteAccess, metadata: {name: home}, spec: {wireguard: {stunServers: ["44.0.0.2:3478"]}}}
+END`);
+        expect(
+          await server.run(
+            `echo '${passwordOf('anna')}' | hearth remote on || { hearth agent approve remoteaccess/home --yes; sleep 20; hearth remote; }`,
+          ),
+        ).toContain(`${PUBLIC}:51820`);
+      });
+    } finally {
+      for (const program of programs) program.process.stdin.end();
+      if (!process.env.HEARTH_TEST_KEEP_BOXES) await phone.remove();
+    }
+  }),
+);

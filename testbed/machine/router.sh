@@ -1,0 +1,13 @@
+# shellcheck shell=bash
+# miniupnpd and coturn for `router`. They are only unpacked, since their packages would start services.
+
+ensure_router_programs() {
+    local package missing=()
+    [ ! -x "$RUN_DIR/router/usr/bin/turnserver" ] || return 0
+    update_debian
+    for package in nftables $(apt-cache depends miniupnpd-nftables coturn | sed -n 's/^ *Depends: \(lib.*\)/\1/p'); do
+        is_installed "$package" || missing+=("$package")
+    done
+    install_debian "${missing[@]}"
+    unpack_into "$RUN_DIR/router" miniupnpd-nftables coturn
+}

@@ -1,0 +1,194 @@
+//! Remote access with an agent: who gets into the tunnel, and for how long.
+
+use std::time::Duration;
+
+use hearth_backends::BackendError;
+use hearth_meta::Time;
+use hearth_simulation::settle::key;
+use hearth_simulation::{Fault, Operation};
+use serde_json::{Value, json};
+
+use crate::manifests::object;
+use crate::simulation::Simulation;
+
+const PHONE: &str = "hSDwCYkwp1R0i33ctD73Wg2/Og0mOBr066SpjqqbTmo=";
+const MOMENT: Duration = Duration::from_secs(5);
+const MINUTE: Duration = Duration::from_secs(61);
+
+fn access(wireguard: &Value) -> Value {
+    object("RemoteAccess", "home", &json!({ "wireguard": wireguard }))
+}
+
+fn status(simulation: &Simulation, kind: &str, name: &str) -> Value {
+    simulation.store().get(&key(kind, name)).unwrap().status().clone()
+}
+
+fn turn_on(simulation: &mut Simulation, wireguard: &Value) {
+    simulation.apply(&access(wireguard));
+    simulation.wait(MINUTE).unwrap();
+    assert_eq!(status(simulation, "RemoteAccess", "/home")["reason"], "ApprovalRequired");
+    assert!(simulation.machine.change_remote(|remote| remote.tunnel.is_none() && remote.watch.is_none()));
+    simulation.approve_grants().unwrap();
+    simulation.wait(2 * MINUTE).unwrap();
+}
+
+fn home(seed: u64) -> Simulation {
+    let mut simulation = Simulation::split(seed);
+    simulation.start();
+    simulation.checker = None;
+    simulation.apply(&object("User", "anna", &json!({})));
+    simulation
+}
+
+fn add_phone(simulation: &mut Simulation) {
+    let mut phone = object("RemoteDevice", "phone", &json!({ "publicKey": PHONE }));
+    phone["metadata"]["namespace"] = "anna".into();
+    simulation.apply(&phone);
+    simulation.wait(MOMENT).unwrap();
+}
+
+fn connects(simulation: &mut Simulation) -> bool {
+    simulation.wait(MOMENT).unwrap();
+    let is_accepted = simulation.machine.connect_device(PHONE);
+    simulation.wait(MOMENT).unwrap();
+    is_accepted
+}
+
+#[test]
+fn device_connects_only_while_its_person_is_enabled() {
+    let mut simulation = home(101);
+    turn_on(&mut simulation, &json!({}));
+    add_phone(&mut simulation);
+    assert!(connects(&mut simulation));
+    simulation.wait(10 * MINUTE).unwrap();
+    assert_eq!(status(&simulation, "RemoteDevice", "anna/phone")["state"], "Active");
+    for is_enabled in [false, true] {
+        simulation.apply(&object("User", "anna", &json!({ "enabled": is_enabled })));
+        assert_eq!(connects(&mut simulation), is_enabled);
+    }
+    simulation.machine.change_remote(|remote| (remote.tunnel, remote.rules) = (None, None));
+    simulation.wait(2 * MINUTE).unwrap();
+    assert!(connects(&mut simulation));
+    simulation.delete("RemoteDevice", "anna/phone");
+    assert!(!connects(&mut simulation));
+}
+
+#[test]
+fn unused_code_ends_after_five_minutes() {
+    let mut simulation = home(102);
+    turn_on(&mut simulation, &json!({}));
+    add_phone(&mut simulation);
+    simulation.wait(5 * MINUTE).unwrap();
+    assert!(!connects(&mut simulation));
+    assert_eq!(status(&simulation, "RemoteDevice", "anna/phone")["reason"], "DeviceNotPaired");
+}
+
+#[test]
+fn opening_the_port_needs_its_own_approval() {
+    let mut simulation = home(103);
+    turn_on(&mut simulation, &json!({}));
+    assert!(
+        status(&simulation, "RemoteAccess", "/home")["advice"].to_string().contains("forward UDP port 51820")
+    );
+    add_phone(&mut simulation);
+    simulation.apply(&access(&json!({ "openPort": true })));
+    assert!(connects(&mut simulation));
+    assert_eq!(status(&simulation, "RemoteAccess", "/home")["reason"], "ApprovalRequired");
+    assert_eq!(simulation.machine.change_remote(|remote| remote.watch.clone().unwrap().forward), None);
+    simulation.approve_grants().unwrap();
+    simulation.wait(2 * MINUTE).unwrap();
+    assert_eq!(status(&simulation, "RemoteAccess", "/home")["isPortOpened"], true);
+    simulation.machine.change_remote(|remote| remote.answers.router_address = Some([100, 72, 0, 9].into()));
+    simulation.wait(MINUTE).unwrap();
+    assert_eq!(status(&simulation, "RemoteAccess", "/home")["reason"], "RemoteAccessBlocked");
+}
+
+#[test]
+fn record_follows_the_public_address_and_outlasts_silence() {
+    let (mut simulation, name) = (home(104), "hearth-remote.home.example.org");
+    simulation.apply(&crate::domain::token("right"));
+    simulation.apply(&crate::domain::domain());
+    turn_on(&mut simulation, &json!({ "endpoint": name }));
+    let record =
+        |simulation: &Simulation| simulation.machine.change_internet(|it| it.records.get(name).cloned());
+    for address in [Some([198, 51, 100, 4].into()), None] {
+        simulation.machine.change_remote(|remote| remote.answers.router_address = address);
+        simulation.wait(2 * MINUTE).unwrap();
+        assert_eq!(record(&simulation).as_deref(), Some("198.51.100.4"));
+    }
+    simulation.delete("RemoteAccess", "/home");
+    simulation.wait(MINUTE).unwrap();
+    assert_eq!(
+        (record(&simulation), simulation.machine.change_remote(|it| it.tunnel.is_some())),
+        (None, false)
+    );
+}
+
+#[test]
+fn device_connects_despite_failing_calls() {
+    for fault in [Fault::Error(BackendError::Unavailable("connection refused".into())), Fault::ReplyLost] {
+        let (mut simulation, mut failed) = (home(105), Vec::new());
+        simulation.faults = Box::new(move |operation| match operation {
+            Operation::Call(op, _)
+                if ["Tunnel", "Uplink", "Tailnet"].contains(&op.trait_name()) && !failed.contains(op) =>
+            {
+                failed.push(*op);
+                fault.clone()
+            }
+            _ => Fault::None,
+        });
+        turn_on(&mut simulation, &json!({}));
+        add_phone(&mut simulation);
+        simulation.wait(MINUTE).unwrap();
+        assert!(connects(&mut simulation));
+        assert_eq!(use_tailscale(&mut simulation, &json!({}))["tailscale"]["state"], "NeedsSignIn");
+        simulation.delete("RemoteAccess", "/home");
+        simulation.wait(2 * MINUTE).unwrap();
+        assert!(simulation.machine.change_remote(|it| it.tunnel.is_none() && !it.tailnet.is_ours));
+    }
+}
+
+/// Returns the status once it is approved.
+fn use_tailscale(simulation: &mut Simulation, settings: &Value) -> Value {
+    simulation.apply(&object("RemoteAccess", "home", &json!({ "tailscale": settings })));
+    simulation.wait(2 * MINUTE).unwrap();
+    assert_eq!(status(simulation, "RemoteAccess", "/home")["reason"], "ApprovalRequired");
+    assert!(!simulation.machine.change_remote(|remote| remote.tailnet.is_ours));
+    simulation.approve_grants().unwrap();
+    simulation.wait(2 * MINUTE).unwrap();
+    status(simulation, "RemoteAccess", "/home")
+}
+
+#[test]
+fn each_login_server_needs_an_approval_and_a_sign_in() {
+    let mut simulation = home(106);
+    simulation.apply(&object("HomeNetwork", "home", &json!({})));
+    for server in ["https://controlplane.tailscale.com", "https://headscale.example.org"] {
+        let waiting = use_tailscale(&mut simulation, &json!({ "loginServer": server }));
+        assert!(waiting["tailscale"]["signInUrl"].as_str().unwrap().starts_with(server));
+        simulation.machine.sign_in_to_tailnet();
+        simulation.wait(2 * MOMENT).unwrap();
+        assert_eq!(status(&simulation, "RemoteAccess", "/home")["summary"], "Ready");
+        let names = status(&simulation, "HomeNetwork", "/home")["machineNames"].to_string();
+        assert!(names.contains("attic.tail1234.ts.net"), "{names}");
+    }
+    // Somebody has turned Tailscale's SSH on, and the key is about to expire.
+    let soon = simulation.store().clock().now() + Duration::from_hours(20 * 24);
+    simulation.machine.change_remote(|it| {
+        (it.tailnet.settings, it.tailnet.status.key_expires_at) = (None, Some(Time(soon)))
+    });
+    simulation.wait(2 * MINUTE).unwrap();
+    assert!(simulation.machine.change_remote(|remote| remote.tailnet.settings.is_some()));
+    assert_eq!(status(&simulation, "RemoteAccess", "/home")["reason"], "TailscaleNeedsSignIn");
+}
+
+#[test]
+fn tailscale_that_was_set_up_by_hand_is_only_shown() {
+    let mut simulation = home(107);
+    simulation.machine.sign_in_to_tailnet();
+    let before = simulation.machine.change_remote(|remote| remote.tailnet.clone());
+    assert_eq!(use_tailscale(&mut simulation, &json!({}))["tailscale"]["state"], "Connected");
+    simulation.delete("RemoteAccess", "/home");
+    simulation.wait(MINUTE).unwrap();
+    assert_eq!(simulation.machine.change_remote(|remote| remote.tailnet.clone()), before);
+}

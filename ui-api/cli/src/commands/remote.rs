@@ -1,0 +1,199 @@
+//! `hearth remote`: turns WireGuard and Tailscale on and off, and shows their state.
+
+use std::time::Duration;
+
+use clap::{Args, Subcommand};
+use hearth_kinds::domain::DnsProvider;
+use hearth_kinds::remote_access::{NAME, TailscaleSettings, TailscaleStatus, WireGuardSettings, endpoint_in};
+use hearth_kinds::{Domain, RemoteAccess, RemoteAccessSpec};
+use hearth_meta::{Reason, Summary};
+use http::Method;
+use serde_json::json;
+use tokio::time::Instant;
+
+use super::approval::approve;
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+
+mod device;
+
+const PATH: &str = "/apis/hearth.dev/v1/remoteaccesses";
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+const TIMEOUT: Duration = Duration::from_mins(2);
+
+/// Reach your home from outside, with WireGuard or Tailscale.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth remote on --open-port\n  hearth remote add phone -n anna\n  hearth get remotedevices -A\n  hearth delete remotedevice/phone -n anna"
+)]
+pub(super) struct RemoteArgs {
+    #[command(subcommand)]
+    command: Option<RemoteCommand>,
+}
+
+#[derive(Debug, Subcommand)]
+enum RemoteCommand {
+    On(On),
+    /// Turn WireGuard off. Its devices work again once it is turned on.
+    #[command(after_help = "Examples:\n  hearth remote off")]
+    Off,
+    Add(device::Add),
+    Tailscale(Tailscale),
+}
+
+/// Turn WireGuard on, or change its settings.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth remote on --open-port\n  hearth remote on --endpoint family.example.org"
+)]
+struct On {
+    /// Ask the router to forward the port, by UPnP or NAT-PMP.
+    #[arg(long, value_name = "BOOL", num_args = 0..=1, require_equals = true, default_missing_value = "true")]
+    open_port: Option<bool>,
+    /// The name of the home on the internet [default: hearth-remote in your domain, or the public address].
+    #[arg(long, value_name = "HOST")]
+    endpoint: Option<String>,
+    /// The UDP port [default: 51820].
+    #[arg(long)]
+    port: Option<u16>,
+}
+
+/// Sign this machine in to Tailscale or Headscale, or out.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth remote tailscale\n  hearth remote tailscale --login-server https://headscale.example.org"
+)]
+struct Tailscale {
+    /// The address of a Headscale server.
+    #[arg(long, value_name = "URL")]
+    login_server: Option<String>,
+    /// Sign out.
+    #[arg(long, conflicts_with = "login_server")]
+    off: bool,
+}
+
+async fn find(client: &Client) -> Result<Option<RemoteAccess>, Failure> {
+    Ok(parse_answer::<Vec<RemoteAccess>>(&client.get(PATH).await?["items"])?.pop())
+}
+
+pub(super) async fn run(args: RemoteArgs, client: &Client, out: &Output) -> Outcome {
+    if let Some(RemoteCommand::Add(args)) = &args.command {
+        return device::add(args, client, out).await;
+    }
+    let stored = find(client).await?;
+    let mut spec = stored.as_ref().map(|access| access.spec.clone()).unwrap_or_default();
+    match args.command {
+        Some(RemoteCommand::On(args)) => spec.wireguard = Some(change(spec.wireguard, args, client).await?),
+        Some(RemoteCommand::Off) => spec.wireguard = None,
+        Some(RemoteCommand::Tailscale(Tailscale { login_server, off })) => {
+            let login_server = login_server.or(spec.tailscale.and_then(|it| it.login_server));
+            spec.tailscale = (!off).then_some(TailscaleSettings { login_server });
+        }
+        None | Some(RemoteCommand::Add(_)) => {
+            let off =
+                || Failure::new(Exit::NotFound, "remote access is off").hint("see `hearth remote --help`");
+            return Ok(show(&stored.ok_or_else(off)?, out));
+        }
+    }
+    save(spec, stored.is_some(), client).await?;
+    if let Some(access) = follow(client, out).await? {
+        return Ok(show(&access, out));
+    }
+    out.line("Remote access is off");
+    Ok(Exit::Done)
+}
+
+/// Keeps the settings whose flag is not given.
+async fn change(
+    stored: Option<WireGuardSettings>,
+    args: On,
+    client: &Client,
+) -> Result<WireGuardSettings, Failure> {
+    let old = stored.unwrap_or_default();
+    let domains = parse_answer::<Vec<Domain>>(&client.get("/apis/hearth.dev/v1/domains").await?["items"])?;
+    // Duck DNS has one address for all names.
+    let domain = domains.iter().find(|domain| domain.spec.dns.provider != DnsProvider::Duckdns);
+    let endpoint = args.endpoint.map(|name| name.trim().trim_end_matches('.').to_lowercase());
+    Ok(WireGuardSettings {
+        endpoint: endpoint.or(old.endpoint.clone()).or(domain.map(|domain| endpoint_in(&domain.spec.name))),
+        port: args.port.unwrap_or(old.port),
+        open_port: args.open_port.unwrap_or(old.open_port),
+        ..old
+    })
+}
+
+async fn save(spec: RemoteAccessSpec, exists: bool, client: &Client) -> Result<(), Failure> {
+    let path = format!("{PATH}/{NAME}");
+    match (exists, spec == RemoteAccessSpec::default()) {
+        (false, true) => return Ok(()),
+        (false, false) => {
+            client.send(Method::POST, PATH, JSON, &json!(RemoteAccess::new(NAME, spec))).await?
+        }
+        (true, true) => client.send(Method::DELETE, &path, JSON, &json!({})).await?,
+        (true, false) => {
+            client
+                .send(
+                    Method::PATCH,
+                    &path,
+                    "application/merge-patch+json",
+                    &json!({
+                        "spec": { "wireguard": spec.wireguard, "tailscale": spec.tailscale }
+                    }),
+                )
+                .await?
+        }
+    };
+    Ok(())
+}
+
+/// Returns once it works, needs a person or is deleted.
+async fn follow(client: &Client, out: &Output) -> Result<Option<RemoteAccess>, Failure> {
+    let (deadline, mut is_approved) = (Instant::now() + client.wait_timeout(TIMEOUT), false);
+    while Instant::now() < deadline {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let Some(access) = find(client).await? else { return Ok(None) };
+        let (metadata, status) = (&access.metadata, access.status.clone().unwrap_or_default().common);
+        match (status.reason, status.summary) {
+            _ if status.observed_generation != metadata.generation
+                || metadata.deletion_timestamp.is_some() => {}
+            (Some(Reason::ApprovalRequired), _) if is_approved => {}
+            (Some(Reason::ApprovalRequired), _) if approve(&["RemoteAccess"], NAME, client, out).await? => {
+                is_approved = true
+            }
+            (_, None | Some(Summary::Progressing)) => {}
+            _ => return Ok(Some(access)),
+        }
+    }
+    Err(Failure::new(Exit::TimedOut, "the change is not complete yet")
+        .hint("see `hearth why remoteaccess/home`"))
+}
+
+fn show(access: &RemoteAccess, out: &Output) -> Exit {
+    let status = access.status.clone().unwrap_or_default();
+    if access.spec.wireguard.is_some() {
+        out.line(if status.public_key.is_some() { "WireGuard: on" } else { "WireGuard: not running" });
+        status.endpoint.iter().for_each(|endpoint| out.line(&format!("  endpoint: {endpoint}")));
+        if status.is_port_opened {
+            out.line("  router:   forwards the port");
+        }
+        status.advice.iter().for_each(|advice| out.line(&format!("  note:     {advice}")));
+    }
+    if let Some(TailscaleStatus { state, sign_in_url, name, address, key_expires_at, advice }) =
+        status.tailscale
+    {
+        out.line(&format!("Tailscale: {state:?}"));
+        let expiry = key_expires_at.map(|time| time.0.strftime("%Y-%m-%d").to_string());
+        for (label, value) in
+            [("sign in:", sign_in_url), ("name:", name), ("address:", address), ("expires:", expiry)]
+        {
+            value.iter().for_each(|value| out.line(&format!("  {label:9} {value}")));
+        }
+        advice.iter().for_each(|advice| out.line(&format!("  note:     {advice}")));
+    }
+    if status.common.summary == Some(Summary::Ready) {
+        return Exit::Done;
+    }
+    status.common.message.iter().for_each(|message| out.line(message));
+    Exit::Unhealthy
+}

@@ -1,0 +1,126 @@
+//! `hearth remote add`. The private key is made here, and only printed.
+
+use std::time::Duration;
+
+use base64::Engine as _;
+use base64::prelude::BASE64_STANDARD;
+use clap::Args;
+use hearth_kinds::remote_device::{Connection, DeviceState, PAIRING_SECONDS};
+use hearth_kinds::{RemoteDevice, RemoteDeviceSpec, RemoteDeviceStatus};
+use http::Method;
+use qrcode::render::unicode::Dense1x2;
+use qrcode::{EcLevel, QrCode};
+use serde_json::json;
+use tokio::time::Instant;
+use x25519_dalek::{X25519_BASEPOINT_BYTES, x25519};
+
+use super::POLL_INTERVAL;
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::resource::{Target, find_kind};
+
+const TIMEOUT: Duration = Duration::from_secs(PAIRING_SECONDS.unsigned_abs() + 10);
+
+/// Add a phone or a computer, for the person of the namespace.
+///
+/// A terminal shows a code for the WireGuard app; a pipe gets the settings as text. The device must connect within five
+/// minutes.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth remote add phone -n anna\n  hearth remote add laptop --no-wait > home.conf"
+)]
+pub(super) struct Add {
+    /// A name for the device, such as phone.
+    name: String,
+    /// Do not wait until it has connected.
+    #[arg(long)]
+    no_wait: bool,
+}
+
+/// `wg-quick` runs commands from its file as root, so nothing of the server may start a line of its own.
+fn render(connection: &Connection, private_key: &str) -> Option<String> {
+    let Connection { address, server_address, lan_address, server_key, endpoint } = connection;
+    let allowed =
+        Vec::from_iter([server_address].into_iter().chain(lan_address).map(|it| format!("{it}/32")))
+            .join(",");
+    let is_plain =
+        |text: &&String| text.chars().all(|it| it.is_ascii_alphanumeric() || "+/=.,:-[]".contains(it));
+    [address, server_address, &allowed, server_key, endpoint].iter().all(is_plain).then(|| {
+        format!(
+            "[Interface]\nPrivateKey = {private_key}\nAddress = {address}/32\nDNS = {server_address}\nMTU = 1280\n\n\
+             [Peer]\nPublicKey = {server_key}\nEndpoint = {endpoint}\nAllowedIPs = {allowed}\nPersistentKeepalive = 25\n"
+        )
+    })
+}
+
+fn print(settings: &str, out: &Output) {
+    match QrCode::with_error_correction_level(settings, EcLevel::L).ok().filter(|_| out.width().is_some()) {
+        // Most terminals are dark, so the characters draw the light parts.
+        Some(code) => {
+            let picture = code.render().dark_color(Dense1x2::Light).light_color(Dense1x2::Dark).build();
+            out.data(&format!("{picture}\n"));
+            out.note("scan this with the WireGuard app, and turn the tunnel on within five minutes");
+        }
+        None => out.data(settings),
+    }
+}
+
+/// Returns `None` if the device has become invalid, or the time is over.
+async fn wait_for<T>(
+    target: &Target,
+    client: &Client,
+    read: impl Fn(RemoteDeviceStatus) -> Option<T>,
+) -> Result<Option<T>, Failure> {
+    let deadline = Instant::now() + client.wait_timeout(TIMEOUT);
+    while Instant::now() < deadline {
+        let status =
+            parse_answer::<RemoteDevice>(&client.get_existing(target).await?)?.status.unwrap_or_default();
+        if status.state == Some(DeviceState::Invalid) {
+            break;
+        }
+        if let Some(found) = read(status) {
+            return Ok(Some(found));
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    Ok(None)
+}
+
+pub(super) async fn add(args: &Add, client: &Client, out: &Output) -> Outcome {
+    let mut key = [0; 32];
+    getrandom::fill(&mut key)
+        .map_err(|error| Failure::new(Exit::Bug, format!("cannot make a key: {error}")))?;
+    let public_key = BASE64_STANDARD.encode(x25519(key, X25519_BASEPOINT_BYTES));
+    let device =
+        RemoteDevice::new(&args.name, RemoteDeviceSpec { public_key, ..RemoteDeviceSpec::default() });
+    let target = Target::new(find_kind("remotedevice")?, client.namespace(), &args.name);
+    client.send(Method::POST, &target.list_path(), JSON, &json!(device)).await?;
+    if let Some(connection) = wait_for(&target, client, |status| status.connection).await? {
+        let refused = || Failure::new(Exit::Bug, "the server has sent settings that are not safe to use");
+        print(&render(&connection, &BASE64_STANDARD.encode(key)).ok_or_else(refused)?, out);
+        if args.no_wait {
+            return Ok(Exit::Done);
+        }
+        if wait_for(&target, client, |status| status.last_seen_at).await?.is_some() {
+            out.note(&format!("remotedevice/{} has connected", args.name));
+            return Ok(Exit::Done);
+        }
+    }
+    client.send(Method::DELETE, &target.path(), JSON, &json!({})).await?;
+    Err(Failure::new(Exit::TimedOut, format!("{} has not connected, so it was removed again", args.name))
+        .hint("check with `hearth remote` that the router forwards the port, and try it from outside your home's network"))
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    #[test]
+    fn server_cannot_add_a_command_to_the_settings() {
+        for (endpoint, is_safe) in [("[2001:db8::1]:51820", true), ("a:1\nPostUp=id", false)] {
+            let connection = json!({ "address": "10.0.0.2", "serverAddress": "10.0.0.1", "serverKey": "a+/=", "endpoint": endpoint });
+            assert_eq!(super::render(&serde_json::from_value(connection).unwrap(), "key").is_some(), is_safe);
+        }
+    }
+}

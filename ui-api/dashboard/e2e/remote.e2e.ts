@@ -1,0 +1,54 @@
+/** Remote access, with the simulated tunnel, router and Tailscale. */
+import { readFileSync } from 'node:fs';
+import { expectAccessible } from './accessibility';
+import { expect, test } from './browser';
+
+test('a phone gets a code whose key the server never sees', async ({ ownHome }) => {
+  const { page } = await ownHome();
+  const press = (name: string) => page.getByRole('button', { name, exact: true }).last().click();
+  const sent: string[] = [];
+  page.on('request', (request) => sent.push(request.postData() ?? ''));
+  await page.goto('/names');
+  await page.getByRole('link', { name: 'Your devices' }).click();
+  await press('Turn WireGuard on');
+  const endpoint = page.getByLabel('Name of your home on the internet');
+  await endpoint.fill('192.168.1.5');
+  await press('Save');
+  await expect(endpoint).toHaveAccessibleDescription(/private address/);
+  await endpoint.fill('');
+  await press('Save');
+  await expect(page.getByRole('region', { name: 'WireGuard' })).toContainText('forward UDP port 51820');
+
+  const [code, devices] = [
+    page.getByRole('img', { name: 'Code for the WireGuard app' }),
+    page.locator('.remote-devices li'),
+  ];
+  await press('Add my phone');
+  await press('Show the code');
+  await expect(code).toBeVisible();
+  await expectAccessible(page);
+  await page.keyboard.press('Escape');
+  await expect(devices).toHaveCount(0);
+
+  await press('Add my phone');
+  await page.getByLabel('Name of the device').fill('<b>Laptop</b>');
+  await press('Show the code');
+  const [download] = await Promise.all([page.waitForEvent('download'), press('Download as a file')]);
+  const file = readFileSync(await download.path(), 'utf8');
+  expect(file).toContain('Endpoint = 203.0.113.7:51820');
+  expect(sent.join()).not.toContain(file.match(/PrivateKey = (\S{44})/)?.[1] ?? '');
+  await page.keyboard.press('Escape');
+  await expect(devices).toContainText(['<b>Laptop</b>']);
+
+  await press('Use Tailscale');
+  await page.getByLabel('Headscale server').fill('https://headscale.example.org');
+  await press('Continue');
+  await expect(page.getByRole('link', { name: 'Sign in' })).toHaveAttribute('href', /^https:..headscale.example.org/);
+  await expectAccessible(page);
+  for (const name of ['Remove', 'Sign out', 'Turn off']) {
+    await page.getByRole('main').getByRole('button', { name }).click();
+    await page.getByRole('dialog').getByRole('button', { name }).click();
+    await expect(page.getByRole('button', { name, exact: true }).and(page.locator('main *'))).toHaveCount(0);
+  }
+  await expect(page.getByRole('button', { name: 'Turn WireGuard on' })).toBeVisible();
+});
