@@ -28,7 +28,7 @@ const CURL = 'curl --fail --silent --show-error --max-time 3 --cacert /root/root
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 test.describe.configure({ timeout: 20 * 60_000 });
 
-const addressOf = (box: Box) => box.run("hostname -I | cut -d ' ' -f 1");
+const addressOf = (box: Box) => box.run("ip -4 -brief address show eth0 | grep -oP '[0-9.]+(?=/)'");
 
 /** Returns a function that starts the router's daemon in a mode. A box forgets its routes when it boots. */
 async function startRouter({ laptop, directory }: Home, phone: Box, programs: Program[]) {
@@ -69,6 +69,7 @@ async function pair(person: Page, phone: Box): Promise<void> {
   await press(person, 'Add my phone');
   await press(person, 'Show the code');
   const [download] = await Promise.all([person.waitForEvent('download'), press(person, 'Download as a file')]);
+  await person.screenshot({ path: test.info().outputPath('code.png'), animations: 'disabled' });
   await phone.copy(await download.path(), '/root/file');
   await phone.run(`echo nameserver ${PUBLIC} >/etc/resolv.conf
     grep -v ^DNS /root/file >/etc/wireguard/home.conf; wg-quick up home >/dev/null 2>&1
@@ -112,8 +113,11 @@ test('a phone reaches the home through a router', { tag: ['@real', '@box', '@lon
     try {
       await phone.remove();
       await phone.up('--beside', server.name);
+      const [lan, router] = [await addressOf(server), await addressOf(laptop)];
+      // Hearth's container keeps the resolver with which it has started.
+      await server.run(`echo nameserver ${router} >/etc/resolv.conf`);
       const home = await installHome(boxes);
-      const [{ anna, ben }, lan, router] = [home, await addressOf(server), await addressOf(laptop)];
+      const { anna, ben } = home;
       const restartRouter = await startRouter(home, phone, programs);
       await restartRouter('upnp');
       await useRouter(server, router);
@@ -175,27 +179,25 @@ test('a phone reaches the home through a router', { tag: ['@real', '@box', '@lon
         const useIpv6 = `wg set home peer $(wg show home peers) endpoint '[${HOME_IPV6}]:51820'`;
         await phone.run(useIpv6);
         await expectNotes();
-        await ben.goto(`${DASHBOARD}/remote`);
-        await press(ben, 'Remove');
-        await ben.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
-        await expect(ben.locator('.remote-devices li')).toHaveCount(0);
+        await anna.goto(`${DASHBOARD}/remote`);
+        await anna.getByRole('region', { name: 'WireGuard' }).waitFor();
+        await anna.screenshot({ path: test.info().outputPath('devices.png'), fullPage: true });
+        await press(anna, 'Remove');
+        await anna.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
+        await expect(anna.locator('.remote-devices li')).toHaveCount(0);
         await expectNothingReached(phone, lan);
       });
 
       await timed('behind a second router the address comes from STUN', async () => {
-        await restartRouter('double');
-        await server.run('hearth set remoteaccess/home wireguard.stunServers=44.0.0.2:3478');
-        await eventually(async () => expect(await status('advice')).toContain('forward UDP port 51820'));
-        await expectStatus(server, 'remoteaccess/home', 'Ready');
         await server.run('hearth remote off; if ip link show wg-hearth; then exit 1; fi');
-        await server.run(`hearth apply -f - <<END
-{apiVersion: hearth.dev/v1, kind: RemoteAccess, metadata: {name: home}, spec: {wireguard: {stunServers: ["44.0.0.2:3478"]}}}
-END`);
-        expect(
-          await server.run(
-            `echo '${passwordOf('anna')}' | hearth remote on || { hearth agent approve remoteaccess/home --yes; sleep 20; hearth remote; }`,
-          ),
-        ).toContain(`${PUBLIC}:51820`);
+        expect(await run('sh', ['-c', `${laptop.visit} nft list ruleset`])).not.toContain('51820');
+        await restartRouter('double');
+        await apply(server, 'RemoteAccess', 'home', { wireguard: { stunServers: ['44.0.0.2:3478'] } });
+        await expectStatus(server, 'remoteaccess/home', 'NeedsYou ApprovalRequired');
+        await server.run('hearth agent approve remoteaccess/home --yes');
+        await expectStatus(server, 'remoteaccess/home', 'Ready');
+        expect(await status('endpoint')).toBe(`${PUBLIC}:51820`);
+        expect(await status('advice')).toContain('Another router is in front of yours');
       });
     } finally {
       for (const program of programs) program.process.stdin.end();

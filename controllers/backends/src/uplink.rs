@@ -40,7 +40,7 @@ impl Observation for ObservedUplink {}
 
 #[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
 pub struct UplinkAnswers {
-    /// What the router calls its outer address.
+    /// What the router calls its outer address. It is 0.0.0.0 if the router is offline, or hides a private one.
     pub router_address: Option<Ipv4Addr>,
     /// Where a server on the internet sees the machine.
     pub seen_address: Option<Ipv4Addr>,
@@ -50,6 +50,12 @@ pub struct UplinkAnswers {
 impl UplinkAnswers {
     pub fn public_address(self) -> Option<Ipv4Addr> {
         [self.router_address, self.seen_address].into_iter().flatten().find(|address| is_public(*address))
+    }
+
+    /// Whether the router is behind another one, which may be the provider's.
+    pub fn has_second_router(self) -> bool {
+        self.router_address
+            .is_some_and(|it| it.is_private() || it.is_unspecified() && self.seen_address.is_some())
     }
 
     /// Whether the provider shares one public address among its customers.

@@ -35,7 +35,7 @@ fn advise(spec: &WireGuardSettings, answers: UplinkAnswers, status: &RemoteAcces
         let machine = status.lan_address.as_deref().unwrap_or("this machine");
         advice.push(format!("{refused}In your router, forward UDP port {port} to {machine}"));
     }
-    if answers.router_address.is_some_and(|address| address.is_private()) {
+    if answers.has_second_router() {
         advice.push(format!(
             "Another router is in front of yours. Forward UDP port {port} there too; if it is your provider's, use Tailscale"
         ));

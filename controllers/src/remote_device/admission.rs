@@ -5,6 +5,7 @@ use std::net::Ipv4Addr;
 use hearth_backends::tunnel::ObservedTunnel;
 use hearth_engine::controller::Wait;
 use hearth_engine::{Key, Store};
+use hearth_kinds::home_network::is_private;
 use hearth_kinds::remote_device::{Connection, DeviceState, PAIRING_SECONDS};
 use hearth_kinds::user::Allow;
 use hearth_kinds::{HOUSEHOLD, RemoteAccess, RemoteDevice, User};
@@ -41,7 +42,8 @@ fn offer(device: &RemoteDevice, access: &RemoteAccess, tunnel: &ObservedTunnel) 
     Some(Connection {
         address: spec.address(device.spec.number?)?.to_string(),
         server_address: spec.address(1)?.to_string(),
-        lan_address: status.lan_address.clone(),
+        // A public one is also the endpoint, so the tunnel would lead into itself.
+        lan_address: status.lan_address.clone().filter(|it| it.parse().is_ok_and(is_private)),
         server_key: tunnel.public_key.clone()?,
         endpoint: status.endpoint.clone()?,
     })

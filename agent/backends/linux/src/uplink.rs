@@ -35,7 +35,7 @@ impl LinuxUplink {
             let router = router::Router::find();
             let granted = router.zip(watch.forward).filter(|(router, (port, to))| router.forward(*port, *to));
             forwarded = granted.or(forwarded);
-            let router_address = router.and_then(|router| router.address);
+            let router_address = router.map(|router| router.address);
             let mut answers =
                 UplinkAnswers { router_address, seen_address: None, is_forwarded: granted.is_some() };
             if answers.public_address().is_none() {

@@ -26,8 +26,11 @@ export function changeRemoteAccess(spec: Change, stored?: RemoteAccess): Promise
   return request(path, { method: 'PATCH', contentType: 'application/merge-patch+json', body: { spec } });
 }
 
-export function addDevice(namespace: string, displayName: string, publicKey: string): Promise<RemoteDevice> {
-  const metadata = { generateName: `${accountName(displayName) || 'device'}-` };
+export async function addDevice(namespace: string, displayName: string, publicKey: string): Promise<RemoteDevice> {
+  const { items } = await request<{ items: RemoteDevice[] }>(collectionPath('remotedevices', namespace));
+  const base = accountName(displayName) || 'device';
+  const names = [base, ...items.map((_, index) => `${base}-${index + 2}`)];
+  const metadata = { name: names.find((name) => items.every((other) => other.metadata.name !== name)) };
   const body = { apiVersion: 'hearth.dev/v1', kind: 'RemoteDevice', metadata, spec: { displayName, publicKey } };
   return request(collectionPath('remotedevices', namespace), { method: 'POST', body });
 }

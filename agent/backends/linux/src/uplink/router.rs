@@ -14,7 +14,8 @@ const ONLY_PERMANENT: &str = "code 725";
 #[derive(Clone, Copy)]
 pub(super) struct Router {
     speaks_upnp: bool,
-    pub(super) address: Option<Ipv4Addr>,
+    /// Routers without a public address answer with 0.0.0.0, or with nothing, which counts as the same.
+    pub(super) address: Ipv4Addr,
 }
 
 /// `natpmpc` would keep asking for two minutes.
@@ -34,13 +35,13 @@ impl Router {
     pub(super) fn find() -> Option<Self> {
         let status = run(&["upnpc", "-i", "-s"]);
         if let Some(address) = parse_address(&status, "ExternalIPAddress =") {
-            return Some(Self { speaks_upnp: true, address: Some(address) });
+            return Some(Self { speaks_upnp: true, address });
         }
         match parse_address(&run(&["natpmpc"]), "Public IP address :") {
-            None => {
-                status.contains("Local LAN ip address").then_some(Self { speaks_upnp: true, address: None })
-            }
-            address => Some(Self { speaks_upnp: false, address }),
+            None => status
+                .contains("Local LAN ip address")
+                .then_some(Self { speaks_upnp: true, address: Ipv4Addr::UNSPECIFIED }),
+            Some(address) => Some(Self { speaks_upnp: false, address }),
         }
     }
 
