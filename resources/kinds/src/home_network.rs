@@ -134,13 +134,19 @@ impl HomeNetworkSpec {
 impl HomeNetwork {
     /// The networks whose visitors are answered; `None` if everybody is.
     pub fn admitted_networks(&self) -> Option<Vec<IpNet>> {
-        let of_machine = self.status.as_ref().map_or(&[][..], |status| &status.machine_networks);
-        (self.spec.reach == Reach::Home).then(|| self.spec.all_networks(of_machine))
+        (self.spec.reach == Reach::Home).then(|| self.networks())
+    }
+
+    fn networks(&self) -> Vec<IpNet> {
+        self.spec.all_networks(self.status.as_ref().map_or(&[], |status| &status.machine_networks))
+    }
+
+    pub fn is_at_home(&self, visitor: IpAddr) -> bool {
+        self.networks().iter().any(|network| network.contains(&visitor.to_canonical()))
     }
 
     pub fn admits(&self, visitor: IpAddr) -> bool {
-        let visitor = visitor.to_canonical();
-        self.admitted_networks().is_none_or(|all| all.iter().any(|network| network.contains(&visitor)))
+        self.spec.reach != Reach::Home || self.is_at_home(visitor)
     }
 
     /// The names of the dashboard besides those in `.local`.

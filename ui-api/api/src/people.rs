@@ -5,6 +5,10 @@ use hearth_meta::schema_types::DateTime;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+pub const SECOND_FACTOR_PATH: &str = "/hearth/v1/account/second-factor";
+/// The field of a sign-in for the code. A refusal names it as its cause if the code is missing.
+pub const SECOND_FACTOR_FIELD: &str = "secondFactor";
+
 /// `GET /hearth/v1/whoami`
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -41,7 +45,28 @@ pub struct Account {
     pub ssh_keys: Vec<String>,
     pub allow: Vec<String>,
     pub has_recovery_code: bool,
+    #[serde(default)]
+    pub has_second_factor: bool,
     pub passkeys: Vec<ListedPasskey>,
+}
+
+/// `POST /hearth/v1/account/second-factor/secret`
+#[derive(Serialize, Deserialize, JsonSchema)]
+pub struct SecondFactorSecret {
+    /// In base32, for typing it into an authenticator app.
+    pub secret: String,
+    /// The same for a QR code.
+    pub url: String,
+}
+
+/// `POST /hearth/v1/account/second-factor`
+#[derive(Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct NewSecondFactor {
+    pub secret: String,
+    /// What the app shows for that secret.
+    pub code: String,
+    pub current_password: String,
 }
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]

@@ -17,6 +17,7 @@ pub fn schemas() -> Value {
     requests.subschema_for::<update::UpdateOptions>();
     requests.subschema_for::<update::RollbackOptions>();
     requests.subschema_for::<people::AccountChange>();
+    requests.subschema_for::<people::NewSecondFactor>();
     requests.subschema_for::<backups::KeyRequest>();
     requests.subschema_for::<backups::SetupCode>();
     requests.subschema_for::<backups::SetupRestore>();
@@ -41,6 +42,7 @@ pub fn schemas() -> Value {
     responses.subschema_for::<people::Identity>();
     responses.subschema_for::<people::InviteLink>();
     responses.subschema_for::<people::ListedPerson>();
+    responses.subschema_for::<people::SecondFactorSecret>();
     responses.subschema_for::<people::Session>();
     responses.subschema_for::<recover::AdoptionReport>();
     responses.subschema_for::<recover::RecoveryStatus>();

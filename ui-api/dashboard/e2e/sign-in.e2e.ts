@@ -3,6 +3,7 @@ import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { expectAccessible } from './accessibility';
+import { addSecondFactor, codeField, codeOf } from './authenticator';
 import { expect, heading, newDevice, PASSWORD, test } from './browser';
 
 const LONG = { tag: '@long' };
@@ -70,6 +71,25 @@ test('an invited person signs in with a passkey, until they remove it', async ({
   await signOut(page);
   await press(page, 'Use a passkey');
   await expect(page.getByRole('alert')).toContainText('does not work here');
+});
+
+test('a password asks for a code, until the second factor is removed', async ({ ownHome, newPerson }) => {
+  const page = await newPerson((await ownHome()).server, 'ben');
+  await page.goto('/account');
+  const key = await addSecondFactor(page, PASSWORD);
+  await signOut(page);
+  await submit(page, { Password: PASSWORD });
+  await codeField(page).fill(codeOf(key, -5));
+  await page.keyboard.press('Enter');
+  await expect(page.getByRole('alert')).toContainText('the code is wrong');
+  await expectAccessible(page);
+  await codeField(page).fill(codeOf(key, 1));
+  await page.keyboard.press('Enter');
+  await press(page, 'Remove the second factor');
+  await submit(page, { 'Current password': PASSWORD });
+  await press(page, 'Set up a second factor');
+  await expect(page.getByRole('dialog').locator('code')).not.toHaveText(key);
+  await expectAccessible(page);
 });
 
 test(

@@ -46,6 +46,11 @@ impl ClientError {
         matches!(self, Self::Api(api_error) if api_error.code == 403)
     }
 
+    /// Whether the server has named this field as a cause.
+    pub(crate) fn concerns(&self, field: &str) -> bool {
+        matches!(self, Self::Api(api_error) if api_error.problems.iter().any(|problem| problem.field == field))
+    }
+
     /// Whether the server did not respond.
     pub(crate) fn is_unreachable(&self) -> bool {
         matches!(self, Self::Unreachable { .. } | Self::TimedOut { .. })

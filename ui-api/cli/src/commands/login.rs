@@ -7,6 +7,7 @@ use std::io::IsTerminal;
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use hearth_api::people::SECOND_FACTOR_FIELD;
 use hearth_kinds::HOUSEHOLD;
 use hearth_server::credentials::fingerprint;
 use http::Method;
@@ -41,6 +42,9 @@ pub(super) struct Login {
     /// File with the password [default: standard input].
     #[arg(long, value_name = "FILE", conflicts_with = "token_file")]
     password_file: Option<PathBuf>,
+    /// Code from your authenticator app [default: asked for if it is needed].
+    #[arg(long, value_name = "CODE", conflicts_with = "token_file")]
+    second_factor: Option<String>,
     /// File with a token instead of a name and password, or - for standard input.
     #[arg(long, value_name = "FILE")]
     token_file: Option<PathBuf>,
@@ -101,13 +105,23 @@ pub(super) async fn run(args: Login, connection: &ConnectionOptions<'_>, out: &O
 
 async fn exchange_password(args: &Login, client: &Client, out: &Output) -> Result<String, Failure> {
     let text = read_secret("Password", args.password_file.as_deref().unwrap_or(Path::new("-")), out).await?;
-    let request = json!({ "user": args.user, "password": text.trim_end_matches(['\r', '\n']) });
-    let session = client.send(Method::POST, "/hearth/v1/login", JSON, &request).await.map_err(|error| {
-        match Failure::from(error) {
-            Failure { exit: Exit::NotAllowed, message, .. } => Failure::new(Exit::NotAllowed, message)
-                .hint("if you forgot your password, an admin runs `hearth person invite NAME`"),
-            other => other,
+    let send = async |code: Option<&String>| {
+        let password = text.trim_end_matches(['\r', '\n']);
+        let request = json!({ "user": args.user, "password": password, SECOND_FACTOR_FIELD: code });
+        client.send(Method::POST, "/hearth/v1/login", JSON, &request).await
+    };
+    let mut session = send(args.second_factor.as_ref()).await;
+    if session.as_ref().is_err_and(|error| error.concerns(SECOND_FACTOR_FIELD)) {
+        if !prompt::is_interactive(out) {
+            return Err(Failure::new(Exit::NotAllowed, "the server requires a second factor")
+                .hint("add --second-factor CODE, with the code from your authenticator app"));
         }
+        session = send(Some(&prompt::read_hidden("Code from your authenticator app:", out).await?)).await;
+    }
+    let session = session.map_err(|error| match Failure::from(error) {
+        Failure { exit: Exit::NotAllowed, message, .. } => Failure::new(Exit::NotAllowed, message)
+            .hint("if you forgot your password, an admin runs `hearth person invite NAME`"),
+        other => other,
     })?;
     session["token"]
         .as_str()

@@ -1,19 +1,20 @@
-//! `hearth person`: invites people. All other changes are changes of their User.
+//! `hearth person`: invites people, and sets up the caller's second factor. All other changes are changes of their User.
 
 use clap::{Args, Subcommand, ValueEnum};
+use hearth_api::people::{NewSecondFactor, SECOND_FACTOR_PATH, SecondFactorSecret};
 use http::Method;
 use serde_json::json;
 
-use crate::client::{Client, JSON};
+use crate::client::{Client, JSON, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
-use crate::output::Output;
+use crate::output::{Output, prompt};
 
 const USERS: &str = "/apis/hearth.dev/v1/users";
 
-/// Invite people.
+/// Invite people, or set up your second factor.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth person invite ben\n  hearth person invite ana --role admin --display-name Ana\n\nPeople are Users:\n  hearth get users\n  hearth edit user/ben\n  hearth delete user/ben"
+    after_help = "Examples:\n  hearth person invite ben\n  hearth person invite ana --role admin --display-name Ana\n  hearth person second-factor\n\nPeople are Users:\n  hearth get users\n  hearth edit user/ben\n  hearth delete user/ben"
 )]
 pub(super) struct Person {
     #[command(subcommand)]
@@ -23,6 +24,17 @@ pub(super) struct Person {
 #[derive(Debug, Subcommand)]
 enum PersonCommand {
     Invite(Invite),
+    SecondFactor(SecondFactor),
+}
+
+/// Add a second factor to your own password: a code from an authenticator app.
+///
+/// Away from home, a password works only with one. This needs `hearth login --user NAME`, and asks for a code and your password.
+#[derive(Debug, Args)]
+struct SecondFactor {
+    /// Remove it instead.
+    #[arg(long)]
+    remove: bool,
 }
 
 /// Add a person if they are new, and print a link with which they choose their password.
@@ -48,7 +60,31 @@ enum Role {
 }
 
 pub(super) async fn run(args: Person, client: &Client, out: &Output) -> Outcome {
-    let PersonCommand::Invite(invite) = args.command;
+    match args.command {
+        PersonCommand::Invite(invite) => print_link(invite, client, out).await,
+        PersonCommand::SecondFactor(SecondFactor { remove: false }) => add_second_factor(client, out).await,
+        PersonCommand::SecondFactor(SecondFactor { remove: true }) => {
+            let request = json!({ "currentPassword": prompt::read_hidden("Password:", out).await? });
+            client.send(Method::POST, &format!("{SECOND_FACTOR_PATH}/remove"), JSON, &request).await?;
+            out.line("You have no second factor, so your password works only at home");
+            Ok(Exit::Done)
+        }
+    }
+}
+
+async fn add_second_factor(client: &Client, out: &Output) -> Outcome {
+    let answer = client.send(Method::POST, &format!("{SECOND_FACTOR_PATH}/secret"), JSON, &json!({})).await?;
+    let SecondFactorSecret { secret, .. } = parse_answer(&answer)?;
+    out.message(&format!("add this key to your authenticator app, as a time-based one: {secret}"));
+    let code = prompt::read_hidden("Code that the app shows:", out).await?;
+    let new =
+        NewSecondFactor { secret, code, current_password: prompt::read_hidden("Password:", out).await? };
+    client.send(Method::POST, SECOND_FACTOR_PATH, JSON, &json!(new)).await?;
+    out.line("From now on, signing in with your password also asks for a code");
+    Ok(Exit::Done)
+}
+
+async fn print_link(invite: Invite, client: &Client, out: &Output) -> Outcome {
     let name = &invite.name;
     hearth_kinds::user::check_name(name).map_err(Failure::usage)?;
     ensure_user(&invite, client, out).await?;

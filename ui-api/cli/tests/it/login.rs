@@ -236,5 +236,16 @@ async fn invited_person_logs_in_with_password() {
         let output = captured.stdout() + &captured.stderr();
         assert!(output.contains(expected), "{output}");
     }
-    assert!(!std::fs::read_to_string(saved).unwrap().contains("with spaces"));
+    assert!(!std::fs::read_to_string(&saved).unwrap().contains("with spaces"));
+
+    let second_factor = serde_json::json!({ "secondFactor": { "secret": "A".repeat(32) } });
+    let records = serde_json::json!({ "people": { user.uid(): second_factor } });
+    std::fs::write(server.folder.path().join("data/pki/sign-in.json"), records.to_string()).unwrap();
+    for (more, expected) in [(None, "add --second-factor CODE"), (Some("--second-factor=1"), "code is wrong")]
+    {
+        let (out, captured) = hearth_cli::output::Output::captured(None);
+        let words = Vec::from_iter(words.into_iter().chain(more).map(std::ffi::OsString::from));
+        hearth_cli::run_captured(words, &out).await;
+        assert!(captured.stderr().contains(expected), "{}", captured.stderr());
+    }
 }

@@ -16,3 +16,14 @@ export const changePassword = (currentPassword: string, password: string) =>
 
 export const replaceRecoveryCode = (currentPassword: string) =>
   request<{ recoveryCode: string }>(`${ACCOUNT}/recovery-code`, { method: 'POST', body: { currentPassword } });
+
+const SECOND_FACTOR = `${ACCOUNT}/second-factor`;
+
+export const proposeSecret = () =>
+  request<Responses['SecondFactorSecret']>(`${SECOND_FACTOR}/secret`, { method: 'POST' });
+
+export const addSecondFactor = (body: Requests['NewSecondFactor']) =>
+  request<void>(SECOND_FACTOR, { method: 'POST', body });
+
+export const removeSecondFactor = (currentPassword: string) =>
+  request<void>(`${SECOND_FACTOR}/remove`, { method: 'POST', body: { currentPassword } });

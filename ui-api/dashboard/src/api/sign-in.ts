@@ -1,5 +1,6 @@
 /** The ways in for a browser without a session. Each loads the page again, so that nothing of an earlier person stays. */
 import { request } from './client';
+import { RequestError } from './errors';
 import { saveSessionKey } from './session-key';
 
 const LAST_PERSON = 'hearth-last-person';
@@ -42,8 +43,11 @@ export const createAdmin = (admin: Named & { password: string; code?: string }) 
 
 const claim = (user: string) => ({ user, device: localStorage.getItem(deviceKey(user)) });
 
-export const signInWithPassword = (user: string, password: string) =>
-  startSession('session', { ...claim(user), password });
+export const signInWithPassword = (user: string, password: string, secondFactor: string) =>
+  startSession('session', { ...claim(user), password, secondFactor });
+
+export const lacksSecondFactor = (error: unknown) =>
+  error instanceof RequestError && error.causes.some(({ field }) => field === 'secondFactor');
 
 export const recover = (user: string, code: string, password: string) =>
   startSession('recovery', { ...claim(user), code, password });

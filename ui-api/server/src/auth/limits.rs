@@ -46,6 +46,10 @@ pub(crate) enum Peer {
     Socket(u32),
 }
 
+/// An extension of requests from visitors who are not at home.
+#[derive(Clone, Copy, Debug)]
+pub(crate) struct FromInternet;
+
 impl Peer {
     /// The peer of a request that came over no connection, as in tests.
     pub(crate) const UNKNOWN: Self = Self::Socket(u32::MAX);

@@ -2,7 +2,7 @@
 //!
 //! - `passwords`: checks and sets passwords, which only the machine's accounts have; `throttle` slows guessing.
 //! - `setup`: the first admin, or with `setup_restore` a home from a backup; `invites`, `recovery`: choosing a password without knowing the old one.
-//! - `passkeys`, `webauthn`: signing in without a password.
+//! - `passkeys`, `webauthn`: signing in without a password. `second_factor`, `totp`: a code beside the password.
 //! - `account`: the caller and their account.
 //! - `records`: the hashes of codes and the public keys; `codes`: codes that people type.
 //!
@@ -29,7 +29,7 @@ use serde_json::json;
 use tokio::sync::Mutex;
 
 use super::browser;
-use super::limits::Peer;
+use super::limits::{FromInternet, Peer};
 use super::person::Person;
 use super::sessions::other_origin;
 
@@ -41,9 +41,11 @@ pub(crate) mod passkeys;
 pub(crate) mod passwords;
 mod records;
 pub(crate) mod recovery;
+pub(crate) mod second_factor;
 pub(crate) mod setup;
 pub(crate) mod setup_restore;
 mod throttle;
+mod totp;
 mod webauthn;
 
 /// Enough for the SSH keys of a person.
@@ -123,6 +125,10 @@ pub(crate) struct Visitor {
 impl Visitor {
     fn peer(&self) -> Peer {
         self.extensions.get::<Peer>().copied().unwrap_or(Peer::UNKNOWN)
+    }
+
+    fn is_from_internet(&self) -> bool {
+        self.extensions.get::<FromInternet>().is_some()
     }
 
     /// A page of another origin must not sign this browser in.

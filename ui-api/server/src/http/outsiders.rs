@@ -12,10 +12,10 @@ use axum::response::{IntoResponse, Response};
 use hearth_controllers::home_network;
 use hearth_engine::Store;
 use hearth_engine::store::{EventKind, NewEvent};
-use hearth_kinds::home_network::{VISITOR_REFUSED, is_private};
+use hearth_kinds::home_network::{Reach, VISITOR_REFUSED, is_private};
 use hearth_wire::ApiError;
 
-use crate::auth::limits::Peer;
+use crate::auth::limits::{FromInternet, Peer};
 
 /// Scanners try every public address all day, and must not fill the events or keep the disk awake.
 const EVENT_INTERVAL: Duration = Duration::from_secs(10 * 60);
@@ -35,7 +35,7 @@ impl Outsiders {
     fn find_outsider(&self, request: &Request) -> Option<IpAddr> {
         let Peer::Network(address) = request.extensions().get::<Peer>()? else { return None };
         let address = address.to_canonical();
-        (!is_private(address) && !home_network::load(&self.store).admits(address)).then_some(address)
+        (!is_private(address) && !home_network::load(&self.store).is_at_home(address)).then_some(address)
     }
 
     fn is_event_due(&self) -> bool {
@@ -66,9 +66,16 @@ impl Outsiders {
 }
 
 /// Comes before all paths, also the one at which the proxy reports a refusal.
-pub(super) async fn refuse(State(outsiders): State<Outsiders>, request: Request, next: Next) -> Response {
+pub(super) async fn refuse(State(outsiders): State<Outsiders>, mut request: Request, next: Next) -> Response {
     let Some(visitor) = outsiders.find_outsider(&request) else { return next.run(request).await };
-    outsiders.record(visitor).await;
+    match home_network::load(&outsiders.store).spec.reach {
+        Reach::Undecided => return next.run(request).await,
+        Reach::Everybody => {
+            request.extensions_mut().insert(FromInternet);
+            return next.run(request).await;
+        }
+        Reach::Home => outsiders.record(visitor).await,
+    }
     let message = format!(
         "this server answers only at home, and {visitor} is not; an admin can add it to spec.networks of homenetwork/home"
     );

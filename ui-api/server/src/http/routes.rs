@@ -24,7 +24,7 @@ use crate::auth::app_sessions::{check, codes};
 use crate::auth::authentication::{self, Authenticator};
 use crate::auth::sessions;
 use crate::auth::sign_in::{
-    SignInState, account, invites, links, passkeys, passwords, recovery, setup, setup_restore,
+    SignInState, account, invites, links, passkeys, passwords, recovery, second_factor, setup, setup_restore,
 };
 use crate::certificates::web_authority::{self, WebAuthority};
 use crate::paths;
@@ -199,6 +199,9 @@ fn account_endpoints() -> Router<SignInState> {
         )
         .route("/hearth/v1/account/password", post(passwords::change))
         .route("/hearth/v1/account/recovery-code", post(recovery::replace))
+        .route("/hearth/v1/account/second-factor", post(second_factor::add))
+        .route("/hearth/v1/account/second-factor/secret", post(second_factor::propose))
+        .route("/hearth/v1/account/second-factor/remove", post(second_factor::remove))
         .route("/hearth/v1/account/passkey-challenge", post(passkeys::begin_adding))
         .route("/hearth/v1/account/passkeys", post(passkeys::add))
         .route("/hearth/v1/account/passkeys/{id}", delete(passkeys::remove))

@@ -9,7 +9,7 @@ use hearth_controllers::backups::HomeFiles;
 
 use crate::private_file;
 
-/// The authority that phones trust; recovery codes and passkeys. The second ends the first run, so it is written last.
+/// The authority that phones trust; recovery codes, passkeys and second factors. The second file ends the first run, so it is written last.
 const FILES: [&str; 2] = ["pki/web-ca.pem", "pki/sign-in.json"];
 
 /// With the data directory.

@@ -18,6 +18,8 @@ use tempfile::TempDir;
 
 use super::test_server::{Answer, ApiClient, client};
 
+mod second_factor;
+
 const USERS: &str = "/apis/hearth.dev/v1/users";
 const WHO_AM_I: &str = "/hearth/v1/whoami";
 const PASSWORD: &str = "correct horse";

@@ -14,6 +14,7 @@ import { Time } from '../../ui/time';
 import { NewPassword } from '../sign-in/credential-form';
 import { RecoveryCode } from '../sign-in/recovery-code';
 import { ChangeButton } from './change-button';
+import { SecondFactor } from './second-factor';
 
 const texts = t.account;
 
@@ -30,6 +31,7 @@ export function AccountFacts() {
     <Facts>
       <Name />
       <Password />
+      <SecondFactor {...account} />
       <Passkeys {...account} />
       {role === 'admin' && <Recovery {...account} />}
       {role === 'admin' && <SshKeys {...account} />}

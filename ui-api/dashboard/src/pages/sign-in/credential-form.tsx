@@ -1,9 +1,10 @@
 /** A form that works without the live connection. Its values are read when it is sent, so password managers can fill it. */
 import { useMutation } from '@tanstack/react-query';
-import type { ReactNode } from 'react';
+import type { ComponentProps, ReactNode } from 'react';
 import { isStatus, RequestError } from '../../api/errors';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
+import { Field } from '../../ui/field';
 import { PasswordField } from '../../ui/password-field';
 import { Failure } from '../../ui/states';
 import './sign-in.css';
@@ -74,6 +75,13 @@ export function Refusal({ error, wrong }: { error: Error; wrong?: string }) {
   if (error.name === 'NotAllowedError') return <Failure title={texts.noPasskey} />;
   if (error.name === 'InvalidStateError') return <Failure title={texts.samePasskey} />;
   return <Failure title={texts.failed} error={error} />;
+}
+
+/** For the code of an authenticator app. */
+export function CodeField(props: Omit<ComponentProps<typeof Field>, 'label'>) {
+  return (
+    <Field {...VERBATIM} {...props} name="code" label={texts.code} inputMode="numeric" autoComplete="one-time-code" />
+  );
 }
 
 export function NewPassword({ label = texts.password, problem }: { label?: string; problem?: string }) {

@@ -1,7 +1,7 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { lazy, Suspense, useCallback, useState } from 'react';
 import { canUsePasskeys, signInWithPasskey } from '../../api/passkeys';
-import { lastPerson, needsSetup, rememberPerson, signInWithPassword } from '../../api/sign-in';
+import { lacksSecondFactor, lastPerson, needsSetup, rememberPerson, signInWithPassword } from '../../api/sign-in';
 import { accountName } from '../../lib/account-name';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -9,7 +9,7 @@ import { Field } from '../../ui/field';
 import { PasswordField } from '../../ui/password-field';
 import { Failure, Loading } from '../../ui/states';
 import { AdminForm } from './admin-form';
-import { CredentialForm, Refusal, VERBATIM } from './credential-form';
+import { CodeField, CredentialForm, type CredentialFormProps, Refusal, VERBATIM } from './credential-form';
 import { SignInFrame } from './frame';
 import { Recovery } from './recovery';
 
@@ -67,18 +67,25 @@ export default function SignIn({ isExpired }: { isExpired: boolean }) {
 
 function PasswordForm() {
   const [person, setPerson] = useState(lastPerson);
+  const [needsCode, setNeedsCode] = useState(false);
   const forget = () => {
     rememberPerson(null);
     setPerson(null);
+    setNeedsCode(false);
   };
+  const send: CredentialFormProps['send'] = (value) =>
+    signInWithPassword(person?.name ?? accountName(value('user')), value('password'), value('code')).catch((error) => {
+      if (lacksSecondFactor(error)) setNeedsCode(true);
+      throw error;
+    });
   return (
     <CredentialForm
       key={person?.name}
       button={texts.submit}
-      wrong={texts.wrong}
-      send={(value) => signInWithPassword(person?.name ?? accountName(value('user')), value('password'))}
+      wrong={needsCode ? texts.wrongCode : texts.wrong}
+      send={send}
     >
-      {() => (
+      {(problem) => (
         <>
           {person ? (
             <div className="last-person">
@@ -95,6 +102,7 @@ function PasswordForm() {
             <Field {...VERBATIM} name="user" label={texts.name} autoComplete="username" autoFocus />
           )}
           <PasswordField name="password" label={texts.password} autoComplete="current-password" autoFocus={!!person} />
+          {needsCode && <CodeField autoFocus hint={problem('secondFactor') && texts.codeHint} />}
         </>
       )}
     </CredentialForm>

@@ -74,6 +74,7 @@ pub(crate) async fn show(
     Ok(Json(Account {
         ssh_keys: list("sshKeys"),
         allow: list("allow"),
+        has_second_factor: record.second_factor.is_some(),
         has_recovery_code: record.recovery_code.is_some(),
         passkeys: record.passkeys.into_iter().map(listed).collect(),
     }))

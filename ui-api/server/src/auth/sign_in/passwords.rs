@@ -19,8 +19,8 @@ use tokio::sync::MutexGuard;
 
 use super::throttle::Attempt;
 use super::{
-    Form, SignInState, Visitor, account, codes, internal, invalid, links, run_to_end, setup, unavailable,
-    uncached,
+    Form, SignInState, Visitor, account, codes, internal, invalid, links, run_to_end, second_factor, setup,
+    unavailable, uncached,
 };
 use crate::auth::person::Person;
 use crate::auth::sessions::{self, Holder};
@@ -53,15 +53,19 @@ impl Claim {
         let record = person.as_ref().and_then(|person| records.people.get(person.uid()));
         let device = self.device.as_deref().map(hash_token);
         let device = device.filter(|hash| record.is_some_and(|record| record.devices.contains(hash)));
-        Ok((person, device.map_or(Attempt::Stranger { peer: visitor.peer(), name }, Attempt::KnownDevice)))
+        let stranger =
+            Attempt::Stranger { peer: visitor.peer(), name, is_from_internet: visitor.is_from_internet() };
+        Ok((person, device.map_or(stranger, Attempt::KnownDevice)))
     }
 }
 
 #[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct PasswordRequest {
     #[serde(flatten)]
     claim: Claim,
     password: String,
+    second_factor: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -113,8 +117,21 @@ async fn authenticate<'a>(
     request: &PasswordRequest,
 ) -> Result<(Person, MutexGuard<'a, ()>), ApiError> {
     let (person, attempt) = request.claim.resolve(state, visitor)?;
-    let verified = verify(state, &attempt, person, &request.password).await?;
-    verified.ok_or_else(|| ApiError::unauthorized("the name or the password is wrong"))
+    let code = request.second_factor.as_deref().filter(|code| !code.trim().is_empty());
+    let wrong = match (visitor.is_from_internet(), code) {
+        (true, None) => return Err(second_factor::ask_for_code()),
+        (true, Some(_)) => {
+            "the name, the password or the code is wrong; away from home you need a second factor, which you set up at \
+             home on your own page"
+        }
+        (false, Some(_)) => "the name, the password or the code is wrong; each code works only once",
+        (false, None) => "the name or the password is wrong",
+    };
+    let check = async {
+        let Some((person, lock)) = verify(state, person, &request.password).await? else { return Ok(None) };
+        Ok(second_factor::redeem(state, visitor, &attempt, &person, code).await?.then_some((person, lock)))
+    };
+    state.throttle.run(&attempt, check).await?.ok_or_else(|| ApiError::unauthorized(wrong))
 }
 
 /// Asks a signed-in person for their password again, so that an unattended browser gives no lasting access.
@@ -124,32 +141,31 @@ pub(super) async fn confirm<'a>(
     password: &str,
 ) -> Result<(Person, MutexGuard<'a, ()>), ApiError> {
     let attempt = Attempt::KnownDevice(caller.audit_name());
-    let verified = verify(state, &attempt, Some(account::person_of(state, caller)?), password).await?;
+    let check = verify(state, Some(account::person_of(state, caller)?), password);
+    let verified = state.throttle.run(&attempt, check).await?;
     verified.ok_or_else(|| invalid("currentPassword", "this is not your password"))
 }
 
 /// The person, if the password is theirs. It stays theirs while the lock is held.
 async fn verify<'a>(
     state: &'a SignInState,
-    attempt: &Attempt,
     person: Option<Person>,
     password: &str,
 ) -> Result<Option<(Person, MutexGuard<'a, ()>)>, ApiError> {
-    let check = async {
-        let Some(person) = person else { return Ok(None) };
-        let changes = state.records.load_record(&person)?.password_changes;
-        match state.accounts()?.verify_password(&account_of(&person), password).await {
-            Ok(is_right) => Ok(is_right.then_some((person, changes))),
-            Err(error) if hearth_agent_client::is_agent_away(&error) => Err(unavailable(
+    let Some(person) = person else { return Ok(None) };
+    let changes = state.records.load_record(&person)?.password_changes;
+    let is_right = state.accounts()?.verify_password(&account_of(&person), password).await.map_err(|error| {
+        if hearth_agent_client::is_agent_away(&error) {
+            return unavailable(
                 "passwords cannot be checked now, because Hearth's agent does not answer; try again in a moment",
-            )),
-            Err(error) => {
-                tracing::warn!(error = %error, "cannot check a password");
-                Err(unavailable("passwords cannot be checked now; the server's log says why"))
-            }
+            );
         }
-    };
-    let Some((person, changes)) = state.throttle.run(attempt, check).await? else { return Ok(None) };
+        tracing::warn!(error = %error, "cannot check a password");
+        unavailable("passwords cannot be checked now; the server's log says why")
+    })?;
+    if !is_right {
+        return Ok(None);
+    }
     // Checking the password also gave it to Samba.
     if person.status()["filesNeedSignIn"] == true {
         request_reconcile(state, &person).await;
@@ -215,7 +231,7 @@ pub(crate) async fn change(
 
 /// Sets a password without the old one, and signs the browser in. The caller holds the credential lock.
 ///
-/// Somebody else may have had the account, so sessions and passkeys end. The invitation and the recovery code are
+/// Somebody else may have had the account, so sessions, passkeys and the second factor end. The invitation and the recovery code are
 /// replaced last: after a failure or a crash, the person tries again with the same one.
 pub(super) async fn reset(
     state: &SignInState,
@@ -229,6 +245,7 @@ pub(super) async fn reset(
     let recorded = state.records.update(person, |record| {
         record.password_changes += 1;
         (record.invite, record.recovery_code) = (None, hash);
+        record.second_factor = None;
         record.passkeys.clear();
         record.devices.clear();
     });

@@ -1,4 +1,4 @@
-//! The hashes of invitations and recovery codes, and the public keys of passkeys.
+//! The hashes of invitations and recovery codes, the public keys of passkeys, and the secrets of second factors.
 //!
 //! They are in a file beside the certificates and not in the store, so that no role, export, history or support bundle
 //! can contain them. Records are found by the UID of their User: a new User with an old name inherits nothing.
@@ -12,6 +12,7 @@ use hearth_wire::ApiError;
 use serde::{Deserialize, Serialize};
 
 use super::internal;
+use super::totp::Totp;
 use super::webauthn::Passkey;
 use crate::auth::person::Person;
 use crate::private_file;
@@ -30,6 +31,8 @@ pub(super) struct Record {
     pub(super) invite: Option<Invite>,
     pub(super) recovery_code: Option<SaltedHash>,
     pub(super) passkeys: Vec<Passkey>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) second_factor: Option<Totp>,
     /// The hashes of the keys of browsers in which the person has signed in, newest first.
     pub(super) devices: Vec<String>,
     pub(super) password_changes: u64,
@@ -68,7 +71,7 @@ impl RecordFile {
         };
         // The parser's message may quote the file.
         serde_json::from_str(&text).map_err(|_| {
-            internal("pki/sign-in.json is damaged; delete it, which ends all invitations, recovery codes and passkeys")
+            internal("pki/sign-in.json is damaged; delete it, which ends all invitations, recovery codes, passkeys and second factors")
         })
     }
 

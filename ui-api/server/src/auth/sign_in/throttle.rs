@@ -4,6 +4,9 @@
 //! It counts for its address and for the name. When a name has no attempts left, each address still has a small reserve,
 //! so its owner gets in from any address that did not guess. A browser in which the person has signed in before has
 //! attempts of its own. It gets in even from the attacker's address, which with IPv6 is the whole home network.
+//!
+//! Visitors from the internet have a queue and counts for names of their own, so they keep nobody at home out. A code has only
+//! six digits, so wrong codes count for the person, without a reserve. Only somebody who has the password can use those up.
 
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -19,6 +22,8 @@ use crate::credentials::hash_token;
 const FAILURE_DURATION: Duration = Duration::from_secs(1);
 /// Concurrent checks for strangers, and as many for known devices. Each needs a core and about 16 MiB.
 const MAX_CHECKS: usize = 3;
+/// The agent checks one password at a time, so more would only delay people at home.
+const MAX_INTERNET_CHECKS: usize = 1;
 const QUEUE_TIMEOUT: Duration = Duration::from_secs(25);
 
 /// Who makes an attempt.
@@ -26,6 +31,7 @@ pub(super) enum Attempt {
     Stranger {
         peer: Peer,
         name: String,
+        is_from_internet: bool,
     },
     /// By the hash of a device key, or the name of a session.
     KnownDevice(String),
@@ -37,6 +43,7 @@ enum Budget {
     Name,
     Reserve,
     Device,
+    Code,
 }
 
 impl Budget {
@@ -45,6 +52,7 @@ impl Budget {
             Self::Address | Self::Device => (10.0, 30.0),
             Self::Name => (10.0, 60.0),
             Self::Reserve => (3.0, 15.0 * 60.0),
+            Self::Code => (10.0, 60.0 * 60.0),
         };
         Rate { burst, per_second: 1.0 / seconds }
     }
@@ -56,15 +64,35 @@ type Charge = (Budget, String);
 pub(super) struct Throttle {
     clock: Arc<dyn Clock>,
     /// Indexed by [`Budget`].
-    buckets: Mutex<[TokenBuckets<String>; 4]>,
+    buckets: Mutex<[TokenBuckets<String>; 5]>,
     stranger_checks: Semaphore,
+    internet_checks: Semaphore,
     device_checks: Semaphore,
 }
 
 impl Throttle {
     pub(super) fn new(clock: Arc<dyn Clock>) -> Self {
         let [stranger_checks, device_checks] = [MAX_CHECKS; 2].map(Semaphore::new);
-        Self { clock, buckets: Mutex::default(), stranger_checks, device_checks }
+        let internet_checks = Semaphore::new(MAX_INTERNET_CHECKS);
+        Self { clock, buckets: Mutex::default(), stranger_checks, internet_checks, device_checks }
+    }
+
+    /// Runs `check` for the code of a second factor, if this person has attempts left. It returns `None` for a wrong one.
+    ///
+    /// # Errors
+    /// The time to wait.
+    pub(super) fn check_code<T>(
+        &self,
+        attempt: &Attempt,
+        person: &str,
+        check: impl FnOnce() -> Option<T>,
+    ) -> Result<Option<T>, Duration> {
+        let key = match attempt {
+            Attempt::Stranger { is_from_internet, .. } => format!("{person} {is_from_internet}"),
+            Attempt::KnownDevice(key) => key.clone(),
+        };
+        let charge = self.take(Budget::Code, key)?;
+        Ok(check().inspect(|_| self.give_back(&charge)))
     }
 
     /// Runs `check` if the attempt is allowed. It returns `None` for a wrong guess.
@@ -75,6 +103,7 @@ impl Throttle {
     ) -> Result<Option<T>, ApiError> {
         let charges = self.count(attempt).map_err(|wait| rate_limited("too many wrong attempts", wait))?;
         let checks = match attempt {
+            Attempt::Stranger { is_from_internet: true, .. } => &self.internet_checks,
             Attempt::Stranger { .. } => &self.stranger_checks,
             Attempt::KnownDevice(_) => &self.device_checks,
         };
@@ -103,13 +132,15 @@ impl Throttle {
     fn count(&self, attempt: &Attempt) -> Result<Vec<Charge>, Duration> {
         let (peer, name) = match attempt {
             Attempt::KnownDevice(key) => return Ok(vec![self.take(Budget::Device, key.clone())?]),
-            Attempt::Stranger { peer, name } => (peer, name),
+            Attempt::Stranger { peer, name, is_from_internet } => {
+                (peer, format!("{is_from_internet} {name}"))
+            }
         };
         let address = format!("{:?}", peer.source());
         let of_address = self.take(Budget::Address, address.clone())?;
         // Hashed, since the sender chooses its length.
         let of_name = self
-            .take(Budget::Name, hash_token(name))
+            .take(Budget::Name, hash_token(&name))
             .or_else(|wait| self.take(Budget::Reserve, address).map_err(|other| wait.min(other)))
             .inspect_err(|_| self.give_back(&of_address))?;
         Ok(vec![of_address, of_name])
@@ -124,7 +155,7 @@ impl Throttle {
         self.lock()[*budget as usize].give_back(key);
     }
 
-    fn lock(&self) -> MutexGuard<'_, [TokenBuckets<String>; 4]> {
+    fn lock(&self) -> MutexGuard<'_, [TokenBuckets<String>; 5]> {
         self.buckets.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
@@ -145,7 +176,34 @@ mod tests {
     }
 
     fn from(address: &str, name: &str) -> Attempt {
-        Attempt::Stranger { peer: Peer::Network(address.parse().unwrap()), name: name.into() }
+        let peer = Peer::Network(address.parse().unwrap());
+        Attempt::Stranger { peer, name: name.into(), is_from_internet: false }
+    }
+
+    fn from_internet(host: u8) -> Attempt {
+        let peer = Peer::Network([203, 0, 113, host].into());
+        Attempt::Stranger { peer, name: "ana".into(), is_from_internet: true }
+    }
+
+    #[test]
+    fn wrong_codes_count_for_the_person_at_any_address() {
+        let (_, throttle) = throttle();
+        let guess = |host: &u8| throttle.check_code(&from_internet(*host), "ana", || None::<()>).is_ok();
+        assert_eq!((0..200).filter(guess).count(), 10);
+        for owner in [from("192.168.1.9", "ana"), Attempt::KnownDevice("phone".into())] {
+            assert!((0..50).all(|_| throttle.check_code(&owner, "ana", || Some(())) == Ok(Some(()))));
+        }
+    }
+
+    #[test]
+    fn guesses_from_the_internet_delay_nobody_at_home() {
+        let ((_, throttle), attempts) = (throttle(), Vec::from_iter((0..50).map(from_internet)));
+        let mut pending =
+            Vec::from_iter(attempts.iter().map(|it| Box::pin(throttle.run(it, ready(Ok(None::<()>))))));
+        pending.retain_mut(|guess| guess.now_or_never().is_none());
+        assert_eq!(pending.len(), 50);
+        let owner = from("192.168.1.9", "ana");
+        assert!(matches!(throttle.run(&owner, ready(Ok(Some(())))).now_or_never(), Some(Ok(_))));
     }
 
     #[test]

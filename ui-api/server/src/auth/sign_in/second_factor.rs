@@ -1,0 +1,112 @@
+//! The second factor of a password: a code from an authenticator app.
+//!
+//! A person who has one is always asked for it. From the internet a password works only with one, and every refusal is the
+//! same, so that a stranger does not learn whether a password is right. A passkey needs none, since it has two factors.
+
+use axum::Extension;
+use axum::extract::State;
+use axum::http::StatusCode;
+use axum::response::Response;
+use hearth_api::people::{NewSecondFactor, SECOND_FACTOR_FIELD, SecondFactorSecret};
+use hearth_wire::{ApiError, Caller};
+use serde_json::json;
+
+use super::recovery::Confirmation;
+use super::throttle::Attempt;
+use super::totp::{self, Totp};
+use super::{Form, SignInState, Visitor, account, internal, invalid, passwords, run_to_end, uncached};
+use crate::auth::limits::rate_limited;
+use crate::auth::person::Person;
+
+/// Clients recognize the field, and repeat the request with a code.
+pub(super) fn ask_for_code() -> ApiError {
+    let message = "enter the code from your authenticator app";
+    ApiError::unauthorized(format!("a second factor is required; {message}"))
+        .with_details(json!({ "causes": [{ "field": SECOND_FACTOR_FIELD, "message": message }] }))
+}
+
+/// Whether the code is right, for somebody who has entered the right password. The caller holds the credential lock.
+pub(super) async fn redeem(
+    state: &SignInState,
+    visitor: &Visitor,
+    attempt: &Attempt,
+    person: &Person,
+    code: Option<&str>,
+) -> Result<bool, ApiError> {
+    let Some(totp) = state.records.load_record(person)?.second_factor else {
+        return Ok(!visitor.is_from_internet());
+    };
+    let code = code.ok_or_else(ask_for_code)?;
+    let find = || totp.find_period(code, state.store.clock().now());
+    let found = state.throttle.check_code(attempt, person.uid(), find);
+    let Some(period) = found.map_err(|wait| rate_limited("too many wrong codes", wait))? else {
+        let message =
+            format!("Refused a sign-in as {} with the right password and a wrong code", person.name());
+        state.emit(person, "SecondFactorRefused", message).await;
+        return Ok(false);
+    };
+    let recorded = state.records.update(person, move |record| {
+        record.second_factor.iter_mut().for_each(|totp| totp.used_period = Some(period));
+    });
+    // Signing in must also work on a full disk.
+    if let Err(error) = recorded.await {
+        tracing::warn!(?error, "cannot record that a code was used");
+    }
+    Ok(true)
+}
+
+/// `POST /hearth/v1/account/second-factor/secret`: a secret for the person's app. Nothing is stored yet.
+pub(crate) async fn propose(
+    State(state): State<SignInState>,
+    Extension(caller): Extension<Caller>,
+) -> Result<Response, ApiError> {
+    let (person, secret) = (account::person_of(&state, &caller)?, totp::generate_secret().map_err(internal)?);
+    let url = format!("otpauth://totp/Hearth:{}?secret={secret}&issuer=Hearth", person.name());
+    Ok(uncached(SecondFactorSecret { secret, url }))
+}
+
+/// `POST /hearth/v1/account/second-factor`: replaces an earlier one. The code proves that the app has the secret.
+pub(crate) async fn add(
+    State(state): State<SignInState>,
+    Extension(caller): Extension<Caller>,
+    Form(_, new): Form<NewSecondFactor>,
+) -> Result<StatusCode, ApiError> {
+    let totp = Totp::new(new.secret);
+    let mut totp = totp.ok_or_else(|| invalid("secret", "this is not a secret that Hearth has proposed"))?;
+    let now = state.store.clock().now();
+    totp.used_period = Some(totp.find_period(&new.code, now).ok_or_else(|| {
+        let time = now.strftime("%H:%M");
+        let message = format!(
+            "this is not the code that the app should show now; if it keeps failing, compare your clock with the \
+             server's, which says {time} UTC"
+        );
+        invalid("code", &message)
+    })?);
+    run_to_end(async move {
+        let (person, _lock) = passwords::confirm(&state, &caller, &new.current_password).await?;
+        state.records.update(&person, |record| record.second_factor = Some(totp)).await?;
+        state
+            .emit(&person, "SecondFactorAdded", format!("Set up the second factor of {}", person.name()))
+            .await;
+        Ok(StatusCode::NO_CONTENT)
+    })
+    .await
+}
+
+/// `POST /hearth/v1/account/second-factor/remove`. It needs no code, so a session is a way out after losing the phone.
+pub(crate) async fn remove(
+    State(state): State<SignInState>,
+    Extension(caller): Extension<Caller>,
+    Form(_, request): Form<Confirmation>,
+) -> Result<StatusCode, ApiError> {
+    run_to_end(async move {
+        let (person, _lock) = passwords::confirm(&state, &caller, &request.current_password).await?;
+        if state.records.load_record(&person)?.second_factor.is_some() {
+            state.records.update(&person, |record| record.second_factor = None).await?;
+            let message = format!("Removed the second factor of {}", person.name());
+            state.emit(&person, "SecondFactorRemoved", message).await;
+        }
+        Ok(StatusCode::NO_CONTENT)
+    })
+    .await
+}
