@@ -1,7 +1,7 @@
 //! The App controller makes the child objects of an app match its compose file.
 //!
 //! - **Reads** the compose file or package, the app's files in its instance folder, and its child objects.
-//! - **Owns** the app's Images, Network, Volumes, Containers, Route, MdnsName, Revisions and Snapshots, and the
+//! - **Owns** the app's Images, Network, Volumes, Containers, Route, MdnsName, Exposure, Revisions and Snapshots, and the
 //!   files in the instance folder. It never calls Docker; the controllers of the children do.
 //! - **Triggered by** changes of the App, its children and its Disk, and by a backup or a restore that needs it stopped (`hold`).
 //! - **Updates** in a transaction that puts back the old version and its data if the new one fails (`update`). It
@@ -31,6 +31,7 @@ mod admission;
 pub(crate) mod hold;
 pub(crate) mod hooks;
 mod address;
+mod exposure;
 mod available;
 mod local_name;
 mod settings;

@@ -2,7 +2,7 @@
 //!
 //! - **Reads** the records from the domain's own name servers, what the home's resolver makes of them, the order at the
 //!   certificate authority, and what the proxy serves.
-//! - **Owns** the wildcard record, the TXT record during an order, and its `ledger`, a Secret. The Route controller
+//! - **Owns** the wildcard record, those of public names, the TXT record during an order, and its `ledger`, a Secret. The Route controller
 //!   gives the certificate in it to the proxy.
 //! - **Triggered by** the Domain, its credentials and the address of the machine, and by the time of the renewal.
 //! - **Never** lets the authority look for a record that the name servers do not show yet, since it limits failures. It
@@ -24,15 +24,17 @@ use hearth_engine::controller::{
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::domain::{DomainCheck, DomainCheckName, DomainCheckResult, alias};
-use hearth_kinds::{Domain, DomainStatus, RemoteAccess, Route, SYSTEM};
+use hearth_kinds::{Domain, DomainStatus, Exposure, RemoteAccess, Route, SYSTEM};
 use hearth_meta::{Reason, Summary, Timestamp};
 
+use crate::exposure::PublicNames;
 use crate::ready::ready_condition;
 
 mod act;
 mod certificate;
 mod ledger;
 mod observe;
+mod public_records;
 mod reachability;
 mod record;
 mod remote_record;
@@ -108,6 +110,7 @@ pub struct DomainObservation {
     /// Only read once record and certificate exist, since resolvers remember that a name does not.
     home: Option<reachability::Home>,
     remote: Option<remote_record::Remote>,
+    public: public_records::PublicRecords,
 }
 
 /// The result of one check, and what follows from it.
@@ -157,12 +160,14 @@ fn check_all(desired: &Desired<Domain>, observed: &DomainObservation) -> Vec<Fin
     [record, certificate, reachability::check(desired, observed)]
         .into_iter()
         .chain(remote_record::check(desired, observed))
+        .chain(public_records::check_all(desired, observed))
         .collect()
 }
 
 fn plan(desired: &Desired<Domain>, observed: &DomainObservation) -> Plan<DomainStep> {
     let findings = check_all(desired, observed);
     let step = findings.iter().find_map(|finding| finding.step.clone());
+    let step = step.or_else(|| public_records::plan_removal(&desired.object.spec, observed));
     if let Some(step) = step.or_else(|| remote_record::plan_removal(&desired.object.spec, observed)) {
         return Plan::steps(vec![step]);
     }
@@ -170,7 +175,9 @@ fn plan(desired: &Desired<Domain>, observed: &DomainObservation) -> Plan<DomainS
     let wait = match (with(DomainCheckResult::Failed), with(DomainCheckResult::Pending)) {
         (Some(failed), _) => {
             let reason = match failed.name {
-                DomainCheckName::Record | DomainCheckName::RemoteRecord => Reason::DnsRecordWrong,
+                DomainCheckName::Record | DomainCheckName::RemoteRecord | DomainCheckName::PublicRecord => {
+                    Reason::DnsRecordWrong
+                }
                 DomainCheckName::Certificate => Reason::CertificateFailed,
                 DomainCheckName::Reachability => Reason::DomainUnreachable,
             };
@@ -209,12 +216,13 @@ impl Controller for DomainController {
             owned: Vec::new(),
             related: vec![
                 Watch::of::<Secret>(of_secret),
+                Watch::of::<Exposure>(crate::disk::all_keys::<Domain>),
                 Watch::of::<RemoteAccess>(crate::disk::all_keys::<Domain>),
             ],
         }
     }
 
-    /// Only the address of the machine is read every minute, since the rest is on other people's servers.
+    /// Only the address of the machine and the public names are read every minute, since the rest is on other people's servers.
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let Some(domain) = self.store.list(&Query::of::<Domain>()).items.first().cloned() else {
             return Ok(Vec::new());
@@ -223,7 +231,10 @@ impl Controller for DomainController {
             uid: domain.uid().to_owned(),
             lineage: String::new(),
             name: domain.name().to_owned(),
-            fingerprint: format!("{:?}", self.backends.host.lan_addresses().await.ok()),
+            fingerprint: format!(
+                "{:?}",
+                (self.backends.host.lan_addresses().await.ok(), PublicNames::load(&self.store))
+            ),
             store_version: 0,
             keep_until: None,
         }])
@@ -267,7 +278,8 @@ impl Controller for DomainController {
             status.checks = check_all(desired, observed).into_iter().map(|finding| finding.check).collect();
             status.certificate = observed.ledger.certificate.as_ref().map(ledger::Kept::describe);
             status.in_use |= status.checks.iter().all(|check| {
-                check.result == DomainCheckResult::Passed || check.name == DomainCheckName::RemoteRecord
+                check.result == DomainCheckResult::Passed
+                    || matches!(check.name, DomainCheckName::RemoteRecord | DomainCheckName::PublicRecord)
             });
         }
         StatusReport { status, conditions }

@@ -28,6 +28,7 @@ pub mod volume;
 pub mod snapshot;
 mod disk;
 pub mod erasure;
+pub mod exposure;
 pub mod folder;
 pub mod share;
 pub mod network;

@@ -11,6 +11,7 @@ use hearth_meta::Resource;
 use crate::disk::DiskController;
 use crate::erasure::ErasureController;
 use crate::errors::unavailable;
+use crate::exposure::ExposureController;
 use crate::remote_access::RemoteAccessController;
 use crate::remote_device::RemoteDeviceController;
 use crate::{FolderController, HomeNetworkController, MdnsNameController, ShareController, host};
@@ -37,11 +38,12 @@ pub struct OwnPorts {
     pub server: Vec<u16>,
     /// Those of the proxy: HTTP, HTTPS and the ports of Routes.
     pub proxy: Vec<RangeInclusive<u16>>,
+    pub https: u16,
 }
 
 impl OwnPorts {
     pub fn new(server: Vec<u16>, http: u16, https: u16, routes: RangeInclusive<u16>) -> Self {
-        Self { server, proxy: vec![http..=http, https..=https, routes] }
+        Self { server, https, proxy: vec![http..=http, https..=https, routes] }
     }
 }
 
@@ -65,6 +67,12 @@ pub fn add_controllers(
         check_approval: check_approval.clone(),
     });
     engine.add(ErasureController { store: store.clone(), disks, check_approval: check_approval.clone() });
+    engine.add(ExposureController {
+        store: store.clone(),
+        backends: backends.clone(),
+        check_approval: check_approval.clone(),
+        https_port: ports.https,
+    });
     engine.add(RemoteAccessController { store: store.clone(), backends: backends.clone(), check_approval });
     engine.add(RemoteDeviceController {
         store: store.clone(),

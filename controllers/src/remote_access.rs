@@ -15,7 +15,7 @@ use async_trait::async_trait;
 use hearth_backends::Backends;
 use hearth_backends::tailnet::TailnetSettings;
 use hearth_backends::tunnel::TunnelSettings;
-use hearth_backends::uplink::UplinkWatch;
+use hearth_backends::uplink::{Purpose, UplinkWatch};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
     StepError, Unavailable, Wait,
@@ -160,7 +160,7 @@ impl Controller for RemoteAccessController {
         match step {
             RemoteStep::Start(settings) => self.backends.tunnel.start(settings).await,
             RemoteStep::Stop => self.backends.tunnel.stop().await,
-            RemoteStep::Watch(watch) => self.backends.uplink.watch(watch.as_ref()).await,
+            RemoteStep::Watch(watch) => self.backends.uplink.watch(Purpose::Tunnel, watch.as_ref()).await,
             RemoteStep::Join(settings) => self.backends.tailnet.join(settings).await,
             RemoteStep::Leave => self.backends.tailnet.leave().await,
         }

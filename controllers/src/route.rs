@@ -1,11 +1,11 @@
 //! The Route controller configures the proxy (Caddy) to serve exactly the declared routes, and 404 for every
 //! other host. Requests of one app to another are refused unless an admin granted them. For a Route that
-//! needs a sign-in, the proxy asks the server about each request. The HomeNetwork decides who is answered at all.
+//! needs a sign-in, the proxy asks the server about each request. The HomeNetwork and the Exposures decide who is answered at all.
 //!
 //! - **Reads** the whole configuration of the proxy, once for all routes, and the addresses of the containers
 //!   that Routes lead to. It never uses their names, because apps choose names on their networks themselves.
 //! - **Owns** the whole configuration. All routes are written in one request.
-//! - **Triggered by** changes of Routes, of the Domain, of the addresses and permissions of apps, and of the proxy's own
+//! - **Triggered by** changes of Routes, Exposures and the Domain, of the addresses and permissions of apps, and of the proxy's own
 //!   Container, which starts without routes.
 //! - **Never** writes a configuration that is already in place, because reloading may close connections, or
 //!   changes a route that is paused.
@@ -27,10 +27,11 @@ use hearth_engine::controller::{
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::network::{Pool, Subnet};
 use hearth_kinds::route::{RouteMode, Upstream};
-use hearth_kinds::{App, Container, Domain, HomeNetwork, Network, Route, RouteStatus, SYSTEM};
+use hearth_kinds::{App, Container, Domain, Exposure, HomeNetwork, Network, Route, RouteStatus, SYSTEM};
 use hearth_meta::{FieldDiff, ObjectRef, Reason, Time};
 
 use crate::errors::{step_error, unavailable};
+use crate::exposure::PublicNames;
 use crate::home_network;
 use crate::ready::ready_condition;
 use crate::typed::TypedObjects;
@@ -70,6 +71,7 @@ pub struct RouteObservation {
     system_routes: Vec<ProxyRoute>,
     blocked_ports: listeners::BlockedPorts,
     home: HomeNetwork,
+    public: PublicNames,
     aliases: aliases::Aliases,
     http_port: u16,
 }
@@ -166,10 +168,12 @@ impl Controller for RouteController {
             Watch::of::<Network>(all_routes)
                 .if_changed(|old, new| old.spec()["subnet"] != new.spec()["subnet"]),
             Watch::of::<HomeNetwork>(all_routes),
+            Watch::of::<Exposure>(all_routes),
             Watch::of::<Domain>(all_routes)
                 .if_changed(|old, new| old.status()["certificate"] != new.status()["certificate"]),
             Watch::of::<App>(all_routes).if_changed(|old, new| {
                 app_access::has_new_host(old, new)
+                    || ["exposure", "access"].iter().any(|field| old.spec()[field] != new.spec()[field])
                     || old.spec()["permissions"]["apps"] != new.spec()["permissions"]["apps"]
             }),
         ];
@@ -208,8 +212,10 @@ impl Controller for RouteController {
             upstreams.extend(address.map(|address| (route.uid().to_owned(), address)));
         }
         let aliases = aliases::Aliases::load(&self.store);
-        let refusing_route = app_access::refusing_route(&self.store, &self.typed, self.pool, &aliases)?;
         let (mut dashboard, home) = (self.dashboard.clone(), home_network::load(&self.store));
+        let public = PublicNames::load(&self.store);
+        let mut refusing_route = app_access::refusing_route(&self.store, &self.typed, self.pool, &aliases)?;
+        app_access::admit_tunnels(&mut refusing_route, &home.spec, &public);
         if let Some(route) = &mut dashboard {
             route.hosts.extend(home.host_names().cloned());
             route.hosts.sort();
@@ -229,6 +235,7 @@ impl Controller for RouteController {
             system_routes,
             blocked_ports,
             home,
+            public,
             aliases,
             http_port: self.http_port,
         })

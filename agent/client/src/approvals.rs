@@ -5,7 +5,7 @@ use hearth_kinds::backup_target::Location;
 use hearth_kinds::disk::split_path;
 use hearth_kinds::permissions::{CapabilityGrant, DeviceGrant, HOST_NETWORK_SENTENCE};
 use hearth_kinds::remote_access::RemoteAccessSpec;
-use hearth_kinds::{ErasureSpec, RestoreSpec};
+use hearth_kinds::{ErasureSpec, RestoreSpec, exposure};
 use hearth_meta::{APP_CAPABILITIES, DeviceClass, ObjectRef, canonical_capability};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -45,6 +45,11 @@ pub enum Privilege {
         drives: String,
         fingerprints: Vec<String>,
         uuid: String,
+    },
+    /// A name on the internet, or one of its paths without the sign-in. So closing a path needs no new approval.
+    Exposure {
+        host: String,
+        open_path: Option<String>,
     },
     /// It covers every device that people add.
     WireGuard {
@@ -128,6 +133,7 @@ impl Grant {
             Privilege::Tailscale(server) => format!(
                 "This machine joins a network at {server}. Every device in it reaches the machine as if it were at home."
             ),
+            Privilege::Exposure { host, open_path } => exposure::sentence(&host, open_path.as_deref()),
             Privilege::SshKey(key) => {
                 format!("This key gets a shell, which can take over the machine: {key}")
             }
@@ -168,6 +174,11 @@ fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
             list("sshKeys").map(|key| Privilege::SshKey(key.into())).collect()
         }
         "RemoteAccess" => remote_privileges(RemoteAccessSpec::deserialize(spec).unwrap_or_default()),
+        "Exposure" => {
+            let host = spec["host"].as_str().unwrap_or_default();
+            let paths = [None].into_iter().chain(list("openPaths").map(|path| Some(path.to_owned())));
+            paths.map(|open_path| Privilege::Exposure { host: host.into(), open_path }).collect()
+        }
         "BackupTarget" => {
             vec![Privilege::BackupLocation(Location::deserialize(spec).unwrap_or_default().describe())]
         }

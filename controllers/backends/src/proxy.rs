@@ -87,11 +87,14 @@ impl std::fmt::Debug for Wildcard {
     }
 }
 
-/// Refuses all connections from other networks, before any route.
+/// Refuses requests from other networks, before any route.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub struct HomeOnly {
     /// IPv4 and IPv6 networks, such as `fc00::/7`.
     pub networks: Vec<String>,
+    /// The names that answer everybody, over HTTPS only. Sorted.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub public_hosts: Vec<String>,
     /// The UNIX socket of the server that is notified of refusals, as a path in the proxy's own file system.
     pub socket: Option<String>,
 }

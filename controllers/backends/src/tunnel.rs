@@ -45,6 +45,9 @@ pub struct TunnelSettings {
     pub address: Ipv4Addr,
     /// The resolver also leads here what leads to this address.
     pub lan_address: Option<Ipv4Addr>,
+    /// And these names, which on the internet lead to the public address.
+    #[serde(default)]
+    pub public_names: Vec<String>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]

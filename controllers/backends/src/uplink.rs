@@ -14,11 +14,18 @@ use crate::layer::Observation;
 pub trait Uplink: Send + Sync {
     /// Returns the latest answers at once; `None` while nothing is watched.
     #[read(ReadUplink)]
-    async fn latest(&self) -> Result<Option<ObservedUplink>, BackendError>;
+    async fn latest(&self, purpose: Purpose) -> Result<Option<ObservedUplink>, BackendError>;
 
     /// Replaces what is watched, until this process ends. A port that was forwarded is given up first.
     #[write(WatchUplink)]
-    async fn watch(&self, watch: Option<&UplinkWatch>) -> Result<(), BackendError>;
+    async fn watch(&self, purpose: Purpose, watch: Option<&UplinkWatch>) -> Result<(), BackendError>;
+}
+
+/// Each purpose has a watch of its own, since either can be turned on without the other.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Purpose {
+    Tunnel,
+    Exposure,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]

@@ -110,7 +110,7 @@ impl Children {
     /// are still needed but are being deleted.
     pub(super) fn unready(&self, rendering: &Rendering<'_>) -> Vec<&Child> {
         let is_unready = |child: &&Child| match child.object.kind.as_str() {
-            "Revision" | "Snapshot" => false,
+            "Revision" | "Snapshot" | "Exposure" => false,
             // The app runs without the images of other versions.
             "Image" if child.object.is_terminating() || !rendering.contains(&child.object) => false,
             _ if child.object.is_terminating() => rendering.contains(&child.object),

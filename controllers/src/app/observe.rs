@@ -138,7 +138,9 @@ impl AppController {
         let is_orphaning = is_orphaning(desired);
         let mut objects = list_children(&self.store, desired);
         // They would keep the host name of the app for ever.
-        objects.retain(|child| !is_orphaning || ["Route", "MdnsName"].contains(&child.kind.as_str()));
+        objects.retain(|child| {
+            !is_orphaning || ["Route", "MdnsName", "Exposure"].contains(&child.kind.as_str())
+        });
         let declared = match desired.deleting {
             true => Ok(Files::new()),
             false => self.declared_files(desired, saved.as_ref(), &objects).await?,
@@ -318,6 +320,7 @@ pub(super) fn last_admitted(desired: &Desired<App>, saved: &Files, settings: &Ap
         state: app.spec.state,
         local_name: app.spec.local_name.take(),
         access: app.spec.access.take(),
+        exposure: app.spec.exposure,
         ..before.spec
     };
     let admitted = admit_app(&app, saved, settings).ok()?;

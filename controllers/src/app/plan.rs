@@ -110,6 +110,11 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
         // An app must not stay open while it waits for an image or a decision.
         return Plan::steps(vec![AppStep::Apply(routes)]);
     }
+    let exposure = super::exposure::plan(desired, &observed.children);
+    if !exposure.is_empty() {
+        // For the same reason it must not stay on the internet.
+        return Plan::steps(exposure);
+    }
     if let Some(plan) = storage::plan_urgent(desired, observed).or_else(|| hold::plan(desired, observed)) {
         return plan;
     }
@@ -228,6 +233,7 @@ pub(super) fn preview(desired: &Desired<App>, observed: &AppObservation) -> Vec<
     steps.extend(apply_changed(&rendering.volumes(), children));
     steps.extend(apply_changed(&containers, children));
     steps.extend(update_route(&rendering, observed));
+    steps.extend(super::exposure::plan(desired, children));
     steps
 }
 

@@ -99,6 +99,7 @@ fn warnings(rendering: &Rendering<'_>, children: &Children) -> Vec<String> {
     let mut warnings = admission_warnings(rendering.admitted);
     warnings.extend(missing_port(rendering));
     warnings.extend(rendering.app().spec.sign_in_bypass());
+    warnings.extend(super::exposure::warning(rendering.app(), children));
     warnings.extend(super::grants::unstable_devices(&rendering.app().spec));
     warnings.extend(rendering.services().iter().filter_map(|service| {
         let container = children.container(&rendering.container_name(&service.name))?;

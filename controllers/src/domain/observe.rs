@@ -99,9 +99,11 @@ impl DomainController {
         let is_published = address
             .zip(wildcard.as_ref().ok())
             .is_some_and(|(address, found)| record::shows(found, &address.to_string()));
+        // The name of the dashboard may have a public record, or resolvers may remember one.
+        let probe = format!("hearth-check.{}", spec.name);
         let home = match ledger.certificate.as_ref().filter(|_| is_published) {
             Some(kept) => Some(Home {
-                resolved: backends.dns.resolve_at_home(&format!("hearth.{}", spec.name)).await.map_err(text),
+                resolved: backends.dns.resolve_at_home(&probe).await.map_err(text),
                 own: own.into_iter().chain(address).collect(),
                 is_served: match backends.proxy.read().await {
                     Ok(proxy) => proxy
@@ -120,6 +122,7 @@ impl DomainController {
         };
         DomainObservation {
             remote: self.observe_remote(domain).await,
+            public: self.observe_public(spec).await,
             ledger,
             zone,
             inputs,

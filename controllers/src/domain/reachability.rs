@@ -25,9 +25,9 @@ pub(super) struct Home {
 
 pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> Finding {
     let (spec, now) = (&desired.object.spec, desired.now);
-    let host = format!("hearth.{}", spec.name);
+    let host = format!("the names in {}", spec.name);
     let finding =
-        Finding::new(DomainCheckName::Reachability, format!("At home, https://{host} leads to this machine"));
+        Finding::new(DomainCheckName::Reachability, format!("At home, {host} lead to this machine"));
     let Some(home) = &observed.home else {
         return finding.found(Unknown, "Needs the record and the certificate");
     };

@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use hearth_backends::Backends;
 use hearth_backends::tunnel::{ObservedTunnel, TunnelSettings};
-use hearth_backends::uplink::{ObservedUplink, UplinkWatch};
+use hearth_backends::uplink::{ObservedUplink, Purpose, UplinkWatch};
 use hearth_engine::controller::{Unavailable, Wait};
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::remote_access::WireGuardSettings;
@@ -19,6 +19,8 @@ const POLL_INTERVAL: Duration = Duration::from_secs(2);
 
 #[derive(Debug, Default)]
 pub(super) struct Observed {
+    /// Devices must reach these through the tunnel too, or they would not count as being at home.
+    public_names: Vec<String>,
     /// Why there must be no tunnel.
     pub(super) refusal: Option<Wait>,
     /// Why the router must not be asked for the port.
@@ -40,8 +42,10 @@ impl Observed {
 impl RemoteAccessController {
     pub(super) async fn read_wireguard(&self, access: &RemoteAccess) -> Result<Observed, Unavailable> {
         let Backends { tunnel, uplink, host, perimeter, .. } = &self.backends;
-        let (mut tunnel, uplink) =
-            (tunnel.inspect().await.map_err(unavailable)?, uplink.latest().await.map_err(unavailable)?);
+        let (mut tunnel, uplink) = (
+            tunnel.inspect().await.map_err(unavailable)?,
+            uplink.latest(Purpose::Tunnel).await.map_err(unavailable)?,
+        );
         tunnel.iter_mut().for_each(|tunnel| tunnel.peers.clear());
         let Some(spec) = &access.spec.wireguard else {
             return Ok(Observed { tunnel, uplink, ..Observed::default() });
@@ -61,6 +65,7 @@ impl RemoteAccessController {
         let earlier = || access.status.as_ref()?.public_address.clone();
         Ok(Observed {
             public_address: answer.map(|address| address.to_string()).or_else(earlier),
+            public_names: crate::exposure::list_possible_names(&self.store),
             refusal: conflict.or(find_unapproved(false)?),
             port_refusal: find_unapproved(spec.open_port)?,
             tunnel,
@@ -81,7 +86,8 @@ pub(super) fn plan(spec: Option<&WireGuardSettings>, all: &RemoteObservation) ->
             (.., refusal) => refusal.map_or(Need::Nothing, |wait| Need::Wait(wait, None)),
         };
     };
-    let settings = TunnelSettings { port: spec.port, address, lan_address };
+    let settings =
+        TunnelSettings { port: spec.port, address, lan_address, public_names: observed.public_names.clone() };
     if observed.tunnel.as_ref().and_then(|tunnel| tunnel.settings.as_ref()) != Some(&settings) {
         return Need::Step(RemoteStep::Start(settings));
     }

@@ -11,12 +11,13 @@ use hearth_engine::controller::{Desired, Unavailable};
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::network::{Pool, Subnet};
 use hearth_kinds::route::host_claim;
-use hearth_kinds::{App, HOUSEHOLD, Network, Route};
+use hearth_kinds::{App, HOUSEHOLD, HomeNetworkSpec, Network, Route};
 use hearth_meta::labels;
 use hearth_meta::name::check_host_name;
 
 use super::RouteObservation;
 use super::aliases::Aliases;
+use crate::exposure::PublicNames;
 use crate::typed::TypedObjects;
 
 /// The id of the first route, which refuses all other requests of apps.
@@ -44,7 +45,18 @@ pub(super) fn protect(
             _ => {}
         }
     }
+    // The visitors of a tunnel must sign in like all others.
+    check.exempt.retain(|subnet| !observed.home.spec.has_proxy_in(subnet));
     RouteAction::Protected { check, action: Box::new(action) }
+}
+
+/// Lets an app that is a named tunnel or proxy call the public names, without a grant for each.
+pub(super) fn admit_tunnels(refusing_route: &mut ProxyRoute, home: &HomeNetworkSpec, public: &PublicNames) {
+    let RouteAction::RefuseApps { allowed, .. } = &mut refusing_route.action else { return };
+    for app in allowed.iter_mut().filter(|app| home.has_proxy_in(&app.subnet)) {
+        app.hosts =
+            BTreeSet::from_iter(app.hosts.iter().chain(public.hosts.keys()).cloned()).into_iter().collect();
+    }
 }
 
 /// The subnets of the apps that may call one of these hosts.

@@ -8,11 +8,11 @@
 use std::collections::BTreeSet;
 
 use hearth_backends::proxy::{HomeOnly, Listeners, ObservedProxy, PortRoute, RouteAction};
-use hearth_engine::controller::{Desired, Unavailable};
+use hearth_engine::controller::{Comparison, Desired, Unavailable};
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Route, RouteStatus};
 
-use super::{RouteController, RouteObservation, app_access, proxy_route};
+use super::{RouteController, RouteObservation, app_access, compare, proxy_route};
 use crate::errors::unavailable;
 
 /// The ports of Routes at which other devices do not reach the proxy.
@@ -67,18 +67,29 @@ pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> L
         https_hosts: hosts.into_iter().filter(has_https).cloned().collect(),
         wildcard: observed.aliases.wildcard.clone().filter(|_| observed.proxy.https_problem.is_none()),
         ports,
-        home_only: home_only(observed),
+        home_only: home_only(desired, observed),
         underscore_headers: observed.home.spec.underscore_headers.clone(),
     }
 }
 
-fn home_only(observed: &RouteObservation) -> Option<HomeOnly> {
-    let networks = observed.home.admitted_networks()?.iter().map(ToString::to_string).collect();
+fn home_only(desired: &[Desired<Route>], observed: &RouteObservation) -> Option<HomeOnly> {
+    let mut networks = Vec::from_iter(observed.home.admitted_networks()?.iter().map(ToString::to_string));
+    networks.extend(observed.public.router_address.map(|address| address.to_string()));
+    // A paused route stays as it is, which may be without its sign-in.
+    let is_outdated = |route: &&Desired<Route>| {
+        route.is_held
+            && compare(&proxy_route(route, observed), &observed.proxy) != Comparison::Owned(Vec::new())
+    };
+    let outdated =
+        desired.iter().filter(is_outdated).flat_map(|it| observed.aliases.extend(&it.object.spec.hosts));
+    let outdated = BTreeSet::from_iter(outdated);
+    let public_hosts =
+        observed.public.hosts.keys().filter(|host| !outdated.contains(*host)).cloned().collect();
     let socket = observed.system_routes.iter().find_map(|route| match &route.action {
         RouteAction::Dashboard { socket } => Some(socket.clone()),
         _ => None,
     });
-    Some(HomeOnly { networks, socket })
+    Some(HomeOnly { networks, public_hosts, socket })
 }
 
 /// An app may use the port of a route if it may call one of its hosts.
@@ -117,8 +128,11 @@ pub(super) fn report(status: &mut RouteStatus, route: &Route, observed: &RouteOb
     };
     let is_served = |port: &u16| status.port_problem.is_none() && find(&observed.proxy, *port).is_some();
     status.port = port.filter(is_served).map(i32::from);
-    status.at_home_only = observed.proxy.listeners.home_only.is_some();
     status.domain_host =
         observed.aliases.find(&route.spec.hosts).filter(|_| observed.proxy.listeners.wildcard.is_some());
+    let home_only = observed.proxy.listeners.home_only.as_ref();
+    status.exposed =
+        home_only.zip(status.domain_host.as_ref()).is_some_and(|(it, host)| it.public_hosts.contains(host));
+    status.at_home_only = home_only.is_some() && !status.exposed;
     status.https_problem.clone_from(&observed.proxy.https_problem);
 }

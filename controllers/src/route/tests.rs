@@ -31,6 +31,7 @@ fn observe(routes: Vec<ObservedRoute>) -> RouteObservation {
         upstreams: BTreeMap::new(),
         home: hearth_kinds::HomeNetwork::new("home", hearth_kinds::HomeNetworkSpec::default()),
         aliases: Default::default(),
+        public: Default::default(),
         http_port: 80,
         system_routes: vec![ProxyRoute { id: "apps".into(), hosts: Vec::new(), action }],
     }

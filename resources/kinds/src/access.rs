@@ -123,7 +123,7 @@ impl Access {
     }
 }
 
-fn is_plain_path(path: &str) -> bool {
+pub(crate) fn is_plain_path(path: &str) -> bool {
     let is_plain = |part: &str| {
         !["", ".", ".."].contains(&part)
             && part.chars().all(|c| c.is_ascii_alphanumeric() || "-_.~".contains(c))

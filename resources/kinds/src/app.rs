@@ -14,6 +14,7 @@ use serde_json::Value;
 use crate::Settings;
 use crate::access::{Access, keep_access};
 use crate::disk;
+use crate::exposure::AppExposure;
 use crate::fields::{Limits, SecretKeyRef, check_unique};
 use crate::health_issue::gates;
 use crate::kind::{Kind, Placement, Rights};
@@ -104,6 +105,9 @@ pub struct AppSpec {
     /// Who may open the app; everyone in a new App without it. If it is omitted later, the stored one is kept.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub access: Option<Access>,
+    /// Who reaches the app; `Home` if it is omitted. `Internet` needs a Domain, a confirmed setup and an approval.
+    #[serde(default, skip_serializing_if = "AppExposure::is_home")]
+    pub exposure: AppExposure,
     /// Resource limits of each service.
     #[serde(default, skip_serializing_if = "Limits::is_empty")]
     pub resources: Limits,
@@ -145,7 +149,8 @@ pub struct AppSpec {
 }
 
 /// Fields that give access to resources outside the app, so that only an admin may set them.
-pub(crate) const PRIVILEGED_FIELDS: [&str; 11] = [
+pub(crate) const PRIVILEGED_FIELDS: [&str; 12] = [
+    "spec.exposure",
     "spec.storage",
     "spec.data[].folder",
     "spec.hostNames",
@@ -301,6 +306,14 @@ pub struct ServiceStatus {
 pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
     address::keep_local_name(new, old);
     keep_access(new, old);
+    // As a value it would be privileged too, and members could not bring their app home.
+    if let Some(spec) = new
+        .get_mut("spec")
+        .and_then(Value::as_object_mut)
+        .filter(|spec| spec.get("exposure").is_some_and(|it| it == "Home"))
+    {
+        spec.remove("exposure");
+    }
     earlier_format::convert(new, old);
     if !new["spec"].is_object() || !new["spec"]["slug"].is_null() {
         return;
@@ -391,6 +404,15 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
     }
     problems.extend(address::validate(spec));
     problems.extend(spec.access.iter().flat_map(Access::check));
+    if !spec.exposure.is_home() && spec.access.as_ref().is_some_and(|access| access.pending_setup().is_some())
+    {
+        let name = new.metadata.name.as_deref().unwrap_or_default();
+        let message = format!(
+            "cannot be Internet while the first visitor becomes the app's administrator; set the app up, and run \
+             `hearth confirm-setup {name}`"
+        );
+        problems.push(Problem::new("spec.exposure", message));
+    }
     problems.extend(data::validate(&spec.data));
     let disk = spec.storage.as_deref().and_then(|disk| hearth_meta::name::check_dns_label(disk).err());
     problems.extend(disk.map(|message| Problem::new("spec.storage", message)));

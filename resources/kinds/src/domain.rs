@@ -162,6 +162,8 @@ pub enum DomainCheckName {
     Reachability,
     /// The name through which devices connect from outside leads to the public address of the home.
     RemoteRecord,
+    /// A name that is on the internet leads to the public address of the home. There is one check for each.
+    PublicRecord,
 }
 
 /// The result of a check.
@@ -218,7 +220,8 @@ pub fn alias(host: &str, domain: &str) -> Option<String> {
 
 impl Kind for Domain {
     const RIGHTS: Rights = Rights::AdminsOnly;
-    const PLACEMENT: Placement = Placement::Server;
+    /// The resolver in the tunnel needs its name.
+    const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
     const HAS_FINALIZER: bool = false;
     const GATE: Option<Gate> = Some(check_only_one);
 

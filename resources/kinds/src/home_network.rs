@@ -1,6 +1,6 @@
 //! `HomeNetwork`: who counts as being at home, and the names of the dashboard. There is one, named `home`.
 
-use std::net::IpAddr;
+use std::net::{IpAddr, Ipv4Addr};
 
 use hearth_meta::name::check_host_name;
 use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
@@ -30,6 +30,8 @@ const PRIVATE: [&str; 8] = [
 
 /// Each entry becomes a rule of the proxy and of the packet filter.
 const MAX_ENTRIES: usize = 64;
+/// Each splits a network of the home into dozens.
+const MAX_PROXIES: usize = 8;
 
 /// How the names of headers begin that Hearth sets, that apps trust, or that browsers need.
 const RESERVED_HEADERS: &str = "accept access-control cache- content- hearth if- last-event proxy- remote sec- \
@@ -61,6 +63,13 @@ pub struct HomeNetworkSpec {
     /// IPv6 prefix and its VPNs always do.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub networks: Vec<String>,
+    /// Addresses or networks of tunnels and proxies that pass on visitors from the internet. They never count as home.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub proxies: Vec<String>,
+    /// The IPv4 address to which the names on the internet lead. By default Hearth finds out that of the home, or with
+    /// `proxies` writes no such records.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub public_address: Option<String>,
     /// Further names of the dashboard, which your router or DNS leads to this machine. Invitations use the first.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub host_names: Vec<String>,
@@ -78,6 +87,8 @@ impl Default for HomeNetworkSpec {
         Self {
             reach: Reach::Home,
             networks: Vec::new(),
+            proxies: Vec::new(),
+            public_address: None,
             host_names: Vec::new(),
             underscore_headers: default_underscore_headers(),
         }
@@ -127,8 +138,39 @@ impl HomeNetworkSpec {
     /// All networks that count as home, given those of the machine; sorted, and without overlaps.
     pub fn all_networks(&self, of_machine: &[String]) -> Vec<IpNet> {
         let named = self.networks.iter().chain(of_machine).map(String::as_str);
-        IpNet::aggregate(&named.chain(PRIVATE).filter_map(parse_network).collect())
+        let (all, proxies) =
+            (named.chain(PRIVATE).filter_map(parse_network).collect(), self.proxy_networks());
+        IpNet::aggregate(&all).into_iter().flat_map(|network| subtract(network, &proxies)).collect()
     }
+
+    /// Whether a named proxy may come from this address or network.
+    pub fn has_proxy_in(&self, network: &str) -> bool {
+        parse_network(network).is_some_and(|network| overlaps(network, &self.proxy_networks()))
+    }
+
+    /// A tunnel on this machine that connects to `localhost` may come from either loopback address.
+    fn proxy_networks(&self) -> Vec<IpNet> {
+        let mut networks = Vec::from_iter(self.proxies.iter().filter_map(|text| parse_network(text)));
+        if networks.iter().any(|network| network.addr().is_loopback()) {
+            networks.extend(["127.0.0.0/8", "::1"].into_iter().filter_map(parse_network));
+        }
+        networks
+    }
+}
+
+fn overlaps(network: IpNet, others: &[IpNet]) -> bool {
+    others.iter().any(|other| other.contains(&network) || network.contains(other))
+}
+
+fn subtract(network: IpNet, holes: &[IpNet]) -> Vec<IpNet> {
+    if !overlaps(network, holes) {
+        return vec![network];
+    }
+    if holes.iter().any(|hole| hole.contains(&network)) {
+        return Vec::new();
+    }
+    let halves = network.subnets(network.prefix_len() + 1).into_iter().flatten();
+    halves.flat_map(|half| subtract(half, holes)).collect()
 }
 
 impl HomeNetwork {
@@ -143,10 +185,6 @@ impl HomeNetwork {
 
     pub fn is_at_home(&self, visitor: IpAddr) -> bool {
         self.networks().iter().any(|network| network.contains(&visitor.to_canonical()))
-    }
-
-    pub fn admits(&self, visitor: IpAddr) -> bool {
-        self.spec.reach != Reach::Home || self.is_at_home(visitor)
     }
 
     /// The names of the dashboard besides those in `.local`.
@@ -178,6 +216,17 @@ impl Kind for HomeNetwork {
 
 pub(crate) fn validate(new: &HomeNetwork, _old: Option<&HomeNetwork>) -> Vec<Problem> {
     let mut problems = check_list("networks", &new.spec.networks, check_network);
+    problems.extend(check_list("proxies", &new.spec.proxies, check_proxy));
+    if new.spec.proxies.len() > MAX_PROXIES {
+        let message =
+            format!("may have at most {MAX_PROXIES} entries; proxies with a public address need none");
+        problems.push(Problem::new("spec.proxies", message));
+    }
+    let is_public = |it: Ipv4Addr| !(is_private(it.into()) || it.is_unspecified() || it.is_multicast());
+    if !new.spec.public_address.iter().all(|text| text.parse().is_ok_and(is_public)) {
+        problems
+            .push(Problem::new("spec.publicAddress", "must be a public IPv4 address, such as 203.0.113.5"));
+    }
     problems.extend(check_list("hostNames", &new.spec.host_names, check_name));
     problems.extend(check_list("underscoreHeaders", &new.spec.underscore_headers, check_header));
     if new.metadata.name.as_deref() != Some(NAME) {
@@ -207,6 +256,13 @@ fn check_network(text: &str) -> Result<(), String> {
         }
         Some(_) => Ok(()),
     }
+}
+
+fn check_proxy(text: &str) -> Result<(), String> {
+    let network = parse_network(text).filter(|network| network.prefix_len() >= 8);
+    network
+        .map(drop)
+        .ok_or_else(|| format!("{text:?} is not the address of a proxy; write it as 192.168.1.20"))
 }
 
 fn check_name(name: &str) -> Result<(), String> {
@@ -250,12 +306,25 @@ mod tests {
         let at_home =
             "127.0.0.1 172.31.0.1 ::ffff:192.168.1.9 fd12::1 fe80::1 2001:db8:1:2::9 198.51.100.1 192.0.2.9";
         for address in at_home.split(' ') {
-            assert!(named.admits(address.parse().unwrap()), "{address}");
+            assert!(named.is_at_home(address.parse().unwrap()), "{address}");
         }
         for address in "172.32.0.1 100.64.0.1 ::ffff:203.0.113.9 2001:db8:1:3::9 192.0.2.8".split(' ') {
-            assert!(!named.admits(address.parse().unwrap()), "{address}");
-            for reach in ["Everybody", "Undecided"] {
-                assert!(home(&json!({ "reach": reach })).admits(address.parse().unwrap()));
+            assert!(!named.is_at_home(address.parse().unwrap()), "{address}");
+        }
+        for reach in ["Everybody", "Undecided"] {
+            assert_eq!(home(&json!({ "reach": reach })).admitted_networks(), None);
+        }
+    }
+
+    #[test]
+    fn named_proxies_are_not_at_home_and_their_neighbours_are() {
+        let home = home(&json!({ "proxies": ["192.168.1.20", "172.17.0.0/16", "fd00::7", "127.0.0.1"] }));
+        let outside = "192.168.1.20 ::ffff:192.168.1.20 172.17.3.4 fd00::7 127.0.0.2 ::1";
+        for (addresses, expected) in
+            [(outside, false), ("192.168.1.21 192.168.1.19 172.18.0.1 fd00::6", true)]
+        {
+            for address in addresses.split(' ') {
+                assert_eq!(home.is_at_home(address.parse().unwrap()), expected, "{address}");
             }
         }
     }
@@ -265,6 +334,7 @@ mod tests {
         assert_eq!(validate(&home(&json!({ "hostNames": ["attic.example.org"] })), None), []);
         for (field, entries) in [
             ("networks", "0.0.0.0/0 ::/0 10.0.0.0/33 office {env.HOME}"),
+            ("proxies", "0.0.0.0/0 tunnel.example.org 10.0.0.1:443"),
             ("hostNames", "*.example.org attic.local a:80"),
             ("underscoreHeaders", "Remote_User x_forwarded-for X_Real_IP content_type api_* api-key"),
         ] {

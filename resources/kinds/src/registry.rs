@@ -60,6 +60,7 @@ pub static KINDS: &[Entry] = &[
     Entry::of::<crate::disk::Disk>(),
     Entry::of::<crate::erasure::Erasure>(),
     Entry::of::<crate::domain::Domain>(),
+    Entry::of::<crate::exposure::Exposure>(),
     Entry::of::<crate::remote_access::RemoteAccess>(),
     Entry::of::<crate::remote_device::RemoteDevice>(),
 ];

@@ -124,6 +124,9 @@ pub struct RouteStatus {
     /// The name in the home's Domain at which it also answers.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub domain_host: Option<String>,
+    /// Whether that name answers visitors from the internet because of an Exposure.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub exposed: bool,
     /// Whether the proxy refuses visitors who are not at home.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub at_home_only: bool,

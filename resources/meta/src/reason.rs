@@ -140,6 +140,8 @@ reasons! {
     CertificateFailed: NeedsInput, "`hearth domain` shows what was found and what to do; Hearth keeps trying";
     /// The names of a domain are right on the internet, but do not lead to the proxy at home.
     DomainUnreachable: NeedsInput, "`hearth domain` shows what was found and what to do; the .local names keep working";
+    /// An app or the dashboard should be on the internet, and visitors cannot reach it.
+    ExposureBlocked: NeedsInput, "`hearth expose` shows what to do; it keeps working at home";
     /// Devices cannot reach the home from outside.
     RemoteAccessBlocked: NeedsInput, "`hearth remote` shows what to do; everything keeps working at home";
     /// This machine is not signed in to Tailscale, or its key expires soon.

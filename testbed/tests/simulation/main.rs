@@ -36,6 +36,7 @@ mod domain;
 mod remote;
 mod edits;
 mod expectations;
+mod exposure;
 mod faults;
 mod foreign;
 mod host_calls;

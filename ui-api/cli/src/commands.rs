@@ -36,6 +36,7 @@ pub(crate) mod edit;
 mod events;
 mod explain;
 mod export;
+mod expose;
 mod get;
 mod health;
 mod history;
@@ -205,6 +206,7 @@ enum Remote {
     Domain(domain::DomainArgs),
     #[command(name = "remote")]
     Access(remote::RemoteArgs),
+    Expose(expose::Expose),
     Top(top::Top),
     Disk(disk::Disk),
     History(history::History),
@@ -336,6 +338,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Health(args) => health::run(args, client, out).await,
         Remote::Domain(args) => domain::run(args, client, out).await,
         Remote::Access(args) => remote::run(args, client, out).await,
+        Remote::Expose(args) => expose::run(args, client, out).await,
         Remote::Notify(args) => notify::run(args, client, out).await,
         Remote::Top(args) => top::run(args, client, out).await,
         Remote::Disk(args) => disk::run(args, client, out).await,

@@ -21,6 +21,7 @@ use tokio_util::sync::CancellationToken;
 
 mod routes;
 mod shares;
+mod sign_in_pages;
 mod listen;
 mod approvals;
 mod app_updates;

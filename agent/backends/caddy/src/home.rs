@@ -1,4 +1,4 @@
-//! The first route of every server, which refuses visitors who are not at home.
+//! The first route of every server, which refuses visitors who are not at home, unless they ask for a public name.
 //!
 //! It matches the address of the connection, never a header. The visitor always gets the same page; Hearth's server is
 //! only notified, so that it can record an event.
@@ -51,8 +51,13 @@ fn refusal(home: &HomeOnly) -> Value {
         }] }])
     };
     let routes = home.socket.as_ref().map_or_else(|| page.clone(), notify);
+    let mut admitted = vec![json!({ "remote_ip": { "ranges": home.networks } })];
+    if !home.public_hosts.is_empty() {
+        // The ports of routes have no HTTPS, so they stay closed.
+        admitted.push(json!({ "protocol": "https", "host": home.public_hosts }));
+    }
     json!({
-        "match": [{ "not": [{ "remote_ip": { "ranges": home.networks } }] }],
+        "match": [{ "not": admitted }],
         "handle": [{ "handler": "subroute", "routes": routes, "errors": { "routes": page } }],
         "terminal": true,
     })
@@ -62,5 +67,6 @@ fn parse(route: &Value) -> Option<HomeOnly> {
     let networks = texts(route.pointer("/match/0/not/0/remote_ip/ranges")?)?;
     let socket = route.pointer("/handle/0/routes/0/handle/0/upstreams/0/dial").and_then(Value::as_str);
     let socket = socket.and_then(|socket| socket.strip_prefix(SOCKET_PREFIX)).map(str::to_owned);
-    Some(HomeOnly { networks, socket }).filter(|home| refusal(home) == *route)
+    let public_hosts = route.pointer("/match/0/not/1/host").and_then(texts).unwrap_or_default();
+    Some(HomeOnly { networks, public_hosts, socket }).filter(|home| refusal(home) == *route)
 }

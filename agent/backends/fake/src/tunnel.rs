@@ -6,7 +6,7 @@ use std::net::Ipv4Addr;
 use async_trait::async_trait;
 use hearth_backends::tailnet::ObservedTailnet;
 use hearth_backends::tunnel::{ObservedTunnel, Peer, TunnelRules, TunnelSettings};
-use hearth_backends::uplink::{ObservedUplink, UplinkAnswers, UplinkWatch};
+use hearth_backends::uplink::{ObservedUplink, Purpose, UplinkAnswers, UplinkWatch};
 use hearth_backends::{BackendError, Op, Tunnel, Uplink};
 use serde::{Deserialize, Serialize};
 
@@ -21,6 +21,7 @@ pub struct RemoteState {
     /// The rules as they are printed for debugging.
     pub rules: Option<String>,
     pub watch: Option<UplinkWatch>,
+    pub exposure_watch: Option<UplinkWatch>,
     /// The router forwards a port only if it is asked to.
     pub answers: UplinkAnswers,
     pub tailnet: ObservedTailnet,
@@ -35,7 +36,17 @@ impl Default for RemoteState {
             rules: None,
             watch: None,
             tailnet: crate::tailnet::signed_out(),
+            exposure_watch: None,
             answers: UplinkAnswers { router_address, seen_address: None, is_forwarded: true },
+        }
+    }
+}
+
+impl RemoteState {
+    fn watch_for(&mut self, purpose: Purpose) -> &mut Option<UplinkWatch> {
+        match purpose {
+            Purpose::Tunnel => &mut self.watch,
+            Purpose::Exposure => &mut self.exposure_watch,
         }
     }
 }
@@ -106,9 +117,9 @@ impl Tunnel for Machine {
 
 #[async_trait]
 impl Uplink for Machine {
-    async fn latest(&self) -> Result<Option<ObservedUplink>, BackendError> {
+    async fn latest(&self, purpose: Purpose) -> Result<Option<ObservedUplink>, BackendError> {
         self.call(Op::ReadUplink, "", |State { remote, .. }| {
-            Ok(remote.watch.clone().map(|watch| {
+            Ok(remote.watch_for(purpose).clone().map(|watch| {
                 let is_forwarded = remote.answers.is_forwarded && watch.forward.is_some();
                 ObservedUplink { watch, answers: Some(UplinkAnswers { is_forwarded, ..remote.answers }) }
             }))
@@ -116,9 +127,9 @@ impl Uplink for Machine {
         .await
     }
 
-    async fn watch(&self, watch: Option<&UplinkWatch>) -> Result<(), BackendError> {
+    async fn watch(&self, purpose: Purpose, watch: Option<&UplinkWatch>) -> Result<(), BackendError> {
         self.call(Op::WatchUplink, "", |state| {
-            state.remote.watch = watch.cloned();
+            *state.remote.watch_for(purpose) = watch.cloned();
             Ok(())
         })
         .await

@@ -78,9 +78,8 @@ impl Interface {
         let (public_key, port) =
             (own.next().filter(|key| *key != "(none)"), own.next().and_then(|it| it.parse().ok()));
         let is_up = link["flags"].as_array().is_some_and(|flags| flags.contains(&"UP".into()));
-        let settings = port.zip(resolver::find(&self.name)).filter(|_| is_up && public_key.is_some());
         let settings =
-            settings.map(|(port, (address, lan_address))| TunnelSettings { port, address, lan_address });
+            port.and_then(|port| resolver::find(&self.name, port)).filter(|_| is_up && public_key.is_some());
         Ok(Some(ObservedTunnel {
             settings: settings.filter(|settings| has_only(&link, settings.address)),
             public_key: public_key.map(str::to_owned),

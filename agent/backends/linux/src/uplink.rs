@@ -6,7 +6,7 @@ use std::thread::JoinHandle;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use hearth_backends::uplink::{ObservedUplink, UplinkAnswers, UplinkWatch};
+use hearth_backends::uplink::{ObservedUplink, Purpose, UplinkAnswers, UplinkWatch};
 use hearth_backends::{BackendError, Uplink};
 
 use crate::file_systems::run_blocking;
@@ -17,14 +17,18 @@ mod stun;
 /// A router that has restarted has forgotten the port, and may have a new address.
 const INTERVAL: Duration = Duration::from_mins(3);
 
+/// Indexed by [`Purpose`].
 #[derive(Clone, Default)]
-pub struct LinuxUplink {
+pub struct LinuxUplink([Questions; 2]);
+
+#[derive(Clone, Default)]
+struct Questions {
     latest: Arc<Mutex<Option<ObservedUplink>>>,
     /// The thread ends when its sender is dropped.
     watcher: Arc<Mutex<Option<(mpsc::Sender<()>, JoinHandle<()>)>>>,
 }
 
-impl LinuxUplink {
+impl Questions {
     fn publish(&self, latest: Option<ObservedUplink>) {
         *self.latest.lock().unwrap_or_else(PoisonError::into_inner) = latest;
     }
@@ -67,12 +71,12 @@ impl LinuxUplink {
 
 #[async_trait]
 impl Uplink for LinuxUplink {
-    async fn latest(&self) -> Result<Option<ObservedUplink>, BackendError> {
-        Ok(self.latest.lock().unwrap_or_else(PoisonError::into_inner).clone())
+    async fn latest(&self, purpose: Purpose) -> Result<Option<ObservedUplink>, BackendError> {
+        Ok(self.0[purpose as usize].latest.lock().unwrap_or_else(PoisonError::into_inner).clone())
     }
 
-    async fn watch(&self, watch: Option<&UplinkWatch>) -> Result<(), BackendError> {
-        let (this, watch) = (self.clone(), watch.cloned());
+    async fn watch(&self, purpose: Purpose, watch: Option<&UplinkWatch>) -> Result<(), BackendError> {
+        let (this, watch) = (self.0[purpose as usize].clone(), watch.cloned());
         let failed = |error| BackendError::Failed(format!("cannot start a thread: {error}"));
         run_blocking(move || this.replace(watch).map_err(failed)).await
     }

@@ -9,7 +9,7 @@ use hearth_kinds::remote_device::is_key;
 
 use crate::tailnet::TailnetSettings;
 use crate::tunnel::{Peer, TunnelRules, TunnelSettings};
-use crate::uplink::UplinkWatch;
+use crate::uplink::{Purpose, UplinkWatch};
 use crate::{Tailnet, Tunnel, Uplink};
 
 const PHONE: &str = "hSDwCYkwp1R0i33ctD73Wg2/Og0mOBr066SpjqqbTmo=";
@@ -20,7 +20,12 @@ pub fn address(number: u8) -> Ipv4Addr {
 }
 
 pub fn settings() -> TunnelSettings {
-    TunnelSettings { port: 51_820, address: address(1), lan_address: Some(Ipv4Addr::new(192, 168, 1, 5)) }
+    TunnelSettings {
+        port: 51_820,
+        address: address(1),
+        lan_address: Some(Ipv4Addr::new(192, 168, 1, 5)),
+        public_names: vec!["photos.home.example.org".into()],
+    }
 }
 
 pub fn rules() -> TunnelRules {
@@ -34,7 +39,12 @@ pub fn rules() -> TunnelRules {
 
 pub async fn key_outlasts_changes_and_a_stop(tunnel: &dyn Tunnel) {
     assert_eq!((tunnel.inspect().await, tunnel.stop().await), (Ok(None), Ok(())));
-    let moved = TunnelSettings { port: 443, address: Ipv4Addr::new(172, 30, 9, 1), lan_address: None };
+    let moved = TunnelSettings {
+        port: 443,
+        address: Ipv4Addr::new(172, 30, 9, 1),
+        lan_address: None,
+        public_names: Vec::new(),
+    };
     let mut keys = BTreeSet::new();
     for (settings, then_stop) in [(settings(), false), (settings(), false), (moved, true), (settings(), true)]
     {
@@ -69,8 +79,12 @@ pub async fn peers_are_replaced_with_their_rules(tunnel: &dyn Tunnel) {
 pub async fn uplink_is_watched_until_it_is_given_up(uplink: &dyn Uplink) {
     let watch = UplinkWatch::default();
     for watch in [None, Some(&watch), Some(&watch), None] {
-        assert_eq!(uplink.watch(watch).await, Ok(()));
-        assert_eq!(uplink.latest().await.map(|latest| latest.map(|it| it.watch)), Ok(watch.cloned()));
+        assert_eq!(uplink.watch(Purpose::Tunnel, watch).await, Ok(()));
+        assert_eq!(uplink.latest(Purpose::Exposure).await, Ok(None));
+        assert_eq!(
+            uplink.latest(Purpose::Tunnel).await.map(|latest| latest.map(|it| it.watch)),
+            Ok(watch.cloned())
+        );
     }
 }
 

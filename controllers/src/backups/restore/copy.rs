@@ -61,6 +61,7 @@ pub(super) fn make(
         local_name: None,
         host_names: Vec::new(),
         web_port: None,
+        exposure: hearth_kinds::exposure::AppExposure::Home,
         state: Power::Running,
         permissions: Permissions { internet: false, ..Permissions::default() },
         updates: None,

@@ -45,11 +45,14 @@ pub(crate) fn validate(new: &Permissions, old: Option<&Permissions>) -> Vec<Prob
 }
 
 /// Grants that reach into the machine are given to a program. A member who could replace it would have them too.
+/// The same holds for a place on the internet, which also depends on the app's name and on who may open it.
 pub(crate) fn protected_fields(app: &Value) -> &'static [&'static str] {
     let granted = permissions(app);
     let count =
         granted.capabilities.len() + granted.devices.len() + granted.folders.len() + granted.ports.len();
-    if granted.host_network || count > 0 || !granted.apps.is_empty() {
+    if app["spec"]["exposure"] == "Internet" {
+        &["spec.compose", "spec.values", "spec.mainService", "spec.mainPort", "spec.localName", "spec.access"]
+    } else if granted.host_network || count > 0 || !granted.apps.is_empty() {
         &["spec.compose", "spec.values", "spec.mainService", "spec.mainPort"]
     } else {
         &[]

@@ -30,7 +30,7 @@ use disks::{
     disk_has_a_twin, disk_is_ejected, disk_is_encrypted, disk_is_locked, disk_of_folder_is_pulled,
     drive_has_changed, mirror_is_damaged, mirror_loses_a_drive,
 };
-use domain::{authority_refuses, router_drops_answers, token_is_wrong};
+use domain::{authority_refuses, home_answers_everybody, router_drops_answers, token_is_wrong};
 use remote::{network_of_device_changes, nobody_has_signed_in, provider_shares_its_address};
 
 macro_rules! why_tests {
@@ -104,6 +104,7 @@ why_tests! {
     why_reports_remote_access_blocked: RemoteAccessBlocked by provider_shares_its_address;
     why_reports_tailscale_needs_sign_in: TailscaleNeedsSignIn by nobody_has_signed_in;
     why_reports_device_not_paired: DeviceNotPaired by network_of_device_changes;
+    why_reports_exposure_blocked: ExposureBlocked by home_answers_everybody;
     why_reports_erase_failed: EraseFailed by drive_has_changed;
     why_reports_invalid_spec: InvalidSpec by package_is_invalid;
     why_reports_image_not_present: ImageNotPresent by image_is_never_pulled;

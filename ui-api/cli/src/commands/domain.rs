@@ -80,7 +80,7 @@ enum Provider {
     Rfc2136,
 }
 
-async fn find(client: &Client) -> Result<Option<Domain>, Failure> {
+pub(super) async fn find(client: &Client) -> Result<Option<Domain>, Failure> {
     Ok(parse_answer::<Vec<Domain>>(&client.get(PATH).await?["items"])?.pop())
 }
 

@@ -34,6 +34,7 @@ export type Disk = Resource<Spec<'Disk'>, Status<'Disk'>>;
 export type Domain = Resource<Spec<'Domain'>, Status<'Domain'>>;
 export type Erasure = Resource<Spec<'Erasure'>, Status<'Erasure'>>;
 export type HealthIssue = Resource<Spec<'Healthissue'>, Status<'Healthissue'>>;
+export type Exposure = Resource<Spec<'Exposure'>, Status<'Exposure'>>;
 export type HomeNetwork = Resource<Spec<'Homenetwork'>, Status<'Homenetwork'>>;
 export type Image = Resource<Spec<'Image'>, Status<'Image'>>;
 export type MdnsName = Resource<Spec<'Mdnsname'>, Status<'Mdnsname'>>;

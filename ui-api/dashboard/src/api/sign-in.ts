@@ -8,6 +8,9 @@ const RECOVERY_CODE = 'hearth-recovery-code';
 /** Proves that the person has signed in here before, so that wrong guesses of others do not slow them. */
 const deviceKey = (name: string) => `hearth-device-${name}`;
 
+/** This visitor is on the internet, where the server offers only what it takes to sign in to an app. */
+export const isSignInOnly = () => 'signInOnly' in document.documentElement.dataset;
+
 export interface Named {
   name: string;
   displayName: string;
@@ -34,7 +37,7 @@ export function reloadWithoutCode(): void {
 }
 
 export async function needsSetup(): Promise<boolean> {
-  return (await request<{ needsSetup: boolean }>('/hearth/v1/sign-in')).needsSetup;
+  return !isSignInOnly() && (await request<{ needsSetup: boolean }>('/hearth/v1/sign-in')).needsSetup;
 }
 
 /** Without a setup code, the browser must be signed in with root's link. */

@@ -7,6 +7,7 @@ import { configuration } from './en/configuration';
 import { details } from './en/details';
 import { disk } from './en/disk';
 import { domain } from './en/domain';
+import { exposure } from './en/exposure';
 import { form } from './en/form';
 import { home } from './en/home';
 import { issues } from './en/issues';
@@ -37,6 +38,7 @@ export const en = {
   configuration,
   details,
   disk,
+  exposure,
   form,
   home,
   issues,

@@ -114,7 +114,9 @@ fn is_system(object: &Object) -> bool {
 
 /// Whether its name would tell people nothing.
 fn is_internal(object: &Object) -> bool {
-    is_system(object) || object.is::<Image>() || object.is::<HomeNetwork>()
+    is_system(object) && !object.is::<hearth_kinds::Exposure>()
+        || object.is::<Image>()
+        || object.is::<HomeNetwork>()
 }
 
 /// The pause of a namespace or of the server that the cause waits for.

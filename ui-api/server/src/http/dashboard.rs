@@ -9,6 +9,7 @@ use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Redirect, Response};
 
+use super::sign_in_pages::SignInOnly;
 use crate::credentials::{fingerprint, generate_token};
 
 struct Asset {
@@ -63,11 +64,15 @@ pub(super) async fn serve(request: Request, next: Next) -> Response {
         return file(asset, request.headers());
     }
     // Only a page that a person opens; a missing script must not be answered with HTML.
-    if has(request.headers(), &ACCEPT, "text/html") { page() } else { next.run(request).await }
+    if has(request.headers(), &ACCEPT, "text/html") {
+        page(request.extensions().get::<SignInOnly>().is_some())
+    } else {
+        next.run(request).await
+    }
 }
 
 /// The page with a new nonce, so it has no `ETag`: a cached copy would have another nonce than the header.
-fn page() -> Response {
+fn page(is_sign_in_only: bool) -> Response {
     let Ok(nonce) = generate_token().map(|generated| generated.token) else {
         return StatusCode::INTERNAL_SERVER_ERROR.into_response();
     };
@@ -84,6 +89,9 @@ fn page() -> Response {
         (REFERRER_POLICY, "no-referrer"),
         (X_CONTENT_TYPE_OPTIONS, "nosniff"),
     ];
+    // The page then starts without the rest of the dashboard, whose requests would be refused.
+    let html =
+        if is_sign_in_only { html.replacen("<html", "<html data-sign-in-only", 1).into() } else { html };
     (headers, html.replace(NONCE, &nonce)).into_response()
 }
 

@@ -209,6 +209,10 @@ impl Connection {
     }
 }
 
+/// An extension of requests that the proxy has sent for a visitor.
+#[derive(Clone, Copy)]
+pub(super) struct Proxied;
+
 /// The proxy itself, for connections that it keeps open for several visitors.
 const PROXY_PEER: Peer = Peer::Network(IpAddr::V4(Ipv4Addr::LOCALHOST));
 
@@ -221,7 +225,9 @@ fn proxied_peer(request: &mut Request<Incoming>) -> Peer {
     if is_plain {
         request.extensions_mut().insert(PlainHttp);
     }
-    visitor.map_or(PROXY_PEER, Peer::Network)
+    let Some(visitor) = visitor else { return PROXY_PEER };
+    request.extensions_mut().insert(Proxied);
+    Peer::Network(visitor)
 }
 
 fn tls(certificate: Arc<ServerCertificate>) -> ServerConfig {

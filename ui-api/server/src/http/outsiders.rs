@@ -1,4 +1,4 @@
-//! Refuses visitors who are not at home at the server's own ports, and records those whom the proxy has refused.
+//! Refuses visitors who are not at home, except for what is on the internet, and records those whom the proxy has refused.
 
 use std::net::IpAddr;
 use std::sync::{Arc, Mutex, PoisonError};
@@ -6,15 +6,20 @@ use std::time::Duration;
 
 use axum::extract::{Request, State};
 use axum::http::StatusCode;
-use axum::http::header::{CONNECTION, HeaderValue};
+use axum::http::header::{CONNECTION, HOST, HeaderValue};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Response};
+use hearth_backends::proxy::CHECK_PATH;
+use hearth_controllers::exposure::{PublicNames, Served};
 use hearth_controllers::home_network;
 use hearth_engine::Store;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_kinds::home_network::{Reach, VISITOR_REFUSED, is_private};
 use hearth_wire::ApiError;
 
+use super::listen::Proxied;
+use super::sign_in_pages::{self, SignInOnly};
+use crate::auth::browser::PlainHttp;
 use crate::auth::limits::{FromInternet, Peer};
 
 /// Scanners try every public address all day, and must not fill the events or keep the disk awake.
@@ -35,7 +40,12 @@ impl Outsiders {
     fn find_outsider(&self, request: &Request) -> Option<IpAddr> {
         let Peer::Network(address) = request.extensions().get::<Peer>()? else { return None };
         let address = address.to_canonical();
-        (!is_private(address) && !home_network::load(&self.store).is_at_home(address)).then_some(address)
+        // A tunnel on this machine must not keep its own programs from the API's port.
+        let is_local = address.is_loopback() && request.extensions().get::<Proxied>().is_none();
+        let has_proxies =
+            || self.store.get(&home_network::key()).is_some_and(|it| it.spec()["proxies"].is_array());
+        let is_at_home = is_local || is_private(address) && !has_proxies();
+        (!is_at_home && !home_network::load(&self.store).is_at_home(address)).then_some(address)
     }
 
     fn is_event_due(&self) -> bool {
@@ -65,17 +75,37 @@ impl Outsiders {
     }
 }
 
+/// `None` unless the request is for something that is on the internet.
+fn find_served(public: &PublicNames, request: &Request) -> Option<Served> {
+    let host = request.headers().get(HOST)?.to_str().ok()?.split(':').next()?.to_ascii_lowercase();
+    let (served, path) = (*public.hosts.get(&host)?, request.uri().path());
+    let is_included = match served {
+        // At the name of an app, only the proxy's own question reaches this server.
+        Served::App => path.starts_with(CHECK_PATH),
+        Served::SignInPages => sign_in_pages::contains(path),
+        Served::Dashboard => true,
+    };
+    (is_included && request.extensions().get::<PlainHttp>().is_none()).then_some(served)
+}
+
 /// Comes before all paths, also the one at which the proxy reports a refusal.
 pub(super) async fn refuse(State(outsiders): State<Outsiders>, mut request: Request, next: Next) -> Response {
     let Some(visitor) = outsiders.find_outsider(&request) else { return next.run(request).await };
-    match home_network::load(&outsiders.store).spec.reach {
-        Reach::Undecided => return next.run(request).await,
-        Reach::Everybody => {
-            request.extensions_mut().insert(FromInternet);
-            return next.run(request).await;
-        }
-        Reach::Home => outsiders.record(visitor).await,
+    let (reach, public) =
+        (home_network::load(&outsiders.store).spec.reach, PublicNames::load(&outsiders.store));
+    let is_proxied = request.extensions().get::<Proxied>().is_some();
+    if reach == Reach::Undecided || is_proxied && public.router_address == Some(visitor) {
+        return next.run(request).await;
     }
+    let served = find_served(&public, &request).filter(|_| is_proxied);
+    if served == Some(Served::SignInPages) {
+        request.extensions_mut().insert(SignInOnly);
+    }
+    if served.is_some() || reach == Reach::Everybody {
+        request.extensions_mut().insert(FromInternet);
+        return next.run(request).await;
+    }
+    outsiders.record(visitor).await;
     let message = format!(
         "this server answers only at home, and {visitor} is not; an admin can add it to spec.networks of homenetwork/home"
     );

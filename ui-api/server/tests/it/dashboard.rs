@@ -27,10 +27,10 @@ struct Browser<'a> {
     key: String,
 }
 
-struct Answer {
-    code: StatusCode,
+pub(super) struct Answer {
+    pub(super) code: StatusCode,
     headers: http::HeaderMap,
-    text: String,
+    pub(super) text: String,
 }
 
 type Headers<'a> = &'a [(&'a str, &'a str)];
@@ -56,7 +56,12 @@ async fn connect(folder: &Path) -> UnixStream {
 }
 
 /// Sends a request as the proxy does.
-async fn send(server: &TestServer, request: (&str, &str), headers: Headers<'_>, body: Value) -> Answer {
+pub(super) async fn send(
+    server: &TestServer,
+    request: (&str, &str),
+    headers: Headers<'_>,
+    body: Value,
+) -> Answer {
     let stream = TokioIo::new(connect(server.folder.path()).await);
     let (mut sender, connection) = hyper::client::conn::http1::handshake(stream).await.unwrap();
     tokio::spawn(connection);

@@ -18,6 +18,7 @@ use tempfile::TempDir;
 
 use super::test_server::{Answer, ApiClient, client};
 
+mod internet;
 mod second_factor;
 
 const USERS: &str = "/apis/hearth.dev/v1/users";

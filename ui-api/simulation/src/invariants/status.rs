@@ -45,7 +45,8 @@ fn are_dependents_ready(store: &Store, app: &Object) -> bool {
     let is_used = |image: &Object| dependents.iter().any(|it| it.spec()["image"]["ref"] == image.name());
     let mut counted =
         dependents.iter().chain(images.iter().filter(|image| is_used(image))).filter(|object| {
-            !["Revision", "Snapshot", "MdnsName"].contains(&object.kind.as_str()) && !object.is_terminating()
+            !["Revision", "Snapshot", "MdnsName", "Exposure"].contains(&object.kind.as_str())
+                && !object.is_terminating()
         });
     counted.all(|object| is_ready(object))
 }

@@ -1,6 +1,5 @@
 //! Runs dnsmasq in the tunnel. A device sends it all its questions, so it passes those on that are not about Hearth.
 
-use std::net::Ipv4Addr;
 use std::time::Duration;
 
 use hearth_backends::BackendError;
@@ -27,12 +26,19 @@ fn find_process(interface: &str) -> Option<(Pid, Vec<String>)> {
     words.contains(&format!("--pid-file={}", pid_file(interface))).then_some((Pid::from_raw(pid)?, words))
 }
 
-/// Its address, and the address that it replaces by that.
-pub(super) fn find(interface: &str) -> Option<(Ipv4Addr, Option<Ipv4Addr>)> {
+/// The settings with which it was started, given the port of the tunnel.
+pub(super) fn find(interface: &str, port: u16) -> Option<TunnelSettings> {
     let (_, words) = find_process(interface)?;
     let address =
         |option| words.iter().find_map(|word| word.strip_prefix(option)?.split(',').next()?.parse().ok());
-    Some((address("--listen-address=")?, address("--alias=")))
+    let names = words.iter().filter_map(|word| word.strip_prefix("--host-record=")?.split(',').next());
+    let public_names = names.map(str::to_owned).collect();
+    Some(TunnelSettings {
+        port,
+        address: address("--listen-address=")?,
+        lan_address: address("--alias="),
+        public_names,
+    })
 }
 
 pub(super) fn start(interface: &str, settings: &TunnelSettings) -> Result<(), BackendError> {
@@ -46,6 +52,7 @@ pub(super) fn start(interface: &str, settings: &TunnelSettings) -> Result<(), Ba
         format!("--address=/local/{address}"),
     ];
     own.extend(settings.lan_address.map(|lan| format!("--alias={lan},{address}")));
+    own.extend(settings.public_names.iter().map(|name| format!("--host-record={name},{address}")));
     let words = fixed.into_iter().chain(["--local=/local/", LOCAL_SOA]).chain(own.iter().map(String::as_str));
     program::run(&Vec::from_iter(words), "").map(drop)
 }

@@ -28,3 +28,11 @@ pub(super) async fn router_drops_answers(server: &TestServer) -> RootCause {
     machine(server).change_internet(|internet| internet.home_answer = Some(Vec::new()));
     apply(server, "right").await
 }
+
+pub(super) async fn home_answers_everybody(server: &TestServer) -> RootCause {
+    let object = |kind, metadata, spec| json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": metadata, "spec": spec });
+    server.apply(&object("HomeNetwork", json!({ "name": "home" }), json!({ "reach": "Everybody" }))).await;
+    let metadata = json!({ "name": "page", "namespace": "household" });
+    server.apply(&object("Exposure", metadata, json!({ "host": "page.local" }))).await;
+    ("exposure/page", "exposure/page")
+}

@@ -82,6 +82,13 @@ export interface components {
             /** @description A directory of an SFTP server. */
             sftp?: components["schemas"]["SftpLocation"] | null;
         };
+        /** @description `POST /hearth/v1/account/second-factor` */
+        NewSecondFactor: {
+            /** @description What the app shows for that secret. */
+            code: string;
+            currentPassword: string;
+            secret: string;
+        };
         /** @description What to install, and a person's decisions. Exactly one of `package`, `compose` and `url` is set. */
         PlanRequest: {
             /**

@@ -8,6 +8,8 @@ export interface components {
         Account: {
             allow: string[];
             hasRecoveryCode: boolean;
+            /** @default false */
+            hasSecondFactor: boolean;
             passkeys: components["schemas"]["ListedPasskey"][];
             sshKeys: string[];
         };
@@ -715,7 +717,7 @@ export interface components {
         /** @description The kind of answer to a question. */
         QuestionType: "Text" | "Password" | "Number" | "Boolean" | "Choice";
         /** @description A stable code for the state of an object. */
-        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
+        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
         RecoveryStatus: {
             /**
              * @default {
@@ -850,6 +852,13 @@ export interface components {
             isDirectory: boolean;
             modifiedAt: string;
             name: string;
+        };
+        /** @description `POST /hearth/v1/account/second-factor/secret` */
+        SecondFactorSecret: {
+            /** @description In base32, for typing it into an authenticator app. */
+            secret: string;
+            /** @description The same for a QR code. */
+            url: string;
         };
         /** @description The state of the whole home. */
         Sentence: {

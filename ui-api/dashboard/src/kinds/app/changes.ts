@@ -33,6 +33,7 @@ function actionOf(verb: Change['verb'], all: Difference[]): string {
   if (request) return request[1];
   const [first] = differences;
   if (differences.length === 1 && first?.field === 'spec.access.setup.done') return t.access.setup.changed;
+  if (differences.length === 1 && first?.field === 'spec.exposure') return t.exposure.changed;
   if (first && differences.every(({ field }) => field.startsWith('spec.access'))) return t.access.changed;
   if (!first || differences.length > 1) return texts.changedFields(differences.length);
   const { field, desired } = first;

@@ -22,6 +22,7 @@ import { openUrl } from './address';
 import { isAtHomeOnly } from './at-home';
 import { BackupFact } from './backup-fact';
 import { describeChange } from './changes';
+import { ExposureFact } from './exposure-fact';
 import { SignInFact } from './passwords';
 import { PutBackDialog } from './put-back-dialog';
 import { SetupFact } from './setup';
@@ -91,6 +92,7 @@ function AppFacts({ app }: { app: App }) {
       {status?.port && !spec.secureContext && <PortFact port={status.port} />}
       <SignInFact app={app} />
       {status?.url && <AccessFact app={app} action={change(t.access.title)} />}
+      {status?.url && <ExposureFact app={app} />}
       <Fact label={facts.internet} action={change(facts.internet)}>
         {spec.permissions?.internet === false ? facts.mayNotUse : facts.mayUse}
       </Fact>

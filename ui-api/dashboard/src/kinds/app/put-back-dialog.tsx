@@ -22,10 +22,17 @@ interface PutBackDialogProps {
 
 const isSame = (a: unknown, b: unknown) => JSON.stringify(a) === JSON.stringify(b);
 
-/** An earlier version must not open the app to more people. Its access is put back only if nothing else is. */
-function restoredSpec({ access: before, ...earlier }: App['spec'], { access, ...current }: App['spec']): App['spec'] {
-  if (!access) return { ...earlier, access: before };
-  return { ...earlier, access: isSame(earlier, current) ? (before ?? { who: 'Everyone' }) : access };
+/**
+ * An earlier version must not open the app to more people. Its access is put back only if nothing else is. The same holds
+ * for taking it off the internet, and it is never put back there.
+ */
+function restoredSpec(
+  { access: before, exposure: earlierExposure, ...earlier }: App['spec'],
+  { access, exposure, ...current }: App['spec'],
+): App['spec'] {
+  if (!earlierExposure && isSame([earlier, before], [current, access])) return { ...earlier, access };
+  if (!access) return { ...earlier, exposure, access: before };
+  return { ...earlier, exposure, access: isSame(earlier, current) ? (before ?? { who: 'Everyone' }) : access };
 }
 
 /** Shows what putting the app back would do. An earlier version returns with its data while a copy is kept. */

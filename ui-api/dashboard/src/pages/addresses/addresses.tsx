@@ -16,6 +16,7 @@ import { RemoteLine } from '../remote/remote-line';
 import './addresses.css';
 import { Certificate } from './certificate';
 import { DomainSection } from './domain-section';
+import { Exposures } from './exposures';
 import { NetworkView } from './network-view';
 import { Reach } from './reach';
 import { isShareWorking, ShareAddresses } from './share-addresses';
@@ -81,6 +82,7 @@ export default function AddressesPage() {
       <NetworkView names={names} />
       {!isMember() && <DomainSection />}
       <RemoteLine className="address-section" />
+      {!isMember() && <Exposures routes={routes.items} />}
       {!isMember() && <Reach />}
       {!openedBundle() && <Certificate problem={routes.items[0]?.status?.httpsProblem} />}
     </>

@@ -49,10 +49,10 @@ function Checks({ domain }: { domain: Domain }) {
   return (
     <ul className="network-view">
       {domain.status?.checks?.map(({ name, result, expected, observed, advice }) => (
-        <li key={name}>
+        <li key={expected}>
           <Mark name={MARKS[result]}>{`${texts.checks[name]}: ${texts.results[result]}`}</Mark>
           {result !== 'Passed' && <span className="soft">{texts.expected(expected)}</span>}
-          <span>{result === 'Passed' && name === 'Record' ? expected : observed}.</span>
+          <span>{result === 'Passed' && name.endsWith('Record') ? expected : observed}.</span>
           {advice && <b>{advice}.</b>}
         </li>
       ))}

@@ -9,7 +9,7 @@ import { Field, Select } from '../../ui/field';
 import { Failure } from '../../ui/states';
 
 const texts = t.reach;
-const LISTS = ['networks', 'hostNames', 'underscoreHeaders'] as const;
+const LISTS = ['networks', 'proxies', 'hostNames', 'underscoreHeaders'] as const;
 type Spec = HomeNetwork['spec'];
 /** Only what the person has touched, so that saving keeps another admin's change of the rest. */
 type Edits = Pick<Spec, 'reach'> & Partial<Record<(typeof LISTS)[number], string>>;

@@ -4,7 +4,7 @@ import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { useConnection } from '../../api/live';
 import { hasSignInCode, type Person, personQuery, signIn, takeSignInCode } from '../../api/session';
 import { onNewSessionKey } from '../../api/session-key';
-import { forgetRecoveryCode, inviteCode, unsavedRecoveryCode } from '../../api/sign-in';
+import { forgetRecoveryCode, inviteCode, isSignInOnly, unsavedRecoveryCode } from '../../api/sign-in';
 import { useHome } from '../../kinds/app/use-home';
 import { readableName } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
@@ -12,6 +12,7 @@ import { Failure, Loading } from '../../ui/states';
 import { Shell } from '../shell/shell';
 
 const SignIn = lazy(() => import('./sign-in'));
+const Away = lazy(() => import('./away'));
 const Invite = lazy(() => import('./invite'));
 const RecoveryCode = lazy(() => import('./recovery-code'));
 const invite = inviteCode();
@@ -29,6 +30,13 @@ export function Gate() {
     forgetRecoveryCode();
     setRecoveryCode(null);
   };
+  if (isSignInOnly()) {
+    return (
+      <Suspense>
+        <Away />
+      </Suspense>
+    );
+  }
   if (!invite && !recoveryCode) return <LinkGate />;
   return (
     <Suspense>

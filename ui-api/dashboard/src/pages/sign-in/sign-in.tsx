@@ -1,7 +1,14 @@
 import { useMutation, useQuery } from '@tanstack/react-query';
 import { lazy, Suspense, useCallback, useState } from 'react';
 import { canUsePasskeys, signInWithPasskey } from '../../api/passkeys';
-import { lacksSecondFactor, lastPerson, needsSetup, rememberPerson, signInWithPassword } from '../../api/sign-in';
+import {
+  isSignInOnly,
+  lacksSecondFactor,
+  lastPerson,
+  needsSetup,
+  rememberPerson,
+  signInWithPassword,
+} from '../../api/sign-in';
 import { accountName } from '../../lib/account-name';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -55,9 +62,11 @@ export default function SignIn({ isExpired }: { isExpired: boolean }) {
           {canUsePasskeys() && <PasskeyButton />}
           <p className="small soft">
             {texts.forgot}{' '}
-            <Button look="link" onClick={() => setRecovering(true)}>
-              {texts.useRecovery}
-            </Button>
+            {!isSignInOnly() && (
+              <Button look="link" onClick={() => setRecovering(true)}>
+                {texts.useRecovery}
+              </Button>
+            )}
           </p>
         </>
       )}

@@ -80,6 +80,7 @@ export const details = {
       Network: 'Network',
       Route: 'Address',
       MdnsName: 'Name',
+      Exposure: 'On the internet',
       Secret: 'Password',
       BackupTarget: 'Place for backups',
       NotificationChannel: 'Notifications',

@@ -33,7 +33,13 @@ export const domain = {
   removeLead:
     'Its addresses stop working, and some apps restart. The record stays at your provider until you delete it there.',
   failed: 'That did not work',
-  checks: { Record: 'Name', Certificate: 'Certificate', Reachability: 'At home', RemoteRecord: 'Name for outside' },
+  checks: {
+    Record: 'Name',
+    Certificate: 'Certificate',
+    Reachability: 'At home',
+    RemoteRecord: 'Name for outside',
+    PublicRecord: 'On the internet',
+  },
   expected: (text: string) => `Expected: ${text}`,
   results: { Passed: 'Works', Pending: 'Under way', Failed: 'Needs you', Unknown: 'Not known' },
   see: 'See what was found, and what to do.',

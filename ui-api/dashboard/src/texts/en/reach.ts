@@ -7,6 +7,10 @@ export const reach = {
     label: 'More networks that count as home',
     hint: 'For example 203.0.113.0/24. Activity shows the address of a visitor who was refused.',
   },
+  proxies: {
+    label: 'Tunnels and proxies',
+    hint: 'The addresses from which they pass on visitors, who then do not count as being at home. Do not name this device.',
+  },
   hostNames: {
     label: 'More names of the dashboard',
     hint: 'Names that your router or DNS leads to this server. Invitations use the first.',

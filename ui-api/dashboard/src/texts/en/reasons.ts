@@ -86,6 +86,11 @@ export const reasons: Record<string, ReasonWords> = {
     title: () => 'Your domain does not work at home',
     advice: 'The page Addresses says what was found and what to do. The .local names keep working.',
   },
+  ExposureBlocked: {
+    state: 'cannot be reached from the internet',
+    title: (name) => `Nobody reaches ${name} from the internet`,
+    advice: 'It keeps working at home. The page Addresses says what stands in the way.',
+  },
   EraseFailed: {
     state: 'could not be erased',
     title: (name) => `Erasing the drive for ${name} has failed`,

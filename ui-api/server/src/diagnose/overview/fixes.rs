@@ -63,7 +63,7 @@ impl Situation<'_> {
             R::StepFailed | R::StepHadNoEffect | R::Stalled | R::BackendUnavailable | R::Interrupted => vec![self.retry()],
             R::SandboxWeakened | R::BackupTargetUnavailable | R::DeliveryFailed => vec![self.retry()],
             R::DnsRecordWrong | R::CertificateFailed | R::DomainUnreachable => vec![self.retry()],
-            R::RemoteAccessBlocked | R::TailscaleNeedsSignIn | R::DeviceNotPaired => Vec::new(),
+            R::ExposureBlocked | R::RemoteAccessBlocked | R::TailscaleNeedsSignIn | R::DeviceNotPaired => Vec::new(),
             R::ImagePullFailed => vec![self.retry(), self.configure()],
             R::JobFailed => vec![self.logs(), self.retry(), self.configure()],
             R::HealthCheckFailing | R::HealthDeadlineExceeded | R::Restarting | R::CrashLoopBackOff => vec![self.logs(), self.configure()],

@@ -18,7 +18,7 @@ pub(super) fn code_of(secret: &Value, periods: i64) -> String {
 }
 
 /// Returns the secret. The code of the next period is unused.
-async fn add_second_factor(home: &Household, name: &str) -> Value {
+pub(super) async fn add_second_factor(home: &Household, name: &str) -> Value {
     let session = home.log_in(name, PASSWORD).await;
     let secret =
         ok(session.post(&format!("{SECOND_FACTOR_PATH}/secret"), &json!({})).await)["secret"].clone();

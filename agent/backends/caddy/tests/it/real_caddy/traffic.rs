@@ -6,7 +6,9 @@ use std::os::unix::net::UnixListener;
 use std::process::Command;
 use std::time::Duration;
 
-use hearth_backends::proxy::{AccessCheck, HomeOnly, Listeners, PortRoute, Proxy, ProxyRoute, RouteAction};
+use hearth_backends::proxy::{
+    AccessCheck, HomeOnly, Listeners, ObservedRoute, PortRoute, Proxy, ProxyRoute, RouteAction,
+};
 
 use super::{Fixture, fixture, free_port};
 
@@ -284,8 +286,11 @@ async fn stranger_is_refused_at_every_port_with_and_without_server() {
     let Some(fixture) = fixture().await else { return };
     let own_port = serve_app(&fixture).await;
     let (socket, observed) = (fixture.directory.path().join("api.sock"), fixture.proxy.read().await.unwrap());
-    let home =
-        HomeOnly { networks: vec!["192.168.0.0/16".into()], socket: Some(socket.display().to_string()) };
+    let home = HomeOnly {
+        networks: vec!["192.168.0.0/16".into()],
+        public_hosts: vec!["b.local".into()],
+        socket: Some(socket.display().to_string()),
+    };
     let listeners = Listeners { home_only: Some(home), ..observed.listeners };
     fixture.proxy.write(&[], &listeners, &observed.etag).await.unwrap();
     let observed = fixture.proxy.read().await.unwrap();
@@ -307,4 +312,30 @@ async fn stranger_is_refused_at_every_port_with_and_without_server() {
         }
     });
     is_refused_everywhere();
+}
+
+#[tokio::test]
+async fn public_host_answers_strangers_only_over_https() {
+    let Some(fixture) = fixture().await else { return };
+    let own_port = serve_app(&fixture).await;
+    let observed = fixture.proxy.read().await.unwrap();
+    let Some(ObservedRoute::Managed(route)) = observed.routes.first().cloned() else {
+        panic!("{observed:?}")
+    };
+    let home =
+        HomeOnly { networks: vec!["192.168.0.0/16".into()], public_hosts: route.hosts.clone(), socket: None };
+    let neighbour = ProxyRoute { id: "b".into(), hosts: vec!["b.local".into()], ..route.clone() };
+    let listeners = Listeners { home_only: Some(home), ..observed.listeners };
+    fixture.proxy.write(&[route, neighbour], &listeners, &observed.etag).await.unwrap();
+    assert_eq!(fixture.proxy.read().await.unwrap().listeners, listeners);
+    for (scheme, port, header, status) in [
+        ("https", fixture.https_port, "Accept: */*", "200"),
+        ("https", fixture.https_port, "Host: b.local", "403"),
+        ("http", fixture.port, "X-Forwarded-Proto: https", "403"),
+        ("http", own_port, "X-Forwarded-Proto: https", "403"),
+    ] {
+        let page =
+            curl(scheme, port, &["--retry", "2", "--retry-all-errors", "-w%{http_code}", "-H", header]);
+        assert!(page.ends_with(status), "{scheme} {header}: {page}");
+    }
 }

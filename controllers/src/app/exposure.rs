@@ -1,0 +1,35 @@
+//! The Exposure of an app that should be on the internet. The app does not wait for it, since it works at home meanwhile.
+
+use hearth_engine::Object;
+use hearth_engine::controller::Desired;
+use hearth_kinds::{App, Exposure, ExposureSpec};
+
+use super::children::Children;
+use super::plan::apply_changed;
+use super::render::child_metadata;
+use super::step::{AppStep, delete};
+
+pub(super) fn plan(desired: &Desired<App>, children: &Children) -> Vec<AppStep> {
+    let spec = &desired.object.spec;
+    if spec.exposure.is_home() {
+        let stored = children.of_kind("Exposure").filter(|child| !child.object.is_terminating());
+        return stored.map(|child| delete("Exposure", &child.object.metadata)).collect();
+    }
+    // One that exists outlasts its Route, and so keeps its approval.
+    let Some(host) = spec.host().filter(|_| !children.routes.is_empty()) else { return Vec::new() };
+    let spec = ExposureSpec::of(host, &spec.access.clone().unwrap_or_default());
+    let exposure = Exposure { metadata: child_metadata(desired, desired.name()), spec, status: None };
+    apply_changed(&[Object::from_typed(&exposure)], children)
+}
+
+/// What the Exposure cannot report, because the agent knows neither Routes nor the Domain.
+pub(super) fn warning(app: &App, children: &Children) -> Option<String> {
+    let status = children.routes.first().map(|route| route.status.as_ref());
+    let cause = match status {
+        _ if app.spec.exposure.is_home() => return None,
+        None => "it has no web page",
+        Some(status) if status?.domain_host.is_none() => "it has no name in a domain; see `hearth domain`",
+        Some(_) => return None,
+    };
+    Some(format!("It is not on the internet, because {cause}"))
+}

@@ -1,0 +1,6 @@
+apiVersion: hearth.dev/v1
+kind: Exposure
+metadata: { name: photos, namespace: household }
+spec:
+  host: photos.local
+  openPaths: [/share]

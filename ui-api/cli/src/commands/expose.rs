@@ -1,0 +1,152 @@
+//! `hearth expose`: puts an app or the dashboard on the internet, and shows what is there.
+
+use std::time::Duration;
+
+use clap::{ArgGroup, Args};
+use hearth_kinds::domain::{DomainCheckName, DomainCheckResult, alias};
+use hearth_kinds::exposure::{DASHBOARD, DASHBOARD_HOST};
+use hearth_kinds::{App, Domain, Exposure, ExposureSpec, SYSTEM};
+use hearth_meta::Reason;
+use http::Method;
+use serde_json::json;
+
+use super::install::parse_app;
+use super::{approval, domain};
+use crate::client::{Client, JSON, parse_answer};
+use crate::complete;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+use crate::resource::{Target, find_kind};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+const MAX_POLLS: u32 = 40;
+
+/// Put an app on the internet, or show what is there.
+///
+/// Only its name in your domain answers, and only over HTTPS. With the package, an admin must also approve it.
+#[derive(Debug, Args)]
+#[command(
+    group = ArgGroup::new("subject").args(["name", "dashboard"]),
+    after_help = "Examples:\n  hearth expose photos\n  hearth expose\n  hearth expose photos --off\n  hearth expose --dashboard"
+)]
+pub(super) struct Expose {
+    /// Name of the app.
+    #[arg(value_name = "NAME", add = complete::names_of("app"))]
+    name: Option<String>,
+    /// The dashboard and its API instead of an app.
+    #[arg(long)]
+    dashboard: bool,
+    /// Take it off the internet.
+    #[arg(long, requires = "subject")]
+    off: bool,
+    /// Do not ask for confirmation.
+    #[arg(short, long)]
+    yes: bool,
+}
+
+pub(super) async fn run(args: Expose, client: &Client, out: &Output) -> Outcome {
+    let target = match &args.name {
+        Some(name) => parse_app(name, client)?,
+        None if args.dashboard => Target::new(find_kind("exposure")?, SYSTEM, DASHBOARD),
+        None => return show(client, out).await,
+    };
+    let name = args.name.as_deref().unwrap_or("the dashboard");
+    if args.off {
+        withdraw(&args, &target, client).await?;
+        out.line(&format!("{name} is taken off the internet"));
+        return Ok(Exit::Done);
+    }
+    expose(&args, &target, client, out).await?;
+    if prompt::is_interactive(out) {
+        offer_approval(&target, client, out).await?;
+    }
+    out.line(&format!("{name} is set to be on the internet; `hearth expose` shows what is left to do"));
+    Ok(Exit::Done)
+}
+
+/// The Exposure of an app has the app's name.
+async fn offer_approval(subject: &Target, client: &Client, out: &Output) -> Result<(), Failure> {
+    let target = Target { kind: find_kind("exposure")?, ..subject.clone() };
+    for _ in 0..MAX_POLLS {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let exposure = client.find(&target).await?.unwrap_or_default();
+        match exposure["status"]["reason"].as_str() {
+            None => {}
+            Some(reason) if reason != Reason::ApprovalRequired.as_str() => break,
+            Some(_) => return approval::approve(&["Exposure"], &target.name, client, out).await.map(drop),
+        }
+    }
+    Ok(())
+}
+
+async fn withdraw(args: &Expose, target: &Target, client: &Client) -> Result<(), Failure> {
+    if !args.dashboard {
+        client.patch(target, &json!({ "spec": { "exposure": null } })).await?;
+    } else if client.find(target).await?.is_some() {
+        client.send(Method::DELETE, &target.path(), JSON, &json!({})).await?;
+    }
+    Ok(())
+}
+
+async fn expose(args: &Expose, target: &Target, client: &Client, out: &Output) -> Result<(), Failure> {
+    if domain::find(client).await?.is_none() {
+        return Err(Failure::new(
+            Exit::Rejected,
+            "a name on the internet needs a domain, and this home has none",
+        )
+        .hint("see `hearth domain set --help`"));
+    }
+    let spec = match args.dashboard {
+        true => ExposureSpec { host: DASHBOARD_HOST.into(), open_paths: Vec::new() },
+        false => {
+            let App { spec, .. } = parse_answer(&client.get_existing(target).await?)?;
+            ExposureSpec::of(spec.host().unwrap_or_default(), &spec.access.unwrap_or_default())
+        }
+    };
+    spec.sentences().iter().for_each(|sentence| out.note(sentence));
+    if !args.yes {
+        prompt::confirm("this opens it to the internet", "add --yes", out).await?;
+    }
+    if args.dashboard {
+        super::notify::save(target, json!(Exposure::new(DASHBOARD, spec)), client).await?;
+    } else {
+        client.patch(target, &json!({ "spec": { "exposure": "Internet" } })).await?;
+    }
+    Ok(())
+}
+
+async fn show(client: &Client, out: &Output) -> Outcome {
+    let exposures: Vec<Exposure> =
+        parse_answer(&client.get("/apis/hearth.dev/v1/exposures").await?["items"])?;
+    if exposures.is_empty() {
+        out.note("no app is exposed; see `hearth expose --help`");
+        return Ok(Exit::Done);
+    }
+    let domain = domain::find(client)
+        .await?
+        .filter(|it| it.status.as_ref().is_some_and(|it| it.certificate.is_some()));
+    let mut exit = Exit::Done;
+    for Exposure { spec, status, .. } in exposures {
+        let status = status.unwrap_or_default();
+        let host = domain.as_ref().and_then(|domain| alias(&spec.host, &domain.spec.name));
+        let problem = match (&domain, &host) {
+            (Some(domain), Some(host)) => status.common.message.or_else(|| find_record_problem(domain, host)),
+            _ => Some("The home has no domain with a certificate; see `hearth domain`".to_owned()),
+        };
+        let is_ready = problem.is_none() && status.approved.is_some();
+        out.line(&format!("{}: {}", host.unwrap_or(spec.host), if is_ready { "ready" } else { "not ready" }));
+        problem.iter().for_each(|problem| out.line(&format!("  found: {problem}")));
+        status.advice.iter().for_each(|advice| out.line(&format!("  to do: {advice}")));
+        exit = if is_ready { exit } else { Exit::Unhealthy };
+    }
+    Ok(exit)
+}
+
+/// Visitors of an app may also need the record of the sign-in pages.
+fn find_record_problem(domain: &Domain, host: &str) -> Option<String> {
+    let is_needed = |expected: &str| [host, "hearth."].iter().any(|name| expected.starts_with(name));
+    let mut records =
+        domain.status.as_ref()?.checks.iter().filter(|it| it.name == DomainCheckName::PublicRecord);
+    let check = records.find(|it| it.result != DomainCheckResult::Passed && is_needed(&it.expected))?;
+    Some(format!("{}; see `hearth domain`", check.observed))
+}

@@ -1,0 +1,39 @@
+/** All that a visitor from the internet sees of the dashboard if only apps are exposed. It needs no live connection. */
+import { useMutation, useQuery } from '@tanstack/react-query';
+import { Outlet, useLocation } from '@tanstack/react-router';
+import { endSession, loadSessions, personQuery } from '../../api/session';
+import { paths } from '../../paths';
+import { t } from '../../texts/texts';
+import { Button } from '../../ui/button';
+import { Failure, Loading } from '../../ui/states';
+import { SignInFrame } from './frame';
+import SignIn from './sign-in';
+
+export default function Away() {
+  const { data: person, error, refetch } = useQuery(personQuery);
+  const { pathname } = useLocation();
+  if (person === null) return <SignIn isExpired={false} />;
+  if (person && (pathname === paths.home || pathname === paths.account))
+    return <SignedIn name={person.displayName ?? person.name} />;
+  return (
+    <main className="page">
+      {person && <Outlet />}
+      {!person &&
+        (error ? <Failure title={t.shell.offline} error={error} onRetry={() => void refetch()} /> : <Loading />)}
+    </main>
+  );
+}
+
+function SignedIn({ name }: { name: string }) {
+  const signOut = useMutation({
+    mutationFn: async () => Promise.all((await loadSessions()).filter(({ current }) => current).map(endSession)),
+    onSuccess: () => location.reload(),
+  });
+  return (
+    <SignInFrame title={t.exposure.signedIn(name)}>
+      <p className="soft">{t.exposure.atHomeOnly}</p>
+      {signOut.error && <Failure title={t.signIn.failed} error={signOut.error} />}
+      <Button onClick={() => signOut.mutate()}>{t.account.end}</Button>
+    </SignInFrame>
+  );
+}
