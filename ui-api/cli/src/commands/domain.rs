@@ -11,13 +11,14 @@ use serde_json::json;
 use tokio::time::Instant;
 
 use super::notify::save;
-use crate::client::{Client, JSON, parse_answer};
+use crate::client::{Client, ClientError, JSON, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 use crate::resource::{Target, find_kind};
 
 const PATH: &str = "/apis/hearth.dev/v1/domains";
 const CREDENTIALS: &str = "dns-token";
+const MAX_ATTEMPTS: u32 = 5;
 const POLL_INTERVAL: Duration = Duration::from_millis(500);
 /// The status may still be that of the earlier credentials.
 const SETTLING_TIME: Duration = Duration::from_secs(5);
@@ -132,20 +133,27 @@ async fn set(args: &Set, client: &Client, out: &Output) -> Result<(), Failure> {
     let request = (hearth_meta::labels::RECONCILE_REQUESTED_AT.to_owned(), client.now().to_string());
     metadata.annotations.get_or_insert_default().extend([request]);
     let mut domain = Domain { metadata, spec, status: None };
-    // Before the token is asked for. The status may change meanwhile, so the version is read again.
-    let refresh = async |domain: &mut Domain| {
-        domain.metadata.resource_version = find(client).await?.and_then(|it| it.metadata.resource_version);
-        Ok::<_, Failure>(json!(domain))
-    };
-    client.send(method.clone(), &format!("{path}?dryRun=All"), JSON, &refresh(&mut domain).await?).await?;
+    // Before the token is asked for.
+    write(&mut domain, &method, &format!("{path}?dryRun=All"), client).await?;
     let mut data = json!({ "token": prompt::read_hidden("Token", out).await? });
     for (key, value) in [("keyName", &args.key_name), ("algorithm", &args.algorithm)] {
         value.iter().for_each(|value| data[key] = value.as_str().into());
     }
     let secret = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": CREDENTIALS }, "stringData": data });
     save(&Target::new(find_kind("secret")?, SYSTEM, CREDENTIALS), secret, client).await?;
-    client.send(method, &path, JSON, &refresh(&mut domain).await?).await?;
-    Ok(())
+    write(&mut domain, &method, &path, client).await
+}
+
+/// A new token makes the controller write the status at once, so the version is read again for each attempt.
+async fn write(domain: &mut Domain, method: &Method, path: &str, client: &Client) -> Result<(), Failure> {
+    let mut attempts = 1;
+    loop {
+        domain.metadata.resource_version = find(client).await?.and_then(|it| it.metadata.resource_version);
+        match client.send(method.clone(), path, JSON, &json!(domain)).await {
+            Err(ClientError::Api(error)) if error.code == 409 && attempts < MAX_ATTEMPTS => attempts += 1,
+            result => return Ok(result.map(drop)?),
+        }
+    }
 }
 
 /// Returns once it works or needs a person.
