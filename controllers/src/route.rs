@@ -67,7 +67,8 @@ pub struct RouteObservation {
     proxy: ObservedProxy,
     /// The address that each Route leads to, by its uid. Missing while the container has none.
     upstreams: BTreeMap<String, Ipv4Addr>,
-    /// The first routes: one that keeps apps from calling each other and the dashboard, then the dashboard.
+    /// The first routes: the issuer if an app uses it, one that keeps apps from calling each other and the dashboard, and
+    /// the dashboard.
     system_routes: Vec<ProxyRoute>,
     blocked_ports: listeners::BlockedPorts,
     home: HomeNetwork,
@@ -174,6 +175,7 @@ impl Controller for RouteController {
             Watch::of::<App>(all_routes).if_changed(|old, new| {
                 app_access::has_new_host(old, new)
                     || ["exposure", "access"].iter().any(|field| old.spec()[field] != new.spec()[field])
+                    || app_access::uses_issuer(old) != app_access::uses_issuer(new)
                     || old.spec()["permissions"]["apps"] != new.spec()["permissions"]["apps"]
             }),
         ];
@@ -225,7 +227,8 @@ impl Controller for RouteController {
             route.hosts.retain(|host| host == "hearth.local" || !is_taken(host));
             route.hosts = aliases.extend(&route.hosts);
         }
-        let system_routes = [refusing_route].into_iter().chain(dashboard).collect();
+        let issuer = dashboard.as_ref().and_then(|route| app_access::issuer_route(&self.store, route));
+        let system_routes = issuer.into_iter().chain([refusing_route]).chain(dashboard).collect();
         let proxy = self.proxy.read().await.map_err(unavailable)?;
         let ports = desired.iter().filter_map(|route| listeners::port(&route.object)).collect();
         let blocked_ports = self.find_blocked_ports(ports, &proxy).await?;

@@ -9,6 +9,10 @@ services:
       TZ: ${TZ:-Etc/UTC}
       FIRST_PASSWORD: ${ADMIN_PASSWORD:?set a password}
       GITEA__service__DISABLE_REGISTRATION: ${DISABLE_REGISTRATION:-true}
+      OIDC_ISSUER: ${HEARTH_OIDC_ISSUER:-}
+      OIDC_CLIENT_ID: ${HEARTH_OIDC_CLIENT_ID:-}
+      OIDC_CLIENT_SECRET: ${HEARTH_OIDC_CLIENT_SECRET:-}
+      GITEA__oauth2_client__ENABLE_AUTO_REGISTRATION: ${HEARTH_OIDC_ISSUER:+true}
       GITEA__database__DB_TYPE: sqlite3
       GITEA__security__INSTALL_LOCK: "true"
       GITEA__security__SECRET_KEY: ${SECRET_KEY:?set a long random text}
@@ -35,7 +39,8 @@ services:
 
 configs:
   # The image writes the settings and then runs this script. It creates the administrator before the pages answer, and
-  # only if there is no account at all.
+  # only if there is no account at all. Gitea keeps the sign-in with Hearth in its database, and saves it only while the
+  # issuer answers, which may be later after a boot.
   first-start:
     content: |
       set -e
@@ -46,4 +51,22 @@ configs:
           --password "$$FIRST_PASSWORD" --must-change-password=false
       fi
       unset FIRST_PASSWORD
+      auth() { gitea -c "$$GITEA_APP_INI" admin auth "$$@"; }
+      use_hearth() {
+        sources=$$(auth list) || return
+        id=$$(echo "$$sources" | awk '$$2 == "Hearth" && $$3 == "OAuth2" { print $$1 }')
+        if [ -z "$$OIDC_ISSUER" ]; then
+          # Gitea refuses this while accounts use it, so nobody loses theirs.
+          [ -z "$$id" ] || auth delete --id "$$id" || true
+          return 0
+        fi
+        discovery=$$OIDC_ISSUER/.well-known/openid-configuration
+        curl -fsS --max-time 5 --output /dev/null "$$discovery" || return
+        if [ -n "$$id" ]; then set -- update-oauth --id "$$id"; else set -- add-oauth; fi
+        auth "$$@" --name Hearth --provider openidConnect --auto-discover-url "$$discovery" \
+          --key "$$OIDC_CLIENT_ID" --secret "$$OIDC_CLIENT_SECRET" --group-claim-name groups --admin-group admins
+      }
+      if ! use_hearth; then
+        until sleep 10 && use_hearth; do :; done &
+      fi
       exec gitea -c "$$GITEA_APP_INI" web

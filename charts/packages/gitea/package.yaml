@@ -2,9 +2,10 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: gitea }
 spec:
-  version: 1.27.2-2
+  version: 1.27.2-3
   releaseNotes: >-
-    Visitors can no longer register, unless you allow it. Existing accounts and their passwords stay as they are.
+    People can sign in with their Hearth account, once you turn that on at the app's page. Visitors cannot register,
+    unless you allow it. Existing accounts and their passwords stay as they are.
   title: Gitea
   summary: Your own place for code and its history
   description: |
@@ -20,6 +21,8 @@ spec:
   mainService: gitea
   mainPort: 3000
   memory: 512Mi
+  oidc:
+    redirects: [/user/oauth2/Hearth/callback]
   permissions:
     ports:
       - { name: ssh, containerPort: 2222, protocol: TCP, hostPort: 2222, need: Recommended, reason: Git can use SSH keys instead of passwords }
@@ -32,10 +35,11 @@ spec:
   secrets:
     - { name: ADMIN_PASSWORD, bytes: 9 }
     - { name: SECRET_KEY, bytes: 32 }
+    - { name: HEARTH_OIDC_CLIENT_SECRET, bytes: 32 }
   firstSignIn:
     user: admin
     password: ADMIN_PASSWORD
-    note: Create an account for each person under Site Administration.
+    note: People choose "Sign in with Hearth". Create accounts for others under Site Administration.
   data:
     - { path: ./data, class: State }
     - { path: ./config, class: State }

@@ -73,6 +73,7 @@ pub(super) fn package(conversion: &Conversion<'_>, services: &Map, compose: &str
         main_port: main.port,
         requires_https: false,
         access: catalogue.access,
+        oidc: None,
         memory: format!("{}Mi", 256 * services.len()),
         health_deadline_seconds: Some(HEALTH_DEADLINE_SECONDS),
         migration_deadline_seconds: None,

@@ -1,6 +1,7 @@
 //! Rules for `package.yaml` alone: texts that fit on the screen, valid names, and a default for every question.
 
 use hearth_meta::name::check_slug;
+use hearth_meta::oidc::{CLIENT_SECRET, check_redirects};
 use hearth_meta::quantity::parse_bytes;
 
 use super::{GRANTABLE_CAPABILITIES, PROVIDED_VARIABLES, PackageReview, Question, QuestionType};
@@ -19,6 +20,7 @@ pub(super) fn check(review: &mut PackageReview<'_>) {
     check_links(review);
     check_questions(review);
     check_first_sign_in(review);
+    check_oidc(review);
     check_permissions(review);
 }
 
@@ -124,6 +126,18 @@ fn check_first_sign_in(review: &mut PackageReview<'_>) {
     };
     let is_secret = spec.secrets.iter().any(|secret| secret.name == *password);
     review.reject_if(!is_secret, "spec.firstSignIn.password", format!("there is no secret `{password}`"));
+}
+
+fn check_oidc(review: &mut PackageReview<'_>) {
+    let spec = &review.package.spec;
+    let Some(oidc) = &spec.oidc else { return };
+    for problem in check_redirects("spec.oidc.redirects", &oidc.redirects) {
+        review.reject(problem.field, problem.message);
+    }
+    let has_secret = spec.secrets.iter().any(|secret| secret.name == CLIENT_SECRET);
+    let message =
+        format!("needs {CLIENT_SECRET} in spec.secrets, or `public: true` for an app without a secret");
+    review.reject_if(!oidc.public && !has_secret, "spec.oidc", message);
 }
 
 fn check_permissions(review: &mut PackageReview<'_>) {

@@ -42,6 +42,10 @@ pub struct PackageSpec {
     /// Who may open the app.
     #[serde(default)]
     pub access: Access,
+    /// Lets people sign in with their Hearth account. `compose.yaml` configures the app with `HEARTH_OIDC_ISSUER`,
+    /// `HEARTH_OIDC_CLIENT_ID` and the secret `HEARTH_OIDC_CLIENT_SECRET`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub oidc: Option<PackageOidc>,
     /// Memory that the app needs to work well, such as `2Gi`.
     pub memory: String,
     /// How long the first start may take, in seconds.
@@ -72,6 +76,16 @@ pub struct PackageSpec {
     /// Commands that run around backups, restores and updates.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub hooks: Vec<PackageHook>,
+}
+
+/// The app as a client of OpenID Connect.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct PackageOidc {
+    /// Where people return after the sign-in: paths of the app, and whole addresses of its phone apps.
+    pub redirects: Vec<String>,
+    /// Whether the app has no client secret, and uses PKCE instead.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub public: bool,
 }
 
 /// A command that runs once beside the running app, with the image, the variables and the data of a service.

@@ -94,6 +94,18 @@ fn rejects_package_that_does_not_fit_its_compose_file() {
             "sets a password",
         ),
         ("icon: photos", "icon: photos\n  notes: ['']", "spec.notes[0]", "must not be empty"),
+        (
+            "icon: photos",
+            "icon: photos\n  oidc: { redirects: [cb] }",
+            "spec.oidc.redirects[0]",
+            "must be a path",
+        ),
+        (
+            "icon: photos",
+            "icon: photos\n  oidc: { redirects: [/cb] }",
+            "spec.oidc",
+            "needs HEARTH_OIDC_CLIENT_SECRET",
+        ),
         ("path: ./photos", "path: ./photo", "spec.data[0].path", "no service mounts"),
         ("path: ./photos", "path: ./photo", "spec.data", "no class for ./photos"),
         ("hostPort: 22000", "hostPort: 22001", "spec.permissions.ports[0]", "22001:22000/udp"),

@@ -204,6 +204,21 @@ fn gitea_gets_administrator_only_without_accounts() {
 }
 
 #[test]
+fn gitea_starts_without_issuer_and_saves_it_later() {
+    for (sources, change) in [("", "add-oauth"), ("3 Hearth OAuth2 true", "update-oauth --id 3")] {
+        let container = Container::of("gitea");
+        container.add_program("bin/gitea", &format!("echo \"$*\" >> calls; echo '{sources}'"));
+        // The issuer answers only once Gitea runs.
+        container.add_program("bin/curl", "grep -q ' web$' calls");
+        container.add_program("bin/sleep", "");
+        let script = container.model["configs"]["first-start"]["content"].as_str().unwrap();
+        assert!(container.succeeds("sh", "-c", &format!("OIDC_ISSUER=http://issuer\n{script}")));
+        let calls = container.read("calls");
+        assert!(calls.lines().last().unwrap().contains(&format!("{change} --name Hearth")), "{calls}");
+    }
+}
+
+#[test]
 fn homebridge_gets_administrator_only_without_accounts() {
     let container = Container::of("homebridge");
     container.add_program("init", "");

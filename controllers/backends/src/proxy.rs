@@ -159,6 +159,8 @@ pub enum RouteAction {
         /// The UNIX socket of the server, as a path in the proxy's own file system.
         socket: String,
     },
+    /// Like [`Self::Dashboard`], but only for the endpoints of OpenID Connect. All other requests go on to the next route.
+    Issuer { socket: String },
     /// Refuses requests for any host that come from apps, except those that each app may send. All other requests go on
     /// to the next route.
     RefuseApps {

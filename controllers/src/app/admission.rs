@@ -46,7 +46,7 @@ pub fn compose_warnings(app: &App) -> Vec<String> {
 fn unused_values(app: &App) -> impl Iterator<Item = String> {
     let names = app.spec.values.iter().map(|value| &value.name);
     // Each value costs a search of the file.
-    let names = names.take(100);
+    let names = names.take(100).filter(|name| *name != hearth_meta::oidc::CLIENT_SECRET);
     names
         .filter(|name| app.spec.compose.as_ref().is_some_and(|compose| !may_use_variable(compose, name)))
         .map(|name| format!("spec.values: {name} has no effect; write ${{{name}}} in spec.compose to use it"))

@@ -50,7 +50,7 @@ pub struct AppObservation {
     pub(super) has_files: bool,
     pub(super) children: Children,
     pub(super) settings: AppSettings,
-    /// The hosts of other apps that this one may call.
+    /// The hosts of other apps that this one may call, and those of its issuer.
     pub(super) granted_hosts: Vec<String>,
     pub(super) updates: UpdateObservation,
     /// The Backup or Restore that needs the app stopped, unless an update goes first.
@@ -153,6 +153,7 @@ impl AppController {
         observed.granted_hosts.extend(Vec::from_iter(
             observed.granted_hosts.iter().filter_map(|it| settings.domain.as_ref()?.alias(it, &[])),
         ));
+        observed.granted_hosts.extend(settings.issuer_hosts(&desired.object));
         observed.holder =
             holder.filter(|it| super::update::yields(super::hold::is_restore(it), desired, &observed));
         observed.preparing_for = super::hold::find_preparing(&self.store, desired);
@@ -321,6 +322,7 @@ pub(super) fn last_admitted(desired: &Desired<App>, saved: &Files, settings: &Ap
         local_name: app.spec.local_name.take(),
         access: app.spec.access.take(),
         exposure: app.spec.exposure,
+        oidc: app.spec.oidc.take(),
         ..before.spec
     };
     let admitted = admit_app(&app, saved, settings).ok()?;

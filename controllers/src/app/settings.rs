@@ -4,8 +4,12 @@ use std::sync::Arc;
 
 use hearth_kinds::App;
 use hearth_kinds::network::Pool;
+use hearth_meta::oidc::ISSUER_PATH;
 
 use crate::domain::ServedDomain;
+
+/// The name of the dashboard at which apps find the issuer of OpenID Connect.
+const ISSUER_HOST: &str = "hearth.local";
 
 /// The defaults are those of a simulated machine.
 #[derive(Clone, Debug)]
@@ -41,10 +45,54 @@ impl Default for AppSettings {
 impl AppSettings {
     /// The address of an app, once its slug is chosen.
     pub fn url(&self, app: &App) -> Option<String> {
-        let (port, usual) =
-            if app.spec.secure_context { (self.https_port, 443) } else { (self.http_port, 80) };
-        let port = if port == usual { String::new() } else { format!(":{port}") };
-        Some(format!("{}://{}{port}", scheme(app), app.spec.host()?))
+        Some(self.origin(scheme(app), &app.spec.host()?))
+    }
+
+    fn origin(&self, scheme: &str, host: &str) -> String {
+        let (port, usual) = if scheme == "https" { (self.https_port, 443) } else { (self.http_port, 80) };
+        if port == usual { format!("{scheme}://{host}") } else { format!("{scheme}://{host}:{port}") }
+    }
+
+    /// The origins of all names at which the proxy serves an app, its main address first.
+    pub fn origins(&self, app: &App) -> Vec<String> {
+        let local = app.spec.host().map(|host| [self.origin("http", &host), self.origin("https", &host)]);
+        let further = app.spec.host_names.iter().map(|host| self.origin("http", host));
+        let mut origins = Vec::from_iter(self.domain_url(app).filter(|_| self.uses_domain()));
+        for origin in self
+            .url(app)
+            .into_iter()
+            .chain(self.domain_url(app))
+            .chain(local.into_iter().flatten())
+            .chain(further)
+        {
+            if !origins.contains(&origin) {
+                origins.push(origin);
+            }
+        }
+        origins
+    }
+
+    fn uses_domain(&self) -> bool {
+        self.domain.as_ref().is_some_and(|domain| domain.is_in_use)
+    }
+
+    fn issuer_domain_host(&self) -> Option<String> {
+        self.domain.as_ref()?.alias(ISSUER_HOST, &[])
+    }
+
+    /// The issuer of OpenID Connect. Without a Domain it has no HTTPS, since no image trusts the household's authority.
+    pub fn issuer(&self) -> String {
+        let origin = match self.issuer_domain_host().filter(|_| self.uses_domain()) {
+            Some(host) => self.origin("https", &host),
+            None => self.origin("http", ISSUER_HOST),
+        };
+        format!("{origin}{ISSUER_PATH}")
+    }
+
+    /// The names under which the app may know the issuer. An app that was configured by hand keeps the one it was given.
+    pub(super) fn issuer_hosts(&self, app: &App) -> impl Iterator<Item = String> {
+        let hosts = [ISSUER_HOST.to_owned()].into_iter().chain(self.issuer_domain_host());
+        app.spec.enabled_oidc().map(|_| hosts).into_iter().flatten()
     }
 
     fn domain_host(&self, app: &App) -> Option<String> {
@@ -52,8 +100,7 @@ impl AppSettings {
     }
 
     pub fn domain_url(&self, app: &App) -> Option<String> {
-        let port = if self.https_port == 443 { String::new() } else { format!(":{}", self.https_port) };
-        Some(format!("https://{}{port}", self.domain_host(app)?))
+        Some(self.origin("https", &self.domain_host(app)?))
     }
 
     /// The variables that Hearth defines for every app.
@@ -65,20 +112,24 @@ impl AppSettings {
         };
         // An app that redirects to its main address would stop working if that did not work yet.
         let in_domain = self.domain_host(app);
-        let (url, host, other_host, scheme) =
-            match in_domain.filter(|_| self.domain.as_ref().is_some_and(|it| it.is_in_use)) {
-                Some(host) => (self.domain_url(app), Some(host), app.spec.host(), "https"),
-                None => (self.url(app), app.spec.host(), None, scheme(app)),
-            };
+        let (url, host, other_host, scheme) = match in_domain.filter(|_| self.uses_domain()) {
+            Some(host) => (self.domain_url(app), Some(host), app.spec.host(), "https"),
+            None => (self.url(app), app.spec.host(), None, scheme(app)),
+        };
         let host_names = Vec::from_iter(app.spec.host_names.iter().cloned().chain(other_host));
+        let uid = app.metadata.uid.clone().unwrap_or_default();
+        let (issuer, client_id) =
+            app.spec.enabled_oidc().map(|_| (self.issuer(), uid.clone())).unwrap_or_default();
         let variables = [
             ("TZ", Some(self.time_zone.clone())),
-            ("HEARTH_INSTANCE_ID", Some(app.metadata.uid.clone().unwrap_or_default())),
+            ("HEARTH_INSTANCE_ID", Some(uid)),
             ("HEARTH_APP_URL", url),
             ("HEARTH_APP_HOST", host),
             ("HEARTH_APP_HOST_NAMES", Some(host_names.join(" "))),
             ("HEARTH_APP_SCHEME", Some(scheme.to_owned())),
             ("HEARTH_PROXY_NETWORK", Some(proxy_network)),
+            ("HEARTH_OIDC_ISSUER", Some(issuer)),
+            ("HEARTH_OIDC_CLIENT_ID", Some(client_id)),
         ];
         variables.into_iter().filter_map(|(name, value)| Some((name.to_owned(), value?)))
     }

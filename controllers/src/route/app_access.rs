@@ -1,7 +1,8 @@
 //! Which apps may call which hosts through the proxy.
 //!
 //! Apps run on networks of their own, but the proxy answers them like any other client. An app may call itself
-//! and the apps that it was granted, also if people have to sign in to them.
+//! and the apps that it was granted, also if people have to sign in to them. Of the dashboard, apps reach only the issuer of
+//! OpenID Connect.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -20,8 +21,10 @@ use super::aliases::Aliases;
 use crate::exposure::PublicNames;
 use crate::typed::TypedObjects;
 
-/// The id of the first route, which refuses all other requests of apps.
+/// The id of the route that refuses all other requests of apps.
 const ID: &str = "hearth-app-access";
+
+const ISSUER_ID: &str = "hearth-issuer";
 
 /// Without a dashboard nobody can sign in, so the proxy asks a socket that never answers.
 const NO_SERVER: &str = "/dev/null";
@@ -84,6 +87,20 @@ pub(crate) fn granted_hosts(store: &Store, namespace: &str, app: &App) -> Vec<St
     };
     let granted = app.spec.permissions.apps.iter().filter_map(find);
     granted.filter_map(|app| host(&app)).collect()
+}
+
+pub(super) fn uses_issuer(app: &Object) -> bool {
+    app.spec()["oidc"].is_object() && app.spec()["oidc"]["enabled"] != false
+}
+
+/// The route that lets apps through to the issuer; `None` while no app uses it.
+pub(super) fn issuer_route(store: &Store, dashboard: &ProxyRoute) -> Option<ProxyRoute> {
+    let RouteAction::Dashboard { socket } = &dashboard.action else { return None };
+    store.list(&Query::of::<App>()).items.iter().any(|app| uses_issuer(app)).then(|| ProxyRoute {
+        id: ISSUER_ID.to_owned(),
+        hosts: dashboard.hosts.clone(),
+        action: RouteAction::Issuer { socket: socket.clone() },
+    })
 }
 
 /// The route that refuses the requests of apps that were not granted.

@@ -12,6 +12,7 @@ pub(super) fn describe(action: &RouteAction) -> String {
             format!("{} behind the sign-in (exempt: [{}])", describe(action), check.exempt.join(", "))
         }
         RouteAction::Dashboard { .. } => "dashboard".into(),
+        RouteAction::Issuer { .. } => "issuer of OpenID Connect".into(),
         RouteAction::RefuseApps { .. } => "refusal of other apps".into(),
         RouteAction::Unchanged { .. } => "the edited route".to_owned(),
     }

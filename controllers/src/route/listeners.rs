@@ -103,9 +103,10 @@ fn port_route(
         true => find(&observed.proxy, port)?.action.clone(),
         false => proxy_route(desired, observed).action,
     };
-    let RouteAction::RefuseApps { ranges, allowed } = &observed.system_routes.first()?.action else {
-        return None;
-    };
+    let (ranges, allowed) = observed.system_routes.iter().find_map(|route| match &route.action {
+        RouteAction::RefuseApps { ranges, allowed } => Some((ranges, allowed)),
+        _ => None,
+    })?;
     let hosts = &observed.aliases.extend(&desired.object.spec.hosts);
     Some(PortRoute {
         port,

@@ -25,10 +25,12 @@ use crate::policy::{DataPolicy, DriftPolicy, Power};
 mod address;
 mod data;
 mod hooks;
+mod oidc;
 mod updates;
 
 pub use data::{AppData, DataClass};
 pub use hooks::{Hook, HookEvent, HookResult};
+pub use oidc::Oidc;
 pub(crate) use updates::parse_time_of_day;
 pub use updates::{
     AvailableUpdate, ImagePullSecret, RollbackRequest, UpdateCheck, UpdateHazard, UpdatePhase, UpdatePolicy,
@@ -108,6 +110,9 @@ pub struct AppSpec {
     /// Who reaches the app; `Home` if it is omitted. `Internet` needs a Domain, a confirmed setup and an approval.
     #[serde(default, skip_serializing_if = "AppExposure::is_home")]
     pub exposure: AppExposure,
+    /// Lets people sign in to the app with their Hearth account, by OpenID Connect. `access` decides who may.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub oidc: Option<Oidc>,
     /// Resource limits of each service.
     #[serde(default, skip_serializing_if = "Limits::is_empty")]
     pub resources: Limits,
@@ -413,6 +418,7 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
         );
         problems.push(Problem::new("spec.exposure", message));
     }
+    problems.extend(oidc::validate(spec));
     problems.extend(data::validate(&spec.data));
     let disk = spec.storage.as_deref().and_then(|disk| hearth_meta::name::check_dns_label(disk).err());
     problems.extend(disk.map(|message| Problem::new("spec.storage", message)));

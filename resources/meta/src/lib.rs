@@ -6,6 +6,7 @@
 //!   The server computes them once, so that all clients show the same.
 //! - [`problem`], [`schema`], [`name`], [`quantity`]: validation of input.
 //! - [`labels`]: the labels, annotations and finalizers that Hearth sets.
+//! - [`oidc`]: the names and rules of the sign-in with OpenID Connect.
 //! - [`mod@reference`]: how one object refers to another ([`ObjectRef`]).
 //! - [`former_names`]: the names of earlier releases, which keep working.
 //!
@@ -28,6 +29,7 @@ pub mod path;
 pub mod quantity;
 pub mod labels;
 pub mod capability;
+pub mod oidc;
 pub mod former_names;
 mod device;
 

@@ -116,6 +116,33 @@ fn ten_apps_restarts_and_a_second_domain_need_one_order() {
 }
 
 #[test]
+fn issuer_follows_the_domain_and_keeps_its_local_name() {
+    let mut simulation = home(81);
+    let environment = json!({ "ISSUER": "${HEARTH_OIDC_ISSUER}" });
+    let web = json!({ "image": "registry.home/web:1", "expose": ["8080"], "environment": environment });
+    let mut diary = app("diary", &json!({ "web": web }));
+    diary["spec"]["oidc"] = json!({ "redirects": ["/callback"], "public": true });
+    for (change, issuer, hosts) in [
+        (diary, "http://hearth.local/hearth/oidc", &["hearth.local"][..]),
+        (
+            domain(),
+            "https://hearth.home.example.org/hearth/oidc",
+            &["hearth.home.example.org", "hearth.local"],
+        ),
+    ] {
+        simulation.apply(&change);
+        simulation.wait(2 * MINUTE).unwrap();
+        let container = simulation.store().get(&key("Container", "diary-web")).unwrap();
+        let spec = container.spec().to_string();
+        assert!(
+            spec.contains(issuer) && hosts.iter().all(|host| spec.contains(&format!("\"{host}\""))),
+            "{spec}"
+        );
+        assert_eq!(container.status()["summary"], "Ready");
+    }
+}
+
+#[test]
 fn certificate_comes_once_the_name_servers_are_right() {
     let mut simulation = with_domain(72, |internet| internet.has_other_name_servers = true);
     expect_problem(&simulation, "Applying", "ns.registrar.example");

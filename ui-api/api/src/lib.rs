@@ -11,6 +11,7 @@ pub mod changes;
 pub mod doctor;
 pub mod install;
 pub mod notifications;
+pub mod oidc;
 pub mod overview;
 pub mod people;
 pub mod recover;

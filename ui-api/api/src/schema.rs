@@ -6,8 +6,8 @@ use schemars::{Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value};
 
 use crate::{
-    backups, changes, doctor, install, notifications, overview, people, recover, shares, storage, update,
-    usage,
+    backups, changes, doctor, install, notifications, oidc, overview, people, recover, shares, storage,
+    update, usage,
 };
 
 /// The schemas of requests and of responses, each by the name of its type. A type that others contain needs no line.
@@ -16,6 +16,8 @@ pub fn schemas() -> Value {
     requests.subschema_for::<install::PlanRequest>();
     requests.subschema_for::<update::UpdateOptions>();
     requests.subschema_for::<update::RollbackOptions>();
+    requests.subschema_for::<oidc::OidcChange>();
+    requests.subschema_for::<oidc::OidcCodeRequest>();
     requests.subschema_for::<people::AccountChange>();
     requests.subschema_for::<people::NewSecondFactor>();
     requests.subschema_for::<backups::KeyRequest>();
@@ -37,6 +39,8 @@ pub fn schemas() -> Value {
     responses.subschema_for::<doctor::Report>();
     responses.subschema_for::<install::InstallPlan>();
     responses.subschema_for::<notifications::TestResult>();
+    responses.subschema_for::<oidc::OidcClient>();
+    responses.subschema_for::<oidc::OidcCode>();
     responses.subschema_for::<overview::Overview>();
     responses.subschema_for::<people::Account>();
     responses.subschema_for::<people::Identity>();

@@ -45,6 +45,7 @@ mod install;
 mod login;
 mod logs;
 mod notify;
+mod oidc;
 mod package;
 mod pause;
 mod person;
@@ -216,6 +217,7 @@ enum Remote {
     Export(export::Export),
     Install(install::Install),
     ConfirmSetup(confirm_setup::ConfirmSetup),
+    Oidc(oidc::Oidc),
     #[command(alias = "update")]
     Upgrade(upgrade::Upgrade),
     Uninstall(install::Uninstall),
@@ -352,6 +354,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Upgrade(args) => Box::pin(upgrade::run(args, client, out)).await,
         Remote::Uninstall(args) => install::uninstall(args, client, out).await,
         Remote::ConfirmSetup(args) => confirm_setup::run(args, client, out).await,
+        Remote::Oidc(args) => oidc::run(args, client, out).await,
         Remote::Start(args) => power::run(args, "Running", client, out).await,
         Remote::Stop(args) => power::run(args, "Stopped", client, out).await,
         Remote::Share(args) => share::run(args, client, out).await,

@@ -20,7 +20,7 @@ const COMPOSE_VALIDATION: SlowValidation =
     SlowValidation { input: compose_input, validate: validate_compose };
 
 /// The fields of the spec that decide whether its compose file may run.
-const COMPOSE_FIELDS: [&str; 5] = ["compose", "mainPort", "mainService", "permissions", "values"];
+const COMPOSE_FIELDS: [&str; 6] = ["compose", "mainPort", "mainService", "oidc", "permissions", "values"];
 
 fn compose_input(app: &Value) -> Option<Value> {
     let spec = app["spec"].as_object().filter(|spec| spec.get("compose").is_some_and(Value::is_string))?;

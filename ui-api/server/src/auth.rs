@@ -3,12 +3,14 @@
 //! - `authentication`, `tokens`, `admin_credential`: the credentials of a request. `limits`: how many it may send.
 //! - `sign_in`, `person`: how people prove who they are. `sessions`, `browser`: what they get for it.
 //! - `roles`: the permissions of each role. `app_sessions`: the sign-in in front of apps.
+//! - `oidc`: the sign-in inside apps, by OpenID Connect.
 
 pub(crate) mod admin_credential;
 pub(crate) mod app_sessions;
 pub(crate) mod authentication;
 pub(crate) mod browser;
 pub(crate) mod limits;
+pub(crate) mod oidc;
 pub(crate) mod person;
 pub(crate) mod roles;
 pub(crate) mod sessions;

@@ -13,6 +13,7 @@ use std::time::Duration;
 
 use anyhow::Context;
 use hearth_backends::Containers;
+use hearth_controllers::app::AppSettings;
 use hearth_engine::{Engine, Store};
 use hearth_wire::{ApiServer, YamlFormat};
 use tokio::net::TcpListener;
@@ -48,6 +49,7 @@ mod logs;
 mod manifests;
 mod monitoring;
 mod notifications;
+mod oidc_clients;
 mod orphans;
 mod overview;
 mod recover;
@@ -68,6 +70,7 @@ use crate::auth::admin_credential::AdminCredential;
 use crate::auth::app_sessions::AppSessions;
 use crate::auth::authentication::Authenticator;
 use crate::auth::limits::Limits;
+use crate::auth::oidc::Provider;
 use crate::auth::sign_in::SignInState;
 use crate::auth::sign_in::links::DashboardAddress;
 use crate::auth::tokens::Tokens;
@@ -106,6 +109,8 @@ pub struct ServerOptions {
     pub notifier: Option<Notifier>,
     /// `None` if no proxy leads to the dashboard.
     pub proxy: Option<ProxyAccess>,
+    /// The ports of the proxy, from which the addresses of apps follow.
+    pub app_settings: AppSettings,
     /// A connection is closed if its client reads nothing for this long.
     pub write_timeout: Duration,
 }
@@ -136,6 +141,7 @@ impl ServerOptions {
             usage: UsageHistory::default(),
             notifier: None,
             proxy: None,
+            app_settings: AppSettings::default(),
             write_timeout: WRITE_TIMEOUT,
         }
     }
@@ -190,6 +196,7 @@ impl Server {
         tokio::spawn(tokens.clone().watch_revocations());
         let port = proxy.as_ref().map(|proxy| proxy.port);
         let app_sessions = AppSessions::open(&store, &tokens, &data_dir, port, addresses.clone())?;
+        let oidc = Provider::new(&store, &tokens, &data_dir, options.app_settings, addresses.clone());
         let api = ApiServer::new(store.clone(), Arc::new(tokens.clone()), VERSION, closing.clone())
             .with_yaml(YamlFormat { parse: yaml_documents, write: hearth_charts::yaml::to_string })
             // Objects that this field manager applied are deleted with their file, so no client may use its name.
@@ -216,7 +223,7 @@ impl Server {
             closing: closing.clone(),
         };
         let limits = Limits::new(store.clock().clone());
-        let authenticator = Authenticator { limits: limits.clone(), tokens, app_sessions };
+        let authenticator = Authenticator { limits: limits.clone(), tokens, app_sessions, oidc };
         let authorizer = ServerAuthorizer::new(store.clone(), state);
         let router = routes::router(api, authorizer, store, authenticator, sign_in, &data_dir);
         let settings = ConnectionSettings { router, limits, write_timeout };

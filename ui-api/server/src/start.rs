@@ -180,6 +180,7 @@ impl RunningServer {
             usage: observers.usage.clone(),
             notifier: Some(observers.notifier.clone()),
             proxy: wiring::proxy_access(config),
+            app_settings: crate::app_settings::load(config),
             ..ServerOptions::new(store.clone(), config.data_dir.clone())
         };
         match Server::start(options).await {

@@ -60,7 +60,13 @@ fn parse_route(value: &Value) -> Option<ProxyRoute> {
         return Some(ProxyRoute { id: text(&value["@id"])?, hosts: Vec::new(), action });
     }
     let hosts = texts(value.pointer("/match/0/host")?)?;
-    Some(ProxyRoute { id: text(&value["@id"])?, hosts, action: parse_action(value.pointer("/handle/0")?)? })
+    let action = match parse_action(value.pointer("/handle/0")?)? {
+        RouteAction::Dashboard { socket } if value.pointer("/match/0/vars_regexp").is_some() => {
+            RouteAction::Issuer { socket }
+        }
+        action => action,
+    };
+    Some(ProxyRoute { id: text(&value["@id"])?, hosts, action })
 }
 
 pub(crate) fn parse_action(handler: &Value) -> Option<RouteAction> {

@@ -30,6 +30,10 @@ const STREAM_CLOSE_DELAY: &str = "87600h";
 /// Matches a `Host` header that is an IPv4 or IPv6 address, with or without a port.
 const ADDRESS_PATTERN: &str = r"^([0-9.]+|\[[0-9A-Fa-f:.]+\])(:[0-9]+)?$";
 
+/// Matches the endpoints of OpenID Connect, with any query. Caddy's matchers for paths would decode and normalize the
+/// path first, while the server gets it as it was sent.
+const ISSUER_PATTERN: &str = r"^/hearth/oidc/([a-z]+|\.well-known/openid-configuration)(\?|$)";
+
 /// Self-contained, and reveals nothing about the household.
 const CATCH_ALL_PAGE: &str = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
 <meta name=\"viewport\" content=\"width=device-width\"><title>Nothing here</title></head>\
@@ -106,11 +110,14 @@ pub fn route(route: &ProxyRoute) -> Value {
 /// The route answers requests that fulfil any of these.
 fn matchers(route: &ProxyRoute) -> Value {
     let hosts = json!({ "host": route.hosts });
+    let addresses = json!({ "header_regexp": { "Host": { "pattern": ADDRESS_PATTERN } } });
     match &route.action {
         RouteAction::RefuseApps { ranges, allowed } => json!([apps_matcher(ranges, allowed)]),
-        RouteAction::Dashboard { .. } => {
-            json!([hosts, { "header_regexp": { "Host": { "pattern": ADDRESS_PATTERN } } }])
-        }
+        RouteAction::Dashboard { .. } => json!([hosts, addresses]),
+        RouteAction::Issuer { .. } => json!([hosts, addresses].map(|mut matcher| {
+            matcher["vars_regexp"] = json!({ "{http.request.orig_uri}": { "pattern": ISSUER_PATTERN } });
+            matcher
+        })),
         _ => json!([hosts]),
     }
 }
@@ -137,7 +144,9 @@ pub(crate) fn action(action: &RouteAction) -> Value {
         RouteAction::StaticPage { status, html } => page(*status, html),
         RouteAction::ReverseProxy { address } => access::open_app(address),
         RouteAction::Protected { check, action } => access::protected(check, action),
-        RouteAction::Dashboard { socket } => reverse_proxy(&format!("{SOCKET_PREFIX}{socket}"), &[]),
+        RouteAction::Dashboard { socket } | RouteAction::Issuer { socket } => {
+            reverse_proxy(&format!("{SOCKET_PREFIX}{socket}"), &[])
+        }
         RouteAction::RefuseApps { .. } => refusal(),
         RouteAction::Unchanged { .. } => Value::Null,
     }
@@ -227,7 +236,7 @@ pub fn check(routes: &[ProxyRoute]) -> Result<(), BackendError> {
             RouteAction::ReverseProxy { address } if !is_address(address) => {
                 report(format!("address {address:?} must be host:port"));
             }
-            RouteAction::Dashboard { socket } if !is_socket(socket) => {
+            RouteAction::Dashboard { socket } | RouteAction::Issuer { socket } if !is_socket(socket) => {
                 report(format!("{socket:?} is not the path of a socket"));
             }
             _ => {}

@@ -110,7 +110,7 @@ fn response_of(state: &State, route: Option<ObservedRoute>, client: Ipv4Addr) ->
             }
             // The fake machine has no server of Hearth.
             RouteAction::Protected { .. } => page(503, ""),
-            RouteAction::Dashboard { .. } => page(502, ""),
+            RouteAction::Dashboard { .. } | RouteAction::Issuer { .. } => page(502, ""),
             RouteAction::RefuseApps { .. } => page(403, ""),
             RouteAction::Unchanged { .. } => page(200, ""),
         },
@@ -136,7 +136,8 @@ fn find_route(state: &State, host: &str, client: Ipv4Addr) -> Option<ObservedRou
             matches!(route.to_route(), ObservedRoute::Managed(route) if is_for(&route.hosts))
         }
         StoredRoute::CatchAll => true,
-        StoredRoute::Other(..) => false,
+        // The fake's requests are all for the path `/`.
+        StoredRoute::Issuer(..) | StoredRoute::Other(..) => false,
     };
     state.proxy.routes.iter().find(answers).map(StoredRoute::to_route)
 }

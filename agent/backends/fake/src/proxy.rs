@@ -85,6 +85,8 @@ pub(crate) enum StoredRoute {
     RefuseApps(String, Vec<String>, Vec<(String, Vec<String>)>),
     /// Id, hosts, socket.
     Dashboard(String, Vec<String>, String),
+    /// Id, hosts, socket.
+    Issuer(String, Vec<String>, String),
     /// Socket, uid of the Route, exempt subnets, and the route for allowed requests.
     Protected(String, String, Vec<String>, Box<StoredRoute>),
     CatchAll,
@@ -111,6 +113,9 @@ impl StoredRoute {
             }
             Self::Dashboard(id, hosts, socket) => {
                 managed(id, hosts, RouteAction::Dashboard { socket: socket.clone() })
+            }
+            Self::Issuer(id, hosts, socket) => {
+                managed(id, hosts, RouteAction::Issuer { socket: socket.clone() })
             }
             Self::Protected(socket, uid, exempt, route) => {
                 let ObservedRoute::Managed(route) = route.to_route() else { return route.to_route() };
@@ -157,6 +162,9 @@ impl From<ObservedRoute> for StoredRoute {
             }
             ObservedRoute::Managed(ProxyRoute { id, hosts, action: RouteAction::Dashboard { socket } }) => {
                 Self::Dashboard(id, hosts, socket)
+            }
+            ObservedRoute::Managed(ProxyRoute { id, hosts, action: RouteAction::Issuer { socket } }) => {
+                Self::Issuer(id, hosts, socket)
             }
             ObservedRoute::Managed(ProxyRoute {
                 id,
@@ -312,7 +320,7 @@ fn check(routes: &[ProxyRoute]) -> Result<(), BackendError> {
             RouteAction::Protected { .. } => false,
             RouteAction::StaticPage { status, .. } => (200..600).contains(status),
             RouteAction::ReverseProxy { address } => is_address(address),
-            RouteAction::Dashboard { socket } => socket.starts_with('/'),
+            RouteAction::Dashboard { socket } | RouteAction::Issuer { socket } => socket.starts_with('/'),
             RouteAction::RefuseApps { .. } | RouteAction::Unchanged { .. } => true,
         };
         let needs_no_host =

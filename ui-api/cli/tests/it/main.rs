@@ -14,6 +14,7 @@ mod support;
 mod rollback;
 mod edit;
 mod set;
+mod oidc;
 mod share;
 mod remote;
 mod disk;

@@ -13,6 +13,7 @@ import { home } from './en/home';
 import { issues } from './en/issues';
 import { machine } from './en/machine';
 import { notifications } from './en/notifications';
+import { oidc } from './en/oidc';
 import { pages } from './en/pages';
 import { people } from './en/people';
 import { purposes } from './en/purposes';
@@ -44,6 +45,7 @@ export const en = {
   issues,
   machine,
   notifications,
+  oidc,
   ownBackup,
   pages,
   people,

@@ -28,6 +28,7 @@ pub(crate) mod origin;
 mod values;
 mod grants;
 mod first_visit;
+mod oidc;
 pub(crate) mod limits;
 #[cfg(test)]
 mod tests;

@@ -33,6 +33,19 @@ pub(crate) fn can_open(store: &Store, caller: &Caller, object: &Object, access: 
     access.who != Audience::People || access.people.contains(&caller.name) || can_change()
 }
 
+/// A personal app that is open to everyone has accounts of its own; its owner has not shared it.
+fn is_shared(app: &Object, access: &Access) -> bool {
+    app.key().namespace == HOUSEHOLD || access.who != Audience::Everyone
+}
+
+/// Whether the caller may sign in inside the app, which gives them an account there.
+pub(crate) fn can_enter(store: &Store, caller: &Caller, app: &Object) -> bool {
+    access_of(app).is_some_and(|access| {
+        can_open(store, caller, app, &access)
+            && (is_shared(app, &access) || has_right(caller, "update", &app.key().namespace))
+    })
+}
+
 fn can_sign_in(store: &Store, name: &str) -> bool {
     let user = store.get(&Key::of::<User>("", name));
     user.is_some_and(|user| !user.is_terminating() && user.spec()["enabled"] != false)
@@ -49,9 +62,10 @@ pub(crate) fn list(store: &Store, caller: &Caller) -> Vec<SharedApp> {
 
 fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp> {
     let (key, access) = (app.key(), access_of(app)?);
-    // A personal app that is open to everyone has accounts of its own; its owner has not shared it.
-    let is_shared = key.namespace == HOUSEHOLD || access.who != Audience::Everyone;
-    if !is_shared || !can_open(store, caller, app, &access) || has_right(caller, "get", &key.namespace) {
+    if !is_shared(app, &access)
+        || !can_open(store, caller, app, &access)
+        || has_right(caller, "get", &key.namespace)
+    {
         return None;
     }
     let route = store.get(&Key::of::<Route>(&key.namespace, &key.name));

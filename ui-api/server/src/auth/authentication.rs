@@ -19,6 +19,7 @@ use tokio_util::sync::CancellationToken;
 use super::app_sessions::AppSessions;
 use super::browser;
 use super::limits::{Limits, Peer, Slot, too_many_requests};
+use super::oidc::Provider;
 use super::sessions::other_origin;
 use super::tokens::Tokens;
 use crate::paths::{OPEN, WHO_AM_I};
@@ -34,6 +35,7 @@ pub(crate) struct Authenticator {
     pub(crate) tokens: Tokens,
     pub(crate) limits: Limits,
     pub(crate) app_sessions: Arc<AppSessions>,
+    pub(crate) oidc: Provider,
 }
 
 /// Middleware that adds the [`Caller`] to each request, and refuses requests without one unless their path is open.

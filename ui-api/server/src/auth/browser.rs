@@ -59,7 +59,7 @@ pub(crate) fn is_safe(method: &Method) -> bool {
     matches!(*method, Method::GET | Method::HEAD | Method::OPTIONS)
 }
 
-fn is_plain(extensions: &Extensions) -> bool {
+pub(crate) fn is_plain(extensions: &Extensions) -> bool {
     extensions.get::<PlainHttp>().is_some()
 }
 

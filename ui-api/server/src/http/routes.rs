@@ -17,11 +17,12 @@ use super::refusals::{self, Refusals};
 use super::state::{ProbeState, ServerAuthorizer};
 use super::{
     app_updates, approvals, backup, backup_targets, connection_close, dashboard, diff, doctor, drift,
-    former_names, history, install, logs, manifests, monitoring, new_token, notifications, orphans, overview,
-    packages, pause_warnings, recover, resync, shares, support, usage, usage_history,
+    former_names, history, install, logs, manifests, monitoring, new_token, notifications, oidc_clients,
+    orphans, overview, packages, pause_warnings, recover, resync, shares, support, usage, usage_history,
 };
 use crate::auth::app_sessions::{check, codes};
 use crate::auth::authentication::{self, Authenticator};
+use crate::auth::oidc::{self, Provider};
 use crate::auth::sessions;
 use crate::auth::sign_in::{
     SignInState, account, invites, links, passkeys, passwords, recovery, second_factor, setup, setup_restore,
@@ -63,6 +64,7 @@ pub(super) fn router(
         .with_state(live);
     let endpoints = own_endpoints()
         .layer(from_fn(former_names::translate))
+        .layer(Extension(authenticator.oidc.clone()))
         .with_state(authorizer.clone())
         // A part of objects that the caller may not read.
         .route(shares::SHARED_PATH, get(shares::list_shared).with_state(store.clone()))
@@ -73,14 +75,18 @@ pub(super) fn router(
     // A file made of the responses of the other paths.
     let support_bundle = get(support::download).with_state(authorizer).layer(Extension(endpoints.clone()));
     let app_sessions = authenticator.app_sessions.clone();
+    let provider = authenticator.oidc.clone();
     endpoints
         .route("/hearth/v1/support-bundle", support_bundle)
         // A secret, short-lived code with which a session opens an app.
         .route("/hearth/v1/app-codes", post(codes::create).with_state(app_sessions.clone()))
+        // The same for the sign-in inside an app.
+        .route("/hearth/oidc/codes", post(oidc::authorization::create_code).with_state(provider.clone()))
         .layer(from_fn_with_state(Refusals::new(store.clone()), refusals::record))
         .layer(from_fn_with_state(store, pause_warnings::add))
         .layer(from_fn_with_state(authenticator, authentication::authenticate))
         .merge(own_authentication)
+        .merge(oidc_endpoints().with_state(provider))
         // The proxy asks about a visitor of an app.
         .route(&format!("{CHECK_PATH}{{route}}"), get(check::answer).with_state(app_sessions))
         // A public file, for devices that never sign in.
@@ -113,6 +119,11 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         // What an update or a rollback would do; and the same started, by a write to the App.
         .route("/hearth/v1/namespaces/{namespace}/apps/{name}/update", post(app_updates::update))
         .route("/hearth/v1/namespaces/{namespace}/apps/{name}/rollback", post(app_updates::roll_back))
+        // The values that an app needs for OpenID Connect; the App and a generated secret are written together.
+        .route(
+            "/hearth/v1/namespaces/{namespace}/apps/{name}/oidc",
+            get(oidc_clients::show).post(oidc_clients::enable),
+        )
         // The agent keeps approvals, and checks the password.
         .route(paths::APPROVALS, post(approvals::create))
         // A read-only kind that is not stored.
@@ -186,6 +197,18 @@ fn sign_in_endpoints() -> Router<SignInState> {
         .route("/hearth/v1/recovery", post(recovery::redeem))
         .route("/hearth/v1/passkey/challenge", post(passkeys::begin_sign_in))
         .route("/hearth/v1/passkey/session", post(passkeys::sign_in))
+}
+
+/// The protocol of OpenID Connect. Apps reach these paths too, and each handler checks its caller itself.
+fn oidc_endpoints() -> Router<Provider> {
+    Router::new()
+        .route("/hearth/oidc/.well-known/openid-configuration", get(oidc::discovery::describe))
+        .route("/hearth/oidc/keys", get(oidc::discovery::list_keys))
+        .route("/hearth/oidc/token", post(oidc::exchange::issue))
+        .route("/hearth/oidc/revoke", post(oidc::exchange::revoke))
+        .route("/hearth/oidc/userinfo", get(oidc::claims::show).post(oidc::claims::show))
+        .layer(from_fn(oidc::protocol::add_headers))
+        .route("/hearth/oidc/authorize", get(oidc::authorization::begin).post(oidc::authorization::begin))
 }
 
 /// Credentials, and what belongs to the caller whatever their role. Each handler checks the caller itself.

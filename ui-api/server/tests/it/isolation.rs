@@ -149,10 +149,11 @@ fn tries(place: &str, kind: &Kind, namespace: &str, name: &str) -> Vec<Try> {
         let body = json!({ "decision": answer, "driftId": "x", "dryRun": true });
         tries.push(with(Method::POST, format!("/hearth/v1/drift/{}/{beside}", kind.plural), JSON, &body));
     }
-    for action in ["update", "rollback"].into_iter().filter(|_| kind.kind == "App") {
+    for action in ["update", "rollback", "oidc"].into_iter().filter(|_| kind.kind == "App") {
         let path = format!("/hearth/v1/namespaces/{namespace}/apps/{name}/{action}");
         tries.push(with(Method::POST, path, JSON, &json!({})));
     }
+    tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/apps/{name}/oidc")));
     tries.push(one(Method::POST, format!("/hearth/v1/notifications/{namespace}/{name}/test")));
     tries.push(one(Method::GET, format!("/hearth/v1/usage/apps?namespace={namespace}&name={name}")));
     tries.push(with(Method::POST, "/hearth/v1/diff".into(), JSON, &whole));

@@ -20,6 +20,7 @@ mod create_and_update;
 mod delete;
 mod patch;
 mod app_sessions;
+mod oidc;
 mod app_updates;
 mod apply;
 mod request_bodies;

@@ -34,6 +34,11 @@ fn examples() -> Vec<ProxyRoute> {
             action: RouteAction::Dashboard { socket: "/run/hearth/api.sock".into() },
         },
         ProxyRoute {
+            id: "issuer".into(),
+            hosts: vec!["hearth.local".into()],
+            action: RouteAction::Issuer { socket: "/run/hearth/api.sock".into() },
+        },
+        ProxyRoute {
             id: "notes".into(),
             hosts: vec!["notes.local".into()],
             action: RouteAction::StaticPage {

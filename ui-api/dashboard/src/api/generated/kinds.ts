@@ -114,6 +114,24 @@ export interface components {
                  *     test and a copy beside the original get only these.
                  */
                 neededFiles?: string[];
+                /** @description Lets people sign in to the app with their Hearth account, by OpenID Connect. `access` decides who may. */
+                oidc?: {
+                    /**
+                     * @description Whether the app gets tokens. Changing it restarts the app.
+                     * @default true
+                     */
+                    enabled?: boolean;
+                    /**
+                     * @description Whether the app cannot keep a secret, because it runs in a browser or on a phone. It must then use PKCE. Otherwise
+                     *     the value `HEARTH_OIDC_CLIENT_SECRET` refers to its secret.
+                     */
+                    public?: boolean;
+                    /**
+                     * @description Where people may return after the sign-in: a path at every address of the app, such as `/oauth/callback`, or a
+                     *     whole address, such as that of a phone app.
+                     */
+                    redirects?: string[];
+                } | null;
                 /** @description Package directory on the server's disk. Its files are copied into the app's own directory. */
                 package?: {
                     /** @description Absolute path of the directory that contains `compose.yml` or `compose.yaml`. */

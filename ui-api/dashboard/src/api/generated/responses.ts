@@ -549,6 +549,26 @@ export interface components {
             /** @description Namespace of the object; absent for cluster-scoped kinds. */
             namespace?: string;
         };
+        /** @description What an app needs in its settings. `GET` at the same path returns it too. */
+        OidcClient: {
+            clientId: string;
+            /** @description Absent if the client is public, or if its Secret is missing. */
+            clientSecret: string | null;
+            /** @description For apps that ask for this instead of the issuer. */
+            discoveryUrl: string;
+            issuer: string;
+            public: boolean;
+            /** @description The redirects as whole addresses, with each path at the app's main address. */
+            redirectUrls: string[];
+        };
+        OidcCode: {
+            /** @description The name of the app. */
+            app: string;
+            /** @description Whether the person has to agree before the browser goes there. */
+            needsConfirmation: boolean;
+            /** @description Takes the browser back to the app, with a code. */
+            url: string;
+        };
         OrphanCount: {
             /** @description Why they are kept. */
             breaker: string | null;

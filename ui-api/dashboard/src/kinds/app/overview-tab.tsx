@@ -23,6 +23,7 @@ import { isAtHomeOnly } from './at-home';
 import { BackupFact } from './backup-fact';
 import { describeChange } from './changes';
 import { ExposureFact } from './exposure-fact';
+import { OidcFact } from './oidc-fact';
 import { SignInFact } from './passwords';
 import { PutBackDialog } from './put-back-dialog';
 import { SetupFact } from './setup';
@@ -93,6 +94,7 @@ function AppFacts({ app }: { app: App }) {
       <SignInFact app={app} />
       {status?.url && <AccessFact app={app} action={change(t.access.title)} />}
       {status?.url && <ExposureFact app={app} />}
+      {status?.url && <OidcFact app={app} />}
       <Fact label={facts.internet} action={change(facts.internet)}>
         {spec.permissions?.internet === false ? facts.mayNotUse : facts.mayUse}
       </Fact>

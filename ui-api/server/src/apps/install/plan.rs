@@ -13,14 +13,14 @@ use hearth_meta::{ObjectMeta, Problem, labels};
 
 use super::observe::Observed;
 use super::source::Source;
-use super::{OWN_FILE, first_visit, grants, origin, values};
+use super::{OWN_FILE, first_visit, grants, oidc, origin, values};
 
 pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) -> InstallPlan {
     let package = &source.package.file.spec;
     let values = values::decide(package, &request.answers, observed);
     let grants = grants::decide(package, &request.grants, observed);
     let access = request.access.clone().or_else(|| default_access(source, request, observed));
-    let spec = AppSpec {
+    let mut spec = AppSpec {
         compose: Some(source.package.compose.clone()),
         main_service: Some(package.main_service.clone()),
         main_port: package.main_port.map(i32::from),
@@ -38,6 +38,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         hooks: package.hooks.iter().map(app_hook).collect(),
         ..AppSpec::default()
     };
+    oidc::add(&mut spec, package, observed.earlier_spec(), &values);
     let origin = origin::annotations(source, &spec, &grants.list);
     let metadata = |name: &str| ObjectMeta {
         name: Some(name.to_owned()),
@@ -167,6 +168,9 @@ fn notes(source: &Source, spec: &AppSpec, observed: &Observed, can_use_kept_data
     let spec = observed.installed.as_ref().unwrap_or(spec);
     notes.extend(first_visit::notes(&source.package.file.spec, spec, observed));
     notes.extend(spec.sign_in_bypass());
+    if observed.installed.is_none() && spec.enabled_oidc().is_some() {
+        notes.push("People who may open it sign in to it with their Hearth account.".to_owned());
+    }
     let is_open = spec.access.as_ref().is_none_or(|access| access.who == Audience::Everyone);
     if is_open && source.package.file.spec.access == package::Access::Household {
         notes.push("It has no sign-in: everybody in your network can open it.".to_owned());

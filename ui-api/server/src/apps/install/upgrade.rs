@@ -132,7 +132,7 @@ fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest)
 
 fn merge(spec: &mut AppSpec, new: AppSpec, origin: Option<&Origin>, request: &PlanRequest) {
     (spec.compose, spec.package) = (new.compose, None);
-    spec.main_service = new.main_service;
+    (spec.main_service, spec.oidc) = (new.main_service, new.oidc);
     spec.main_port = new.main_port.or(spec.main_port);
     if new.health_deadline_seconds != default_health_deadline() {
         spec.health_deadline_seconds = spec.health_deadline_seconds.max(new.health_deadline_seconds);

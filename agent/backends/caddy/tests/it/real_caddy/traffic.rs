@@ -128,6 +128,41 @@ async fn large_upload_arrives_with_true_forwarded_headers() {
 }
 
 #[tokio::test]
+async fn apps_reach_the_issuer_and_nothing_else_of_hearth() {
+    let Some(fixture) = fixture().await else { return };
+    let route = |id: &str, hosts: &[&str], action| ProxyRoute {
+        id: id.into(),
+        hosts: hosts.iter().map(ToString::to_string).collect(),
+        action,
+    };
+    // Nothing listens on the socket, so a request that is let through gets 502.
+    let socket = fixture.directory.path().join("none.sock").display().to_string();
+    let routes = [
+        route("issuer", &["a.local"], RouteAction::Issuer { socket }),
+        route(
+            "apps",
+            &[],
+            RouteAction::RefuseApps { ranges: vec!["127.0.0.0/16".into()], allowed: Vec::new() },
+        ),
+    ];
+    fixture.proxy.reset(&routes, &Listeners::default()).await.unwrap();
+    for (host, path, status) in [
+        ("a.local", "/hearth/oidc/token", "502"),
+        ("a.local", "/hearth/oidc/authorize?redirect_uri=http://b.local/../a", "502"),
+        ("10.89.0.1", "/hearth/oidc/.well-known/openid-configuration", "502"),
+        ("b.local", "/hearth/oidc/token", "403"),
+        ("a.local", "/hearth/v1/login", "403"),
+        ("a.local", "/hearth/oidc/../v1/login", "403"),
+        ("a.local", "/hearth/v1/../oidc/token", "403"),
+        ("a.local", "/hearth/v1/login?/hearth/oidc/token", "403"),
+    ] {
+        let host = format!("Host: {host}");
+        let arguments = ["--request-target", path, "-H", &host, "-o", "/dev/null", "-w", "%{http_code}"];
+        assert_eq!(curl("http", fixture.port, &arguments), status, "{host} {path}");
+    }
+}
+
+#[tokio::test]
 async fn redirect_within_an_app_keeps_the_visitors_scheme() {
     let Some(fixture) = fixture().await else { return };
     let own_port = serve_app(&fixture).await;

@@ -57,6 +57,25 @@ fn update_does_not_close_app_for_setup() {
 }
 
 #[test]
+fn update_never_turns_on_the_sign_in_with_hearth() {
+    let mut source = source(json!({}));
+    let mut app = plan(&source, None, &json!({})).app;
+    source.package.file.spec.oidc = serde_json::from_value(json!({"redirects": ["/new"]})).unwrap();
+    assert!(plan(&source, None, &json!({})).app.spec.enabled_oidc().is_some());
+    for (installed, expected) in [
+        (json!(null), json!({"enabled": false, "redirects": ["/new"]})),
+        (json!({"enabled": false, "redirects": ["/new"]}), json!({"enabled": false, "redirects": ["/new"]})),
+        (json!({"redirects": ["/own"]}), json!({"enabled": true, "redirects": ["/new", "/own"]})),
+    ] {
+        app.spec.oidc = serde_json::from_value(installed).unwrap();
+        let observed = Observed { installed: Some(app.spec.clone()), ..Observed::example(&source.package) };
+        let mut next = plan::plan(&source, &PlanRequest::default(), &observed);
+        keep_settings(&mut next, &app, &PlanRequest::default());
+        assert_eq!(json!(next.app.spec.oidc), expected);
+    }
+}
+
+#[test]
 fn package_only_raises_the_migration_deadline() {
     let mut source = source(json!({}));
     let mut app = plan(&source, None, &json!({})).app;

@@ -1,0 +1,52 @@
+//! The App as a client of Hearth's OpenID Connect provider.
+
+use hearth_meta::Problem;
+use hearth_meta::oidc::{CLIENT_SECRET, check_redirects};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::AppSpec;
+use crate::fields::SecretKeyRef;
+
+/// How people sign in to an app with their Hearth account.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct Oidc {
+    /// Whether the app gets tokens. Changing it restarts the app.
+    #[serde(default = "default_enabled")]
+    pub enabled: bool,
+    /// Where people may return after the sign-in: a path at every address of the app, such as `/oauth/callback`, or a
+    /// whole address, such as that of a phone app.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub redirects: Vec<String>,
+    /// Whether the app cannot keep a secret, because it runs in a browser or on a phone. It must then use PKCE. Otherwise
+    /// the value `HEARTH_OIDC_CLIENT_SECRET` refers to its secret.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub public: bool,
+}
+
+fn default_enabled() -> bool {
+    true
+}
+
+impl AppSpec {
+    pub fn enabled_oidc(&self) -> Option<&Oidc> {
+        self.oidc.as_ref().filter(|oidc| oidc.enabled)
+    }
+
+    /// Where the client secret is. As one of the values, it is backed up and copied with the app's other passwords.
+    pub fn client_secret(&self) -> Option<&SecretKeyRef> {
+        let value = self.values.iter().find(|value| value.name == CLIENT_SECRET)?;
+        Some(&value.value_from.as_ref()?.secret_key_ref)
+    }
+}
+
+pub(super) fn validate(spec: &AppSpec) -> Vec<Problem> {
+    let Some(oidc) = spec.enabled_oidc() else { return Vec::new() };
+    let mut problems = check_redirects("spec.oidc.redirects", &oidc.redirects);
+    if !oidc.public && spec.client_secret().is_none() {
+        let message =
+            format!("needs the value {CLIENT_SECRET} from a Secret; `hearth oidc enable` creates both");
+        problems.push(Problem::new("spec.oidc", message));
+    }
+    problems
+}

@@ -1,0 +1,82 @@
+/** The sign-in inside apps. `testbed/installed/oidc.e2e.ts` has real apps. */
+import type { Page } from '@playwright/test';
+import { expectAccessible, expectToFit } from './accessibility';
+import { expect, heading, PHONE, test } from './browser';
+import { DASHBOARD, DIARY, eventually, installDiary, press, setUp } from './household';
+import { HAS_REAL_MACHINE } from './real-machine';
+import { webApp } from './server';
+import { withTwoHosts } from './two-hosts';
+
+const PHONE_APP = 'app.films:///callback';
+
+/** Turns the sign-in on at the app's page, and leaves its sheet open. */
+async function turnOn(page: Page, app: string, redirects: string): Promise<void> {
+  await page.goto(`/apps/household/${app}`);
+  await press(page, 'Set up Sign-in with Hearth');
+  await page.getByLabel('Redirect addresses').fill(redirects);
+  await press(page, 'Turn on');
+}
+
+const shown = async (page: Page, label: string) =>
+  (await page.getByRole('dialog').locator(`dt:text-is("${label}") + dd code`).textContent()) ?? '';
+
+const authorization = (client_id: string, redirect_uri: string) =>
+  `/hearth/oidc/authorize?${new URLSearchParams({ client_id, redirect_uri, response_type: 'code', state: '1e3' })}`;
+
+test('an admin turns it on, and a member confirms for a phone app', async ({ newPerson, ownHome }) => {
+  const { page, server } = await ownHome({ manifests: webApp('films'), ready: ['films'] });
+  await turnOn(page, 'films', 'films.local/callback');
+  await expect(page.getByRole('dialog')).toContainText('must be a path of the app');
+  await page.getByLabel('Redirect addresses').fill(` /callback \n\n${PHONE_APP}`);
+  await press(page, 'Turn on');
+  const [id, secret] = [await shown(page, 'Client ID'), await shown(page, 'Client secret')];
+  await expectAccessible(page);
+  await press(page, 'Make a new secret');
+  await press(page, 'Replace the secret');
+  await expect.poll(() => shown(page, 'Client secret')).not.toBe(secret);
+  expect(await server.cli('oidc', 'show', 'films')).toContain(await shown(page, 'Client secret'));
+
+  const ben = await newPerson(server, 'ben');
+  await ben.setViewportSize(PHONE);
+  await ben.goto(authorization(id, PHONE_APP));
+  await expect(heading(ben)).toHaveText('Sign in to Films?');
+  const link = ben.getByRole('link', { name: 'Continue as Ben' });
+  await expect(link).toHaveAttribute('href', /^app\.films:\/\/\/callback\?code=\w+&state=1e3$/);
+  await expectAccessible(ben);
+  await expectToFit(ben);
+  await server.cli('set', 'app/films', 'access.who=People');
+  await ben.reload();
+  await expect(heading(ben)).toHaveText('You cannot open this app');
+
+  await press(page, 'Turn off');
+  await expect(page.getByRole('button', { name: 'Set up Sign-in with Hearth' })).toBeVisible();
+  expect(await (await ben.goto(authorization(id, PHONE_APP)))?.text()).toContain('sign-in with Hearth is off');
+});
+
+test('the container of an app trades a code at the issuer', { tag: '@real' }, async ({ launchOptions }) => {
+  test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
+  await withTwoHosts(launchOptions, async (hosts) => {
+    const anna = await setUp(hosts, DASHBOARD, await hosts.hearth.waitFor(/(?<=setup code )\S+(?=\n)/));
+    await installDiary(anna);
+    await turnOn(anna, 'diary', '/');
+    const [issuer, client_id] = [await shown(anna, 'Issuer'), await shown(anna, 'Client ID')];
+    const client = { client_id, client_secret: await shown(anna, 'Client secret') };
+    const fromApp = (request: string) =>
+      hosts.server.run(`docker exec $(docker ps --quiet --filter name=diary) busybox wget -q -O - ${request}`);
+    await eventually(async () =>
+      expect(JSON.parse(await fromApp(`${issuer}/.well-known/openid-configuration`))).toMatchObject({ issuer }),
+    );
+    await expect(fromApp(`${DASHBOARD}/hearth/v1/sign-in`)).rejects.toThrow('403');
+
+    await anna.goto(authorization(client_id, DIARY), { waitUntil: 'commit' });
+    await expect(anna).toHaveURL(/^http:\/\/diary\.local\/\?code=/);
+    const code = new URL(anna.url()).searchParams.get('code') ?? '';
+    const form = new URLSearchParams({ ...client, grant_type: 'authorization_code', code, redirect_uri: DIARY });
+    const trade = () => fromApp(`--post-data '${form}' ${issuer}/token`);
+    const { access_token } = JSON.parse(await trade());
+    const askWho = () => fromApp(`--header 'Authorization: Bearer ${access_token}' ${issuer}/userinfo`);
+    expect(JSON.parse(await askWho())).toMatchObject({ name: 'Anna', groups: ['admins'] });
+    await expect(trade()).rejects.toThrow('400');
+    await expect(askWho()).rejects.toThrow('401');
+  });
+});
