@@ -52,7 +52,10 @@ export async function liveThrough(home: Home, app: RealApp): Promise<void> {
 }
 
 /** Returns what the command prints. */
-export async function install({ server }: Home, { name, source, options = '', approve }: RealApp): Promise<string> {
+export async function install(
+  { server }: Home,
+  { name, source, options = '', approve }: Omit<RealApp, 'open'>,
+): Promise<string> {
   const file = source === 'package' ? join(PACKAGES, name, 'compose.yaml') : join(import.meta.dirname, `${name}.yaml`);
   const compose = readFileSync(file, 'utf8');
   await provideImage(server, name, 1, imageOf(compose));
