@@ -142,7 +142,7 @@ impl ExposureObservation {
             public if public == own => None,
             _ => Some(format!("In your router, forward TCP port {port} to {machine}, and no other port")),
         };
-        let second_router = self.answers().and_then(|it| it.router_address).filter(Ipv4Addr::is_private);
+        let second_router = self.answers().filter(|it| it.has_second_router());
         let second_router = second_router
             .map(|_| format!("Another router is in front of yours. Forward TCP port {port} there too"));
         way.into_iter().chain(second_router).collect()

@@ -43,6 +43,8 @@ mod listeners;
 mod proxy_start;
 mod splash;
 
+pub(crate) use app_access::uses_issuer;
+
 use describe::{describe, describe_change};
 
 /// The id of the dashboard's route.
@@ -175,7 +177,7 @@ impl Controller for RouteController {
             Watch::of::<App>(all_routes).if_changed(|old, new| {
                 app_access::has_new_host(old, new)
                     || ["exposure", "access"].iter().any(|field| old.spec()[field] != new.spec()[field])
-                    || app_access::uses_issuer(old) != app_access::uses_issuer(new)
+                    || uses_issuer(old) != uses_issuer(new)
                     || old.spec()["permissions"]["apps"] != new.spec()["permissions"]["apps"]
             }),
         ];

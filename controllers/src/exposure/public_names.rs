@@ -17,6 +17,7 @@ use hearth_meta::Summary;
 use serde::Deserialize;
 
 use crate::domain::{ServedDomain, find_served};
+use crate::route::uses_issuer;
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PublicNames {
@@ -89,10 +90,11 @@ fn find_app(
     let read_access =
         |it: &Object| Option::<Access>::deserialize(&it.spec()["access"]).ok().map(Option::unwrap_or_default);
     let is_covered = |it: &Object| read_access(it).is_some_and(|access| approved.covers(&access));
+    let has_oidc = app.as_deref().is_some_and(uses_issuer);
     let is_allowed =
         is_covered(&route) && app.is_none_or(|app| app.spec()["exposure"] == "Internet" && is_covered(&app));
     let host = domain
         .alias(&approved.host, &Vec::<String>::deserialize(&route.spec()["hosts"]).ok()?)
         .filter(|_| is_allowed)?;
-    Some((host, read_access(&route)?.needs_sign_in()))
+    Some((host, has_oidc || read_access(&route)?.needs_sign_in()))
 }

@@ -89,7 +89,7 @@ pub(crate) fn granted_hosts(store: &Store, namespace: &str, app: &App) -> Vec<St
     granted.filter_map(|app| host(&app)).collect()
 }
 
-pub(super) fn uses_issuer(app: &Object) -> bool {
+pub(crate) fn uses_issuer(app: &Object) -> bool {
     app.spec()["oidc"].is_object() && app.spec()["oidc"]["enabled"] != false
 }
 

@@ -90,6 +90,10 @@ fn app_is_public_only_as_far_as_it_was_approved() {
     expect_public(&simulation, &[]);
     approve(&mut simulation);
     expect_public(&simulation, &["photos"]);
+    let mut with_oidc = photos("Internet", &json!({ "who": "Everyone" }));
+    with_oidc["spec"]["oidc"] = json!({ "redirects": ["/callback"], "public": true });
+    change(&mut simulation, &with_oidc);
+    expect_public(&simulation, &["hearth", "photos"]);
     change(&mut simulation, &photos("Internet", &json!({ "who": "People" })));
     expect_public(&simulation, &["hearth", "photos"]);
 

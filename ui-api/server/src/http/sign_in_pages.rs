@@ -18,6 +18,7 @@ const PATHS: &[&str] = &[
     "/hearth/v1/app-codes",
     "/hearth/v1/sessions",
     "/hearth/v1/sessions/*",
+    "/hearth/oidc/*",
 ];
 
 /// An extension of requests from visitors who get only these pages.

@@ -106,6 +106,8 @@ async fn stranger_gets_sign_in_pages_until_dashboard_is_exposed() {
             .text
             .contains("data-sign-in-only")
     );
+    let discovery = "/hearth/oidc/.well-known/openid-configuration";
+    assert!(visit(&server, STRANGER, dashboard, discovery, Value::Null).await.text.contains("token_endpoint"));
     let closed = [
         APPS,
         check,
