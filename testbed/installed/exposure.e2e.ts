@@ -5,6 +5,7 @@
 import { addSecondFactor, codeField, codeOf } from '../../ui-api/dashboard/e2e/authenticator';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, passwordOf, press, signIn, smbclient } from '../../ui-api/dashboard/e2e/household';
+import type { Page } from '../../ui-api/dashboard/e2e/playwright';
 import { HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../ui-api/dashboard/e2e/server';
 import { DOMAIN, withDomainServers } from './domain-servers';
@@ -23,9 +24,12 @@ async function addPublicAddresses({ server, laptop }: Boxes): Promise<void> {
     ip address add 2001:db8:2::9/64 dev eth0 nodad; ip route add 2001:db8:1::5 dev eth0`);
 }
 
-async function approveAsRoot({ server }: Boxes, namespace: string, name: string): Promise<void> {
-  await expectStatus(server, `exposure/${name} -n ${namespace}`, 'NeedsYou ApprovalRequired');
-  await server.run(`hearth agent approve exposure/${namespace}/${name} --yes`);
+async function approveOnHome(anna: Page, warning: string): Promise<void> {
+  await anna.goto(DASHBOARD);
+  await press(anna, 'Approve');
+  await expect(anna.getByRole('dialog')).toContainText(warning);
+  await anna.getByLabel('Admin password').fill(passwordOf('anna'));
+  await anna.keyboard.press('Enter');
 }
 
 test('one app answers the internet, and nothing else does', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>
@@ -52,11 +56,7 @@ test('one app answers the internet, and nothing else does', { tag: ['@real', '@b
         await server.run('hearth expose notes --yes');
         await expectStatus(server, 'exposure/notes', 'NeedsYou ApprovalRequired');
         await expectAnswers({ 'https://notes.DOMAIN': 403 });
-        await anna.goto(DASHBOARD);
-        await press(anna, 'Approve');
-        await expect(anna.getByRole('dialog')).toContainText('Everybody on the internet can reach notes');
-        await anna.getByLabel('Admin password').fill(passwordOf('anna'));
-        await anna.keyboard.press('Enter');
+        await approveOnHome(anna, 'Everybody on the internet can reach notes');
         await expectAnswers({
           'https://notes.DOMAIN': 200,
           'http://notes.DOMAIN': 403,
@@ -75,7 +75,8 @@ test('one app answers the internet, and nothing else does', { tag: ['@real', '@b
         await ben.goto(`${DASHBOARD}/account`);
         const key = await addSecondFactor(ben, passwordOf('ben'));
         await server.run('hearth expose diary -n ben --yes');
-        await approveAsRoot(boxes, 'ben', 'diary');
+        await expectStatus(server, 'exposure/diary -n ben', 'NeedsYou ApprovalRequired');
+        await server.run('hearth agent approve exposure/diary --yes');
         await expectAnswers({ 'https://diary.DOMAIN': 401, 'https://hearth.DOMAIN/hearth/v1/overview': 403 });
         for (const name of ['diary', 'hearth'])
           await eventually(() => laptop.run(`getent hosts ${name}.${DOMAIN} | grep ${PUBLIC[0]}`));
@@ -101,14 +102,15 @@ test('one app answers the internet, and nothing else does', { tag: ['@real', '@b
 
       await timed('the dashboard answers once it is asked for', async () => {
         await server.run('hearth expose --dashboard --yes');
-        await approveAsRoot(boxes, 'system', 'dashboard');
+        await approveOnHome(anna, 'control the whole server');
         await expectAnswers({ 'https://hearth.DOMAIN/hearth/v1/overview': 401, 'http://hearth.DOMAIN': 403 });
         await server.run('hearth expose --dashboard --off; hearth expose diary -n ben --off');
         await expectAnswers({ 'https://hearth.DOMAIN/hearth/v1/whoami': 403, 'https://diary.DOMAIN': 403 });
       });
 
       await timed('the visitors of a named proxy are not at home', async () => {
-        const lan = [await server.run("hostname -I | cut -d ' ' -f 1")];
+        await eventually(() => laptop.run(`! getent hosts diary.${DOMAIN} | grep ${PUBLIC[0]}`));
+        const lan = [await laptop.run(`getent hosts diary.${DOMAIN} | cut -d ' ' -f 1`)];
         await expectAnswers({ 'https://diary.DOMAIN': 401 }, lan);
         await server.run(`hearth set homenetwork/home proxies=${address}`);
         await expectAnswers({ 'https://diary.DOMAIN': 403, 'https://notes.DOMAIN': 200 }, lan);

@@ -24,7 +24,9 @@ async fn list(State(agent): State<Arc<Agent>>) -> Json<Listing> {
     let mut listing = agent.approvals.list();
     // The gate has its own rule for a proxy whose image is the agent's.
     if agent.config.launches_server {
-        listing.pending.retain(|grant| grant.object.namespace.as_deref() != Some(SYSTEM));
+        listing.pending.retain(|grant| {
+            grant.object.kind != "Container" || grant.object.namespace.as_deref() != Some(SYSTEM)
+        });
     }
     Json(listing)
 }
