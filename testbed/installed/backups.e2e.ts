@@ -73,7 +73,7 @@ test('Gitea is backed up while it is written to, and returns from the first-run 
     const key = await timed('the first backup', () => setUpBackups(server));
     await expectKeyHiddenFromServer(server, key);
     const gitea = await timed('Gitea is installed', async () => {
-      await install(boxes, { name: 'gitea', source: 'compose file', open: openGitea });
+      await install(boxes, { name: 'gitea', source: 'compose file' });
       return openGitea({ ...boxes, id: 'gitea' });
     });
     const committed = await timed('a backup while Anna pushes', () => backUpWhileWriting(server, gitea));

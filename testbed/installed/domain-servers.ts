@@ -5,6 +5,7 @@ import { join } from 'node:path';
 import { Program } from '../../ui-api/dashboard/e2e/host';
 import { startBrowser } from '../../ui-api/dashboard/e2e/household';
 import type { Browser, LaunchOptions } from '../../ui-api/dashboard/e2e/playwright';
+import type { Box } from './box';
 import { apply, type Boxes } from './home';
 
 const SERVERS = join(import.meta.dirname, '../machine/domain-servers');
@@ -16,8 +17,8 @@ export interface DomainServers {
   token: string;
   /** Declares the Domain, and returns the command that reads its token. */
   declare(): Promise<string>;
-  /** Calls `use` with a browser on the laptop that trusts only the authority. */
-  browse(options: LaunchOptions, use: (browser: Browser) => Promise<void>): Promise<void>;
+  /** Calls `use` with a browser that trusts only the authority, by default on the laptop. */
+  browse(options: LaunchOptions, use: (browser: Browser) => Promise<void>, box?: Box): Promise<void>;
 }
 
 /** The laptop has the root of the authority in /root/root.crt. */
@@ -36,10 +37,10 @@ export async function withDomainServers(
     await apply(server, 'Domain', 'home', { name: DOMAIN, dns, acme });
     return `hearth domain set ${DOMAIN} --provider rfc2136 --name-server ${address} --key-name hearth`;
   };
-  const browse: DomainServers['browse'] = async (options, use) => {
+  const browse: DomainServers['browse'] = async (options, use, box = laptop) => {
     const key = new X509Certificate(read('intermediate.crt')).publicKey.export({ type: 'spki', format: 'der' });
     const trust = `--ignore-certificate-errors-spki-list=${createHash('sha256').update(key).digest('base64')}`;
-    const browser = await startBrowser(laptop.visit, directory, { ...options, args: [...(options.args ?? []), trust] });
+    const browser = await startBrowser(box.visit, directory, { ...options, args: [...(options.args ?? []), trust] });
     await use(browser).finally(() => browser.close());
   };
   try {

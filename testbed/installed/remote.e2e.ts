@@ -1,6 +1,4 @@
 /** The installed package behind a router with NAT. The laptop is that router, and a third box is a phone outside. */
-import { createHash, X509Certificate } from 'node:crypto';
-import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { Program } from '../../ui-api/dashboard/e2e/host';
@@ -12,16 +10,16 @@ import {
   press,
   signIn,
   smbclient,
-  startBrowser,
 } from '../../ui-api/dashboard/e2e/household';
-import type { LaunchOptions, Page } from '../../ui-api/dashboard/e2e/playwright';
+import type { Browser, Page } from '../../ui-api/dashboard/e2e/playwright';
 import { docker, HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../ui-api/dashboard/e2e/server';
 import { Box } from './box';
+import { DOMAIN, withDomainServers } from './domain-servers';
 import { apply, applyApp, expectStatus, type Home, installHome, timed, withBoxes } from './home';
 
 const MACHINE = join(import.meta.dirname, '../machine');
-const DOMAIN = 'home.family.test';
+const DAY_SECONDS = 86_400;
 const [PUBLIC, TUNNEL, HOME_IPV6] = ['44.0.0.1', '10.213.57.1', '2001:db8:1::5'];
 const CURL = 'curl --fail --silent --show-error --max-time 3 --cacert /root/root.crt';
 
@@ -47,22 +45,6 @@ async function useRouter(server: Box, router: string): Promise<void> {
     ip address add ${HOME_IPV6}/64 dev eth0 nodad; ip route add ::/0 via 2001:db8:1::1`);
 }
 
-async function addDomain({ server, laptop, directory }: Home, phone: Box, programs: Program[]): Promise<void> {
-  const address = await addressOf(laptop);
-  const servers = new Program('sh', [
-    '-c',
-    `exec ${laptop.visit} '${MACHINE}/domain-servers' '${directory}' ${address} 53 14000 15000`,
-  ]);
-  programs.push(servers);
-  const token = await servers.waitFor(/\S{43}=/);
-  const dns = { provider: 'rfc2136', server: address, credentials: 'dns-token', resolvers: [address] };
-  const acme = { server: `https://${address}:14000/dir`, root: readFileSync(join(directory, 'server.crt'), 'utf8') };
-  await apply(server, 'Domain', 'home', { name: DOMAIN, dns, acme });
-  const set = `hearth domain set ${DOMAIN} --provider rfc2136 --name-server ${address} --key-name hearth`;
-  await server.run(`echo '${token}' | ${set}`);
-  await phone.copy(join(directory, 'root.crt'), '/root/root.crt');
-}
-
 /** Does what the app of a phone does with the file. Boxes have no resolvconf. */
 async function pair(person: Page, phone: Box): Promise<void> {
   await person.goto(`${DASHBOARD}/remote`);
@@ -78,19 +60,11 @@ async function pair(person: Page, phone: Box): Promise<void> {
   await press(person, 'Done');
 }
 
-async function openDiaryByDomain({ directory }: Home, phone: Box, options: LaunchOptions): Promise<void> {
-  const certificate = new X509Certificate(readFileSync(join(directory, 'intermediate.crt')));
-  const key = createHash('sha256').update(certificate.publicKey.export({ type: 'spki', format: 'der' }));
-  const args = [...(options.args ?? []), `--ignore-certificate-errors-spki-list=${key.digest('base64')}`];
-  const browser = await startBrowser(phone.visit, directory, { ...options, args });
-  try {
-    const page = await (await browser.newContext({ ignoreHTTPSErrors: false })).newPage();
-    await page.goto(`https://diary.${DOMAIN}/`);
-    await signIn(page, 'Ben');
-    await expect(page.getByText('Hello from diary')).toBeVisible();
-  } finally {
-    await browser.close();
-  }
+async function openDiaryByDomain(browser: Browser): Promise<void> {
+  const page = await (await browser.newContext({ ignoreHTTPSErrors: false })).newPage();
+  await page.goto(`https://diary.${DOMAIN}/`);
+  await signIn(page, 'Ben');
+  await expect(page.getByText('Hello from diary')).toBeVisible();
 }
 
 /** Neither a page nor a share, at the public address, at that of the home network, or over IPv6. */
@@ -107,101 +81,102 @@ async function expectNothingReached(phone: Box, lan: string): Promise<void> {
 }
 
 test('a phone reaches the home through a router', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>
-  withBoxes(launchOptions, [], async (boxes) => {
-    const { server, laptop } = boxes;
-    const [phone, programs] = [new Box(`${laptop.name}-phone`), [] as Program[]];
-    try {
-      await phone.remove();
-      await phone.up('--beside', server.name);
-      const [lan, router] = [await addressOf(server), await addressOf(laptop)];
-      // Hearth's container keeps the resolver with which it has started.
-      await server.run(`echo nameserver ${router} >/etc/resolv.conf`);
-      const home = await installHome(boxes);
-      const { anna, ben } = home;
-      const restartRouter = await startRouter(home, phone, programs);
-      await restartRouter('upnp');
-      await useRouter(server, router);
-      await applyApp(server, 'notes');
-      await addDomain(home, phone, programs);
-      const expectNotes = () => eventually(() => phone.run(`${CURL} https://notes.${DOMAIN}`));
-      const status = (field: string) => server.run(`hearth get remoteaccess/home -o 'jsonpath={.status.${field}}'`);
-
-      await timed('Anna turns WireGuard on, and the router opens its port', async () => {
-        await anna.goto(`${DASHBOARD}/remote`);
-        await press(anna, 'Turn WireGuard on');
-        await anna.getByLabel('Ask the router to open the port').check();
-        await press(anna, 'Save');
-        await press(anna, 'Approve');
-        await anna.getByLabel('Admin password').fill(passwordOf('anna'));
-        await anna.keyboard.press('Enter');
-        await expect(anna.getByText('The router forwards the port.')).toBeVisible({ timeout: 60_000 });
-        await eventually(async () => expect(await server.run('hearth domain')).toContain(`It leads to ${PUBLIC}`));
-        await expectNothingReached(phone, lan);
-      });
-
-      await timed('Ben pairs his phone, and uses his app and his files', async () => {
-        await pair(ben, phone);
-        await openDiaryByDomain(home, phone, launchOptions);
-        await phone.run(`${CURL} http://notes.local`);
-        expect(await phone.run(`${smbclient('ben', 'ben')} -c 'get letter.txt -'`)).toContain(LETTER);
-        const [key] = (await phone.run("sed -n 's/^PrivateKey = //p' /root/file")).split('\n');
-        await server.run(`if grep -rqF '${key}' /var/lib/hearth/server /var/lib/hearth/agent; then exit 1; fi`);
-      });
-
-      await timed('a phone that sends everything into the tunnel reaches nothing else', async () => {
-        await phone.run(
-          `wg set home peer $(wg show home peers) allowed-ips 0.0.0.0/0; ip route add ${router} dev home`,
-        );
-        for (const port of [`${router}/15000`, `${TUNNEL}/8421`]) {
-          await phone.run(`if timeout 2 bash -c ': </dev/tcp/${port}'; then exit 1; fi`);
-        }
-        await expectNotes();
-      });
-
-      await timed('disabling Ben ends its traffic, until he is enabled', async () => {
-        await server.run('hearth set user/ben enabled=false; sleep 3');
-        await expectNothingReached(phone, lan);
-        await server.run('hearth set user/ben enabled=true');
-        await expectNotes();
-      });
-
-      await timed('the phone is back after a reboot, with a router that speaks only NAT-PMP', async () => {
-        await restartRouter('natpmp');
-        await server.reboot();
+  withBoxes(launchOptions, [], (boxes) =>
+    withDomainServers(boxes, DAY_SECONDS, async (servers) => {
+      const { server, laptop } = boxes;
+      const [phone, programs] = [new Box(`${laptop.name}-phone`), [] as Program[]];
+      try {
+        await phone.remove();
+        await phone.up('--beside', server.name);
+        const [lan, router] = [await addressOf(server), servers.address];
+        const home = await installHome(boxes);
+        const { anna, ben } = home;
+        const restartRouter = await startRouter(home, phone, programs);
+        await restartRouter('upnp');
         await useRouter(server, router);
-        await server.run('systemctl restart hearth-agent');
-        await eventually(async () => expect(await status('isPortOpened')).toBe('true'));
-        await phone.run('wg set home listen-port 40001');
-        await expectNotes();
-      });
+        await applyApp(server, 'notes');
+        await server.run(`echo '${servers.token}' | ${await servers.declare()}`);
+        await phone.copy(join(boxes.directory, 'root.crt'), '/root/root.crt');
+        const expectNotes = () => eventually(() => phone.run(`${CURL} https://notes.${DOMAIN}`));
+        const status = (field: string) => server.run(`hearth get remoteaccess/home -o 'jsonpath={.status.${field}}'`);
 
-      await timed('a removed phone reaches nothing, also over IPv6', async () => {
-        const useIpv6 = `wg set home peer $(wg show home peers) endpoint '[${HOME_IPV6}]:51820'`;
-        await phone.run(useIpv6);
-        await expectNotes();
-        await anna.goto(`${DASHBOARD}/remote`);
-        await anna.getByRole('region', { name: 'WireGuard' }).waitFor();
-        await anna.screenshot({ path: test.info().outputPath('devices.png'), fullPage: true });
-        await press(anna, 'Remove');
-        await anna.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
-        await expect(anna.locator('.remote-devices li')).toHaveCount(0);
-        await expectNothingReached(phone, lan);
-      });
+        await timed('Anna turns WireGuard on, and the router opens its port', async () => {
+          await anna.goto(`${DASHBOARD}/remote`);
+          await press(anna, 'Turn WireGuard on');
+          await anna.getByLabel('Ask the router to open the port').check();
+          await press(anna, 'Save');
+          await press(anna, 'Approve');
+          await anna.getByLabel('Admin password').fill(passwordOf('anna'));
+          await anna.keyboard.press('Enter');
+          await expect(anna.getByText('The router forwards the port.')).toBeVisible({ timeout: 60_000 });
+          await eventually(async () => expect(await server.run('hearth domain')).toContain(`It leads to ${PUBLIC}`));
+          await expectNothingReached(phone, lan);
+        });
 
-      await timed('behind a second router the address comes from STUN', async () => {
-        await server.run('hearth remote off; if ip link show wg-hearth; then exit 1; fi');
-        expect(await run('sh', ['-c', `${laptop.visit} nft list ruleset`])).not.toContain('51820');
-        await restartRouter('double');
-        await apply(server, 'RemoteAccess', 'home', { wireguard: { stunServers: ['44.0.0.2:3478'] } });
-        await expectStatus(server, 'remoteaccess/home', 'NeedsYou ApprovalRequired');
-        await server.run('hearth agent approve remoteaccess/home --yes');
-        await expectStatus(server, 'remoteaccess/home', 'Ready');
-        expect(await status('endpoint')).toBe(`${PUBLIC}:51820`);
-        expect(await status('advice')).toContain('Another router is in front of yours');
-      });
-    } finally {
-      for (const program of programs) program.process.stdin.end();
-      if (!process.env.HEARTH_TEST_KEEP_BOXES) await phone.remove();
-    }
-  }),
+        await timed('Ben pairs his phone, and uses his app and his files', async () => {
+          await pair(ben, phone);
+          await servers.browse(launchOptions, openDiaryByDomain, phone);
+          await phone.run(`${CURL} http://notes.local`);
+          expect(await phone.run(`${smbclient('ben', 'ben')} -c 'get letter.txt -'`)).toContain(LETTER);
+          const [key] = (await phone.run("sed -n 's/^PrivateKey = //p' /root/file")).split('\n');
+          await server.run(`if grep -rqF '${key}' /var/lib/hearth/server /var/lib/hearth/agent; then exit 1; fi`);
+        });
+
+        await timed('a phone that sends everything into the tunnel reaches nothing else', async () => {
+          await phone.run(
+            `wg set home peer $(wg show home peers) allowed-ips 0.0.0.0/0; ip route add ${router} dev home`,
+          );
+          for (const port of [`${router}/15000`, `${TUNNEL}/8421`]) {
+            await phone.run(`if timeout 2 bash -c ': </dev/tcp/${port}'; then exit 1; fi`);
+          }
+          await expectNotes();
+        });
+
+        await timed('disabling Ben ends its traffic, until he is enabled', async () => {
+          await server.run('hearth set user/ben enabled=false; sleep 3');
+          await expectNothingReached(phone, lan);
+          await server.run('hearth set user/ben enabled=true');
+          await expectNotes();
+        });
+
+        await timed('the phone is back after a reboot, with a router that speaks only NAT-PMP', async () => {
+          await restartRouter('natpmp');
+          await server.reboot();
+          await useRouter(server, router);
+          await server.run('systemctl restart hearth-agent');
+          await eventually(async () => expect(await status('isPortOpened')).toBe('true'));
+          await phone.run('wg set home listen-port 40001');
+          await expectNotes();
+        });
+
+        await timed('a removed phone reaches nothing, also over IPv6', async () => {
+          const useIpv6 = `wg set home peer $(wg show home peers) endpoint '[${HOME_IPV6}]:51820'`;
+          await phone.run(useIpv6);
+          await expectNotes();
+          await anna.goto(`${DASHBOARD}/remote`);
+          await anna.getByRole('region', { name: 'WireGuard' }).waitFor();
+          await anna.screenshot({ path: test.info().outputPath('devices.png'), fullPage: true });
+          await press(anna, 'Remove');
+          await anna.getByRole('dialog').getByRole('button', { name: 'Remove' }).click();
+          await expect(anna.locator('.remote-devices li')).toHaveCount(0);
+          await expectNothingReached(phone, lan);
+        });
+
+        await timed('behind a second router the address comes from STUN', async () => {
+          await server.run('hearth remote off; if ip link show wg-hearth; then exit 1; fi');
+          expect(await run('sh', ['-c', `${laptop.visit} nft list ruleset`])).not.toContain('51820');
+          await restartRouter('double');
+          await apply(server, 'RemoteAccess', 'home', { wireguard: { stunServers: ['44.0.0.2:3478'] } });
+          await expectStatus(server, 'remoteaccess/home', 'NeedsYou ApprovalRequired');
+          await server.run('hearth agent approve remoteaccess/home --yes');
+          await expectStatus(server, 'remoteaccess/home', 'Ready');
+          expect(await status('endpoint')).toBe(`${PUBLIC}:51820`);
+          expect(await status('advice')).toContain('Another router is in front of yours');
+        });
+      } finally {
+        for (const program of programs) program.process.stdin.end();
+        if (!process.env.HEARTH_TEST_KEEP_BOXES) await phone.remove();
+      }
+    }),
+  ),
 );

@@ -24,9 +24,11 @@ pub struct LinuxUplink([Questions; 2]);
 #[derive(Clone, Default)]
 struct Questions {
     latest: Arc<Mutex<Option<ObservedUplink>>>,
-    /// The thread ends when its sender is dropped.
-    watcher: Arc<Mutex<Option<(mpsc::Sender<()>, JoinHandle<()>)>>>,
+    watcher: Arc<Mutex<Option<Watcher>>>,
 }
+
+/// The thread ends when its sender is dropped.
+type Watcher = (mpsc::Sender<()>, JoinHandle<()>);
 
 impl Questions {
     fn publish(&self, latest: Option<ObservedUplink>) {

@@ -89,6 +89,29 @@ export interface components {
             currentPassword: string;
             secret: string;
         };
+        /** @description `POST /hearth/v1/namespaces/NAMESPACE/apps/NAME/oidc`: turns the sign-in on. What is omitted stays as it is. */
+        OidcChange: {
+            /**
+             * @description Replaces the client secret with a random one.
+             * @default false
+             */
+            newSecret?: boolean;
+            /**
+             * @description Replaces `spec.oidc.public`.
+             * @default null
+             */
+            public?: boolean | null;
+            /**
+             * @description Replaces `spec.oidc.redirects`.
+             * @default null
+             */
+            redirects?: string[] | null;
+        };
+        /** @description `POST /hearth/oidc/codes`: signs the caller in to an app. */
+        OidcCodeRequest: {
+            /** @description The query of the app's authorization request. */
+            query: string;
+        };
         /** @description What to install, and a person's decisions. Exactly one of `package`, `compose` and `url` is set. */
         PlanRequest: {
             /**

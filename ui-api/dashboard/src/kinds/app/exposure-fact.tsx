@@ -16,7 +16,7 @@ export function ExposureFact({ app }: { app: App }) {
   if (app.spec.exposure === 'Internet') {
     return (
       <Fact label={texts.title} action={<WithdrawButton withdraw={change('Home')} />}>
-        <ExposureState exposure={exposure} url={route?.status?.exposed ? app.status?.domainUrl : undefined} />
+        <ExposureState exposure={exposure} url={(route?.status?.exposed && app.status?.domainUrl) || undefined} />
       </Fact>
     );
   }

@@ -95,6 +95,7 @@ async fn stranger_gets_sign_in_pages_until_dashboard_is_exposed() {
     ok(home.root.post("/apis/hearth.dev/v1/domains", &object("Domain", "home", &domain)).await);
     let mut diary = app("diary");
     diary["spec"]["mainPort"] = 80.into();
+    diary["spec"]["oidc"] = json!({ "redirects": ["/callback"], "public": true });
     (diary["spec"]["exposure"], diary["spec"]["access"]) = ("Internet".into(), json!({ "who": "Household" }));
     ok(home.root.post(APPS, &diary).await);
     until(|| PublicNames::load(store).hosts.len() == 2).await;
@@ -107,7 +108,9 @@ async fn stranger_gets_sign_in_pages_until_dashboard_is_exposed() {
             .contains("data-sign-in-only")
     );
     let discovery = "/hearth/oidc/.well-known/openid-configuration";
-    assert!(visit(&server, STRANGER, dashboard, discovery, Value::Null).await.text.contains("token_endpoint"));
+    assert!(
+        visit(&server, STRANGER, dashboard, discovery, Value::Null).await.text.contains("token_endpoint")
+    );
     let closed = [
         APPS,
         check,
