@@ -98,6 +98,7 @@ pub struct DomainController {
 /// What could not be read has the reason as its error. That is a finding, and no fault of the machine.
 pub struct DomainObservation {
     ledger: Ledger,
+    is_hosted: bool,
     zone: Result<Zone, String>,
     /// Changes with everything that a person may have corrected, which ends a pause.
     inputs: String,

@@ -79,18 +79,24 @@ impl ExposureController {
             is_any_approved |= refusal.is_none();
             refusals.extend(exposure.metadata.uid.clone().zip(refusal));
         }
-        let needs_address = is_any_approved && home.proxies.is_empty() && home.public_address.is_none();
+        let is_behind_router = home.profile.is_appliance() && home.proxies.is_empty();
+        let needs_address = is_any_approved && is_behind_router && home.public_address.is_none();
         let wireguard = remote_access::find(&self.store).and_then(|access| access.spec.wireguard);
         let stun_servers = wireguard.unwrap_or_default().stun_servers;
+        let (mut lan_address, mut is_firewalled) = (None, false);
+        if !exposures.is_empty() {
+            lan_address = host.lan_addresses().await.unwrap_or_default().first().copied();
+            is_firewalled = host.is_firewalled(self.https_port, Protocol::Tcp).await.unwrap_or_default();
+        }
         Ok(ExposureObservation {
             refusals,
             home,
             needed_watch: needs_address.then_some(UplinkWatch { forward: None, stun_servers }),
             uplink: uplink.latest(Purpose::Exposure).await.map_err(unavailable)?,
             earlier_address: exposures.iter().find_map(|it| it.status.as_ref()?.public_address.clone()),
-            lan_address: host.lan_addresses().await.unwrap_or_default().first().copied(),
+            lan_address,
             https_port: self.https_port,
-            is_firewalled: host.is_firewalled(self.https_port, Protocol::Tcp).await.unwrap_or_default(),
+            is_firewalled,
         })
     }
 }
@@ -139,7 +145,7 @@ impl ExposureObservation {
             _ if !self.home.proxies.is_empty() => {
                 Some(format!("Lead your tunnel or proxy to https://{machine}:{port}"))
             }
-            public if public == own => None,
+            public if public == own || self.home.profile.is_hosted() => None,
             _ => Some(format!("In your router, forward TCP port {port} to {machine}, and no other port")),
         };
         let second_router = self.answers().filter(|it| it.has_second_router());

@@ -23,7 +23,7 @@ use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::home_network::{NAME, Reach, VISITOR_REFUSED};
 use hearth_kinds::permissions::{HostPort, Protocol};
 use hearth_kinds::{Container, HomeNetwork, HomeNetworkSpec, HomeNetworkStatus, Power, RemoteAccess, Share};
-use hearth_meta::{Reason, Summary};
+use hearth_meta::{ClaimHolder, Reason, Summary};
 
 use crate::errors::{step_error, unavailable};
 use crate::ready::ready_condition;
@@ -41,7 +41,23 @@ pub fn key() -> Key {
 /// The stored HomeNetwork. Without one, the defaults apply, so Hearth answers only at home.
 pub fn load(store: &Store) -> HomeNetwork {
     let stored = store.get(&key()).and_then(|object| object.typed().ok());
-    stored.unwrap_or_else(|| HomeNetwork::new(NAME, HomeNetworkSpec::default()))
+    stored.unwrap_or_else(|| initial(store))
+}
+
+/// The HomeNetwork as the store would create it, which adds the profile of this server.
+pub fn initial(store: &Store) -> HomeNetwork {
+    let default = HomeNetwork::new(NAME, HomeNetworkSpec::default());
+    let mut value = serde_json::json!(default);
+    if let Some(kind) = store.kinds().find(|kind| kind.kind == "HomeNetwork") {
+        (kind.allocate)(&mut value, &|_| ClaimHolder::Nobody);
+    }
+    serde_json::from_value(value).unwrap_or(default)
+}
+
+/// Whether this is a rented server. Reads stored JSON, because this runs for every request.
+pub fn is_hosted(store: &Store) -> bool {
+    let stored = store.get(&key()).map(|home| home.spec()["profile"] == "Hosted");
+    stored.unwrap_or_else(|| initial(store).spec.profile.is_hosted())
 }
 
 pub struct HomeNetworkController {
@@ -78,7 +94,7 @@ impl HomeNetworkController {
 
     async fn read(&self, spec: &HomeNetworkSpec) -> Result<HomeObservation, Unavailable> {
         let surroundings = self.perimeter.surroundings().await.map_err(unavailable)?;
-        let networks = machine::networks(&surroundings.addresses);
+        let networks = machine::networks(&surroundings.addresses, spec.profile);
         let mut ports = self.granted_ports().await?;
         if spec.reach == Reach::Home {
             // A server without Shares leaves Samba alone.
@@ -87,7 +103,11 @@ impl HomeNetworkController {
             let own = own.chain(SAMBA_PORTS.into_iter().filter(|_| has_shares));
             ports.extend(own.map(|(port, protocol)| HostPort { port, protocol }));
         }
-        let filter = PortFilter { ports, networks: spec.all_networks(&networks) };
+        let filter = PortFilter {
+            ports,
+            networks: spec.all_networks(&networks),
+            blocks_metadata: spec.profile.is_hosted(),
+        };
         let state = self.perimeter.inspect_filter(&filter).await.map_err(|error| error.to_string());
         let mut names = machine::names(&surroundings);
         let in_tailnet = crate::remote_access::find(&self.store).and_then(|it| it.status?.tailscale?.name);
@@ -244,6 +264,7 @@ impl Step for WriteFilter {
     fn event(&self) -> (&'static str, String) {
         let ports = Vec::from_iter(self.0.ports.iter().map(ToString::to_string)).join(", ");
         let message = match ports.is_empty() {
+            true if self.0.blocks_metadata => "Blocked the provider's metadata service for apps".into(),
             true => "Removed the rules for ports that answer only at home".into(),
             false => format!("Limited these ports to the home: {ports}"),
         };

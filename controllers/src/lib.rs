@@ -41,6 +41,7 @@ mod host;
 pub mod machine;
 pub mod app;
 pub mod catalog_source;
+mod backup_space;
 pub mod backups;
 
 pub use app::AppController;

@@ -8,6 +8,7 @@ use hearth_engine::controller::Unavailable;
 use hearth_engine::{Engine, Object, Store};
 use hearth_meta::Resource;
 
+use crate::backup_space::BackupSpaceController;
 use crate::disk::DiskController;
 use crate::erasure::ErasureController;
 use crate::errors::unavailable;
@@ -72,6 +73,11 @@ pub fn add_controllers(
         backends: backends.clone(),
         check_approval: check_approval.clone(),
         https_port: ports.https,
+    });
+    engine.add(BackupSpaceController {
+        store: store.clone(),
+        backends: backends.clone(),
+        check_approval: check_approval.clone(),
     });
     engine.add(RemoteAccessController { store: store.clone(), backends: backends.clone(), check_approval });
     engine.add(RemoteDeviceController {

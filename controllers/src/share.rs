@@ -20,6 +20,7 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::folder::split_reference;
+use hearth_kinds::share::NOT_WHEN_HOSTED;
 use hearth_kinds::user::Allow;
 use hearth_kinds::{Folder, Share, ShareStatus, User};
 use hearth_meta::{FieldDiff, Reason, Summary};
@@ -50,6 +51,7 @@ pub struct ShareObservation {
     config: ShareConfig,
     /// Why its path does not exist.
     folder_wait: Option<Wait>,
+    is_hosted: bool,
 }
 
 /// What a Share needs to know about its directory.
@@ -191,7 +193,12 @@ impl Controller for ShareController {
             recycle_bin: spec.has_recycle_bin() && machine.has_time_machine && !stays,
             extensions: machine.has_time_machine.then_some(file_system),
         };
-        Ok(ShareObservation { machine, config, folder_wait: directory.wait })
+        Ok(ShareObservation {
+            machine,
+            config,
+            folder_wait: directory.wait,
+            is_hosted: crate::home_network::is_hosted(&self.store),
+        })
     }
 
     /// Disabling a person changes the desired state, so it does not wait for a decision about drift.
@@ -209,6 +216,12 @@ impl Controller for ShareController {
     }
 
     fn plan(&self, desired: &Desired<Share>, observed: &ShareObservation) -> Plan<ShareStep> {
+        if observed.is_hosted && !desired.deleting {
+            return Plan::blocked(
+                Reason::InvalidSpec,
+                format!("{NOT_WHEN_HOSTED}; delete this Share, which keeps its files"),
+            );
+        }
         plan::plan(desired, observed)
     }
 

@@ -44,6 +44,8 @@ pub struct UserObservation {
     listed_in: Vec<Key>,
     /// The Share that has the person's name, in any namespace.
     share: Option<Key>,
+    /// A rented server has no Shares.
+    is_hosted: bool,
 }
 
 impl UserController {
@@ -106,7 +108,13 @@ impl Controller for UserController {
         objects.retain(|object| object.metadata.namespace.as_deref() == Some(name));
         objects.extend(self.store.get(&Key::of::<Namespace>("", name)));
         let share = self.store.holder(&share::name_claim(name)).map(|share| share.key());
-        Ok(UserObservation { account, objects, listed_in, share })
+        Ok(UserObservation {
+            account,
+            objects,
+            listed_in,
+            share,
+            is_hosted: crate::home_network::is_hosted(&self.store),
+        })
     }
 
     fn diff(&self, desired: &Desired<User>, observed: &UserObservation) -> Comparison {

@@ -60,6 +60,8 @@ pub enum Privilege {
     RouterPort(u16),
     /// With the address of the login server.
     Tailscale(String),
+    /// With the TCP port at which another home stores its backups.
+    BackupSpace(u64),
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -133,6 +135,11 @@ impl Grant {
             Privilege::Tailscale(server) => format!(
                 "This machine joins a network at {server}. Every device in it reaches the machine as if it were at home."
             ),
+            Privilege::BackupSpace(port) => {
+                format!(
+                    "TCP port {port} answers the internet, and everybody with its code can store backups here."
+                )
+            }
             Privilege::Exposure { host, open_path } => exposure::sentence(&host, open_path.as_deref()),
             Privilege::SshKey(key) => {
                 format!("This key gets a shell, which can take over the machine: {key}")
@@ -179,6 +186,7 @@ fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
             let paths = [None].into_iter().chain(list("openPaths").map(|path| Some(path.to_owned())));
             paths.map(|open_path| Privilege::Exposure { host: host.into(), open_path }).collect()
         }
+        "BackupSpace" => vec![Privilege::BackupSpace(spec["port"].as_u64().unwrap_or_default())],
         "BackupTarget" => {
             vec![Privilege::BackupLocation(Location::deserialize(spec).unwrap_or_default().describe())]
         }

@@ -101,6 +101,7 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
             config.agent_dir().join("wireguard.key"),
         )),
         tailnet: Arc::new(hearth_linux::LinuxTailnet::new("tailscale", config.agent_dir().join("tailscale"))),
+        receivers: Arc::new(hearth_linux::LinuxReceivers::new(config.data_dir.clone())),
         uplink: Arc::new(hearth_linux::LinuxUplink::default()),
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
         sensors: Arc::new(hearth_linux::LinuxSensors::default()),

@@ -6,6 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use anyhow::Context;
+use hearth_kinds::home_network::Profile;
 use hearth_kinds::network::Pool;
 
 /// The settings from `name_prefix` on are those of `hearth serve`; the agent passes them to the server.
@@ -30,6 +31,7 @@ pub struct Config {
     pub edge_https_port: u16,
     pub route_ports: RangeInclusive<u16>,
     pub network_pool: Pool,
+    pub profile: Profile,
     pub manifests: Option<PathBuf>,
     pub log: String,
 }
@@ -55,6 +57,7 @@ impl Config {
             edge_https_port: 443,
             route_ports: hearth_kinds::route::DEFAULT_PORTS,
             network_pool: Pool::DEFAULT,
+            profile: Profile::Appliance,
             manifests: None,
             log: "info".into(),
         }

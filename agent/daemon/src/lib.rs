@@ -22,4 +22,5 @@ pub mod upgrade;
 
 pub use agent::{Agent, StateOptions};
 pub use config::{Account, Config};
+pub use hearth_receiver::run as run_receiver;
 pub use run::run;

@@ -90,6 +90,7 @@ backends! {
     perimeter: Perimeter, PerimeterRequest;
     repositories: Repositories, RepositoriesRequest;
     transfers: Transfers, TransfersRequest;
+    receivers: Receivers, ReceiversRequest;
     dns: Dns, DnsRequest;
     acme: Acme, AcmeRequest;
     tunnel: Tunnel, TunnelRequest;

@@ -43,9 +43,11 @@ pub struct InterfaceAddress {
     pub is_virtual: bool,
 }
 
-/// Drops packets for these ports of the machine, unless they come from these networks. Without ports it has no rules.
+/// Drops packets for these ports of the machine, unless they come from these networks.
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
 pub struct PortFilter {
+    /// Whether containers are kept from the metadata service of a provider, which gives out the machine's credentials.
+    pub blocks_metadata: bool,
     pub ports: BTreeSet<HostPort>,
     pub networks: Vec<IpNet>,
 }
@@ -58,3 +60,10 @@ pub struct FilterState {
 }
 
 impl Observation for FilterState {}
+
+impl PortFilter {
+    /// Whether it needs no rules.
+    pub fn is_empty(&self) -> bool {
+        self.ports.is_empty() && !self.blocks_metadata
+    }
+}

@@ -97,6 +97,10 @@ pub struct HomeOnly {
     pub public_hosts: Vec<String>,
     /// The UNIX socket of the server that is notified of refusals, as a path in the proxy's own file system.
     pub socket: Option<String>,
+    /// Whether the machine's addresses also answer everybody over HTTPS, with the certificate of `hearth.local`. Other
+    /// requests over HTTP are then sent to HTTPS.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub is_hosted: bool,
 }
 
 /// A port of the machine with one answer for all host names except those of other routes.

@@ -58,6 +58,11 @@ pub(super) fn report(status: &mut AppStatus, rendering: &Rendering<'_>, children
     let route = children.routes.first().and_then(|route| route.status.as_ref());
     status.port = route.and_then(|route| route.port);
     let Some(route) = route else { return };
+    if rendering.settings.is_hosted && route.domain_host.is_none() {
+        status
+            .warnings
+            .push("On a rented server it opens only at a name in your domain; see `hearth domain`".into());
+    }
     if let Some(problem) = &route.port_problem {
         let fix = format!("use `hearth set app/{} webPort=PORT`", rendering.desired.name());
         status.warnings.push(format!("The app answers only at its name, because {problem}, or {fix}"));

@@ -340,7 +340,8 @@ fn update_route(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<App
     let removed = routes.filter(|stored| !stored.is_terminating() && !is_declared(stored.name()));
     let mut steps: Vec<AppStep> = removed.map(|stored| delete("Route", &stored.metadata)).collect();
     let names = children.mdns_names.iter();
-    let unused = names.filter(|stored| !stored.is_terminating() && !is_declared(stored.name()));
+    let is_published = |name: &str| is_declared(name) && !rendering.settings.is_hosted;
+    let unused = names.filter(|stored| !stored.is_terminating() && !is_published(stored.name()));
     steps.extend(unused.map(|stored| delete("MdnsName", &stored.metadata)));
     steps.extend(apply_changed(declared.as_slice(), children));
     steps

@@ -91,6 +91,7 @@ impl<'a> Rendering<'a> {
             "Image" => services.any(|service| self.image_name(service) == name),
             "Volume" => self.volumes().iter().any(|volume| volume.name() == name),
             "Network" => self.desired.name() == name,
+            "MdnsName" if self.settings.is_hosted => false,
             "Route" | "MdnsName" => self.has_route() && self.desired.name() == name,
             _ => false,
         }
@@ -193,7 +194,8 @@ impl<'a> Rendering<'a> {
     /// The name under which other devices find the app's address; `None` if it has no web page.
     pub(super) fn mdns_name(&self) -> Option<Object> {
         let host = self.app().spec.host().filter(|_| self.has_route() && self.main().is_some())?;
-        Some(self.child(MdnsName::new(self.desired.name(), MdnsNameSpec { host }), None))
+        let name = MdnsName::new(self.desired.name(), MdnsNameSpec { host });
+        (!self.settings.is_hosted).then(|| self.child(name, None))
     }
 
     /// The Revision of the rendered containers. Its name contains their hash.

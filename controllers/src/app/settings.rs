@@ -23,6 +23,8 @@ pub struct AppSettings {
     pub http_port: u16,
     pub https_port: u16,
     pub network_pool: Pool,
+    /// Whether this is a rented server, where only the names in the Domain answer.
+    pub is_hosted: bool,
     /// Read from the store for each reconcile.
     pub domain: Option<ServedDomain>,
 }
@@ -37,6 +39,7 @@ impl Default for AppSettings {
             http_port: 80,
             https_port: 443,
             network_pool: Pool::DEFAULT,
+            is_hosted: false,
             domain: None,
         }
     }

@@ -83,6 +83,9 @@ pub(super) fn report(
     }
     status.storage = observed.storage.placement.place.disk().map(str::to_owned);
     status.domain_url = observed.settings.domain_url(&desired.object).filter(|_| status.url.is_some());
+    if observed.settings.is_hosted && status.domain_url.is_some() {
+        status.url.clone_from(&status.domain_url);
+    }
     status.stopped_for = hold::stopped_for(observed);
     update::report::add_to_status(&mut status, observed);
     if desired.deleting && !must_revert_update(desired, observed) {

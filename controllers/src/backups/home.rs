@@ -11,7 +11,7 @@ use hearth_engine::{Key, Object, Query, Store, WriteError};
 use hearth_kinds::core::{Event, Namespace, Secret};
 use hearth_kinds::registry::Entry;
 use hearth_kinds::{
-    App, BackupTarget, Container, Folder, HomeNetwork, Image, Restore, SYSTEM, Token, User, Volume,
+    App, BackupTarget, Container, Folder, HomeNetwork, Image, Restore, SYSTEM, Share, Token, User, Volume,
 };
 use hearth_meta::Summary;
 use hearth_meta::labels::{OWNER_UID, RECONCILE_REQUESTED_AT};
@@ -71,6 +71,9 @@ pub(super) async fn restore(
             .all(|user| description.objects.iter().any(|it| it.uid() == user.uid()));
     let mut objects =
         Vec::from_iter(description.objects.iter().filter(|it| belongs_to_home(it)).map(portable));
+    if crate::home_network::is_hosted(store) {
+        objects.retain(|object| !object.is::<Share>());
+    }
     // Its disk may not be mounted yet, and its mount point must stay empty.
     for target in objects.iter_mut().filter(|it| it.is::<BackupTarget>() && it.spec().is_object()) {
         target.body["spec"]["existing"] = true.into();

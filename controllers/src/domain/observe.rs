@@ -7,6 +7,7 @@ use hearth_engine::Key;
 use hearth_engine::controller::spec_hash;
 use hearth_kinds::core::Secret;
 use hearth_kinds::domain::{DnsProvider, LETS_ENCRYPT};
+use hearth_kinds::home_network::is_private;
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Domain, SYSTEM};
 
@@ -79,7 +80,9 @@ impl DomainController {
         let (ledger, (zone, inputs), resolvers) =
             (self.load_ledger(domain), self.load_zone(domain), spec.dns.resolver_addresses());
         let own = backends.host.lan_addresses().await.unwrap_or_default();
-        let address = spec.address.as_ref().and_then(|address| address.parse().ok()).or(own.first().copied());
+        let is_hosted = crate::home_network::is_hosted(&self.store);
+        let usable = own.iter().copied().find(|address| !(is_hosted && is_private((*address).into())));
+        let address = spec.address.as_ref().and_then(|address| address.parse().ok()).or(usable);
         let read_order = async {
             let (account, order) = ledger.account.as_ref().zip(ledger.order.as_ref())?;
             let state = backends.acme.inspect_order(account, order).await.map_err(text);
@@ -126,6 +129,7 @@ impl DomainController {
             ledger,
             zone,
             inputs,
+            is_hosted,
             address,
             wildcard,
             order,

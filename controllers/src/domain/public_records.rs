@@ -25,6 +25,8 @@ impl DomainController {
         let (home, names) = (crate::home_network::load(&self.store).spec, PublicNames::load(&self.store));
         // The provider of a tunnel has records of its own, and the tunnel may be meant to hide the home's address.
         let is_ours = home.proxies.is_empty() || home.public_address.is_some();
+        // On a rented server the wildcard leads to the public address.
+        let is_ours = is_ours && !names.is_hosted;
         let resolvers = &spec.dns.resolver_addresses();
         let look_up = |name: String| async move {
             let record = RecordKey { name, kind: RecordKind::A };

@@ -40,6 +40,11 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> 
     // Once everything has worked, this is most likely a lost connection to the internet, which changes no record.
     let without_answer = if observed.ledger.certificate.is_some() { Unknown } else { Failed };
     let (published, address) = match (&observed.wildcard, &address) {
+        (_, None) if observed.is_hosted => {
+            let finding = finding.found(without_answer, "The machine does not know its public IPv4 address");
+            return finding
+                .advise("Look it up at your provider, and run `hearth set domain/home address=ADDRESS`");
+        }
         (_, None) => {
             let finding = finding.found(
                 without_answer,

@@ -7,7 +7,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::net::IpAddr;
 
 use hearth_engine::{Object, Query, Store};
-use hearth_kinds::access::Access;
+use hearth_kinds::access::{Access, Audience};
 use hearth_kinds::domain::alias;
 use hearth_kinds::exposure::DASHBOARD_HOST;
 use hearth_kinds::home_network::Reach;
@@ -27,6 +27,10 @@ pub struct PublicNames {
     pub address: Option<String>,
     /// Some routers pass on devices at home that use a public name as if they came from here.
     pub router_address: Option<IpAddr>,
+    /// On a rented server all other names in the Domain answer too, but only after Hearth's sign-in.
+    pub is_hosted: bool,
+    /// The UIDs of the Routes of `hosts`.
+    routes: BTreeSet<String>,
 }
 
 /// What a visitor from the internet gets at a name.
@@ -40,7 +44,8 @@ pub enum Served {
 
 impl PublicNames {
     pub fn load(store: &Store) -> Self {
-        let (objects, mut names) = (store.list(&Query::of::<Exposure>()).items, Self::default());
+        let objects = store.list(&Query::of::<Exposure>()).items;
+        let mut names = Self { is_hosted: crate::home_network::is_hosted(store), ..Self::default() };
         let may_serve = !objects.is_empty() && crate::home_network::load(store).spec.reach == Reach::Home;
         let Some(domain) = may_serve.then(|| find_served(store)).flatten() else { return names };
         let dashboard =
@@ -50,7 +55,8 @@ impl PublicNames {
             let Some(approved) = status.approved else { continue };
             if approved.host == DASHBOARD_HOST {
                 names.hosts.extend(dashboard.clone().map(|host| (host, Served::Dashboard)));
-            } else if let Some((host, needs_sign_in)) = find_app(store, &domain, object, &approved) {
+            } else if let Some((route, host, needs_sign_in)) = find_app(store, &domain, object, &approved) {
+                names.routes.insert(route);
                 names.hosts.insert(host, Served::App);
                 if let Some(host) = dashboard.clone().filter(|_| needs_sign_in) {
                     names.hosts.entry(host).or_insert(Served::SignInPages);
@@ -62,6 +68,15 @@ impl PublicNames {
             names.address = names.address.or(status.public_address);
         }
         names
+    }
+
+    /// Who may open the Route with this UID. On a rented server, nothing is open without an approved Exposure.
+    pub fn restrict(&self, route_uid: &str, access: Access) -> Access {
+        if !self.is_hosted || self.routes.contains(route_uid) {
+            return access;
+        }
+        let who = if access.who == Audience::Everyone { Audience::Household } else { access.who };
+        Access { who, public_paths: Vec::new(), ..access }
     }
 }
 
@@ -77,13 +92,13 @@ pub(crate) fn list_possible_names(store: &Store) -> Vec<String> {
     BTreeSet::from_iter(names).into_iter().collect()
 }
 
-/// Returns the public name of the Route, and whether visitors need the sign-in pages.
+/// Returns the UID and the public name of the Route, and whether visitors need the sign-in pages.
 fn find_app(
     store: &Store,
     domain: &ServedDomain,
     exposure: &Object,
     approved: &ExposureSpec,
-) -> Option<(String, bool)> {
+) -> Option<(String, String, bool)> {
     let is_own = |it: &Object| it.is::<Route>() && it.metadata.namespace == exposure.metadata.namespace;
     let route = store.holder(&host_claim(&approved.host)).filter(|route| is_own(route))?;
     let app = route.owners().filter_map(|uid| store.by_uid(uid)).find(|owner| owner.is::<App>());
@@ -96,5 +111,5 @@ fn find_app(
     let host = domain
         .alias(&approved.host, &Vec::<String>::deserialize(&route.spec()["hosts"]).ok()?)
         .filter(|_| is_allowed)?;
-    Some((host, has_oidc || read_access(&route)?.needs_sign_in()))
+    Some((route.uid().to_owned(), host, has_oidc || read_access(&route)?.needs_sign_in()))
 }

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::{IpAddr, Ipv4Addr};
 
 use hearth_backends::perimeter::{InterfaceAddress, Surroundings};
-use hearth_kinds::home_network::{IpNet, is_private};
+use hearth_kinds::home_network::{IpNet, Profile, is_private};
 use hearth_meta::name::check_host_name;
 
 /// Tailscale and similar VPNs give each device one address of this range. So do providers, whose customers are strangers.
@@ -15,11 +15,13 @@ const SHARED_RANGE: IpNet = IpNet::new_assert(IpAddr::V4(Ipv4Addr::new(100, 64, 
 const ROUTER_DOMAINS: [&str; 7] =
     ["fritz.box", "home", "home.arpa", "internal", "lan", "localdomain", "speedport.ip"];
 
-/// Sorted, and without private networks, which count anyway.
-pub(super) fn networks(addresses: &[InterfaceAddress]) -> Vec<String> {
+/// Sorted, and without the private networks of a home, which count anyway.
+pub(super) fn networks(addresses: &[InterfaceAddress], profile: Profile) -> Vec<String> {
     let network = |&InterfaceAddress { address, prefix_length, is_virtual }: &InterfaceAddress| {
         let length = match address {
-            _ if is_private(address) => return None,
+            // Providers also put several customers into one IPv6 prefix, and link-local addresses are on every link.
+            _ if profile.is_hosted() && (!is_virtual || is_link_local(address)) => return None,
+            _ if profile.is_appliance() && is_private(address) => return None,
             _ if is_virtual && SHARED_RANGE.contains(&address) => return Some(SHARED_RANGE),
             IpAddr::V4(_) if is_virtual => prefix_length.max(8),
             // The neighbours of a public address are other customers of the provider.
@@ -31,6 +33,13 @@ pub(super) fn networks(addresses: &[InterfaceAddress]) -> Vec<String> {
     };
     let networks: BTreeSet<IpNet> = addresses.iter().filter_map(network).collect();
     networks.iter().map(ToString::to_string).collect()
+}
+
+fn is_link_local(address: IpAddr) -> bool {
+    match address {
+        IpAddr::V4(address) => address.is_link_local(),
+        IpAddr::V6(address) => address.is_unicast_link_local(),
+    }
 }
 
 /// Sorted. The proxy would reject all routes because of one invalid name.
@@ -46,6 +55,7 @@ pub(super) fn names(surroundings: &Surroundings) -> Vec<String> {
 #[cfg(test)]
 mod tests {
     use hearth_backends::perimeter::{InterfaceAddress, Surroundings};
+    use hearth_kinds::home_network::Profile;
 
     #[test]
     fn home_has_own_prefix_and_vpns_but_no_neighbours() {
@@ -60,7 +70,21 @@ mod tests {
             ("2001:db8:1:2::5", 48, false, "2001:db8:1:2::/64"),
         ] {
             let address = InterfaceAddress { address: address.parse().unwrap(), prefix_length, is_virtual };
-            assert_eq!(super::networks(&[address]).concat(), expected);
+            assert_eq!(super::networks(&[address], Profile::Appliance).concat(), expected);
+        }
+    }
+
+    #[test]
+    fn rented_server_has_only_its_vpns_and_containers() {
+        for (address, prefix_length, is_virtual, expected) in [
+            ("10.0.0.5", 16, false, ""),
+            ("2001:db8:1:2::5", 64, false, ""),
+            ("fe80::1", 64, true, ""),
+            ("10.213.57.1", 24, true, "10.213.57.0/24"),
+            ("100.70.1.2", 32, true, "100.64.0.0/10"),
+        ] {
+            let address = InterfaceAddress { address: address.parse().unwrap(), prefix_length, is_virtual };
+            assert_eq!(super::networks(&[address], Profile::Hosted).concat(), expected);
         }
     }
 

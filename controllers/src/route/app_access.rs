@@ -36,7 +36,7 @@ pub(super) fn protect(
     observed: &RouteObservation,
 ) -> RouteAction {
     let spec = &desired.object.spec;
-    if !spec.access.as_ref().is_some_and(|access| access.needs_sign_in()) {
+    if !observed.public.restrict(desired.uid(), spec.access.clone().unwrap_or_default()).needs_sign_in() {
         return action;
     }
     let mut check =

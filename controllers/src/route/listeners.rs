@@ -9,6 +9,8 @@ use std::collections::BTreeSet;
 
 use hearth_backends::proxy::{HomeOnly, Listeners, ObservedProxy, PortRoute, RouteAction};
 use hearth_engine::controller::{Comparison, Desired, Unavailable};
+use hearth_kinds::exposure::DASHBOARD_HOST;
+use hearth_kinds::home_network::{IpNet, parse_network};
 use hearth_kinds::permissions::Protocol;
 use hearth_kinds::{Route, RouteStatus};
 
@@ -57,8 +59,11 @@ pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> L
     let of_routes =
         Vec::from_iter(routes().flat_map(|route| observed.aliases.extend(&route.object.spec.hosts)));
     let mut hosts: BTreeSet<&String> = of_routes.iter().collect();
-    let mut ports: Vec<PortRoute> =
-        routes().filter_map(|route| port_route(route, &hosts, observed)).collect();
+    // These ports have no HTTPS.
+    let mut ports: Vec<PortRoute> = routes()
+        .filter(|_| !observed.public.is_hosted)
+        .filter_map(|route| port_route(route, &hosts, observed))
+        .collect();
     ports.sort_by_key(|route| route.port);
     hosts.extend(observed.system_routes.iter().flat_map(|route| &route.hosts));
     // The household's authority is valid for no other names.
@@ -83,13 +88,39 @@ fn home_only(desired: &[Desired<Route>], observed: &RouteObservation) -> Option<
     let outdated =
         desired.iter().filter(is_outdated).flat_map(|it| observed.aliases.extend(&it.object.spec.hosts));
     let outdated = BTreeSet::from_iter(outdated);
+    if observed.public.is_hosted {
+        return Some(hosted(desired, observed, networks, &outdated));
+    }
     let public_hosts =
         observed.public.hosts.keys().filter(|host| !outdated.contains(*host)).cloned().collect();
     let socket = observed.system_routes.iter().find_map(|route| match &route.action {
         RouteAction::Dashboard { socket } => Some(socket.clone()),
         _ => None,
     });
-    Some(HomeOnly { networks, public_hosts, socket })
+    Some(HomeOnly { networks, public_hosts, socket, is_hosted: false })
+}
+
+/// Every name in the Domain answers. Apps still need HTTP and `.local` names for the calls that they were granted.
+fn hosted(
+    desired: &[Desired<Route>],
+    observed: &RouteObservation,
+    mut networks: Vec<String>,
+    outdated: &BTreeSet<String>,
+) -> HomeOnly {
+    for route in &observed.system_routes {
+        if let RouteAction::RefuseApps { ranges, .. } = &route.action {
+            networks.extend_from_slice(ranges);
+        }
+    }
+    let networks = IpNet::aggregate(&networks.iter().filter_map(|it| parse_network(it)).collect());
+    let of_routes = desired.iter().filter_map(|route| observed.aliases.find(&route.object.spec.hosts));
+    let hosts = BTreeSet::from_iter(of_routes.chain(observed.aliases.find(&[DASHBOARD_HOST.into()])));
+    HomeOnly {
+        networks: networks.iter().map(ToString::to_string).collect(),
+        public_hosts: hosts.difference(outdated).cloned().collect(),
+        socket: None,
+        is_hosted: true,
+    }
 }
 
 /// An app may use the port of a route if it may call one of its hosts.
@@ -118,7 +149,7 @@ fn port_route(
 }
 
 pub(super) fn report(status: &mut RouteStatus, route: &Route, observed: &RouteObservation) {
-    let port = port(route);
+    let port = port(route).filter(|_| !observed.public.is_hosted);
     let BlockedPorts { taken, firewalled } = &observed.blocked_ports;
     status.port_problem = match port {
         Some(port) if taken.contains(&port) => Some(format!("another program uses port {port}; stop it")),
@@ -132,8 +163,8 @@ pub(super) fn report(status: &mut RouteStatus, route: &Route, observed: &RouteOb
     status.domain_host =
         observed.aliases.find(&route.spec.hosts).filter(|_| observed.proxy.listeners.wildcard.is_some());
     let home_only = observed.proxy.listeners.home_only.as_ref();
-    status.exposed =
-        home_only.zip(status.domain_host.as_ref()).is_some_and(|(it, host)| it.public_hosts.contains(host));
-    status.at_home_only = home_only.is_some() && !status.exposed;
+    let host = status.domain_host.as_ref().filter(|host| observed.public.hosts.contains_key(*host));
+    status.exposed = home_only.zip(host).is_some_and(|(it, host)| it.public_hosts.contains(host));
+    status.at_home_only = home_only.is_some_and(|it| !it.is_hosted) && !status.exposed;
     status.https_problem.clone_from(&observed.proxy.https_problem);
 }

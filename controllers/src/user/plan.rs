@@ -95,7 +95,7 @@ pub(super) fn plan(user: &User, observed: &UserObservation) -> Plan<UserStep> {
         AccountState::Present(_, account) => update(user, account),
     };
     let exists = |own: &Object| match own.kind.as_str() {
-        "Share" => observed.share.is_some(),
+        "Share" => observed.share.is_some() || observed.is_hosted,
         _ => observed.objects.iter().any(|object| object.key() == own.key()),
     };
     let absent =

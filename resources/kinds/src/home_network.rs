@@ -1,14 +1,17 @@
 //! `HomeNetwork`: who counts as being at home, and the names of the dashboard. There is one, named `home`.
 
 use std::net::{IpAddr, Ipv4Addr};
+use std::sync::Arc;
 
 use hearth_meta::name::check_host_name;
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem};
 pub use ipnet::IpNet;
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
+use crate::Settings;
 use crate::kind::{Kind, Placement, Rights};
 
 /// The name of the only HomeNetwork.
@@ -27,6 +30,8 @@ const PRIVATE: [&str; 8] = [
     "fc00::/7",
     "fe80::/10",
 ];
+
+const LOOPBACK: [&str; 2] = ["127.0.0.0/8", "::1/128"];
 
 /// Each entry becomes a rule of the proxy and of the packet filter.
 const MAX_ENTRIES: usize = 64;
@@ -56,6 +61,9 @@ const RESERVED_HEADERS: &str = "accept access-control cache- content- hearth if-
 )]
 #[serde(rename_all = "camelCase")]
 pub struct HomeNetworkSpec {
+    /// Where the machine stands. Hearth copies it from the setting `profile`, so it cannot be changed here.
+    #[serde(default, skip_serializing_if = "Profile::is_appliance")]
+    pub profile: Profile,
     /// Whom the dashboard, the pages of apps and the shares answer.
     #[serde(default)]
     pub reach: Reach,
@@ -85,6 +93,7 @@ fn default_underscore_headers() -> Vec<String> {
 impl Default for HomeNetworkSpec {
     fn default() -> Self {
         Self {
+            profile: Profile::Appliance,
             reach: Reach::Home,
             networks: Vec::new(),
             proxies: Vec::new(),
@@ -92,6 +101,26 @@ impl Default for HomeNetworkSpec {
             host_names: Vec::new(),
             underscore_headers: default_underscore_headers(),
         }
+    }
+}
+
+/// Where the machine stands.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum Profile {
+    /// In the network of the household.
+    #[default]
+    Appliance,
+    /// At a provider. Everybody signs in as from the internet, and there are neither `.local` names nor shares.
+    Hosted,
+}
+
+impl Profile {
+    pub fn is_appliance(&self) -> bool {
+        *self == Self::Appliance
+    }
+
+    pub fn is_hosted(self) -> bool {
+        self == Self::Hosted
     }
 }
 
@@ -138,8 +167,10 @@ impl HomeNetworkSpec {
     /// All networks that count as home, given those of the machine; sorted, and without overlaps.
     pub fn all_networks(&self, of_machine: &[String]) -> Vec<IpNet> {
         let named = self.networks.iter().chain(of_machine).map(String::as_str);
+        // The other machines in the private network of a provider belong to strangers.
+        let fixed = if self.profile.is_hosted() { &LOOPBACK[..] } else { &PRIVATE };
         let (all, proxies) =
-            (named.chain(PRIVATE).filter_map(parse_network).collect(), self.proxy_networks());
+            (named.chain(fixed.iter().copied()).filter_map(parse_network).collect(), self.proxy_networks());
         IpNet::aggregate(&all).into_iter().flat_map(|network| subtract(network, &proxies)).collect()
     }
 
@@ -152,7 +183,7 @@ impl HomeNetworkSpec {
     fn proxy_networks(&self) -> Vec<IpNet> {
         let mut networks = Vec::from_iter(self.proxies.iter().filter_map(|text| parse_network(text)));
         if networks.iter().any(|network| network.addr().is_loopback()) {
-            networks.extend(["127.0.0.0/8", "::1"].into_iter().filter_map(parse_network));
+            networks.extend(LOOPBACK.into_iter().filter_map(parse_network));
         }
         networks
     }
@@ -212,6 +243,22 @@ impl Kind for HomeNetwork {
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
         validate(new, old)
     }
+
+    fn extend(info: KindInfo, settings: &Settings) -> KindInfo {
+        let Some(profile) = settings.profile else { return info };
+        KindInfo { allocate: Arc::new(move |home, _| set_profile(home, profile)), ..info }
+    }
+}
+
+/// A backup or a manifest may come from a machine with the other profile.
+fn set_profile(home: &mut Value, profile: Profile) -> Vec<Problem> {
+    if let Some(spec) = home["spec"].as_object_mut() {
+        spec.remove("profile");
+        if profile.is_hosted() {
+            spec.extend([("profile".into(), "Hosted".into()), ("reach".into(), "Home".into())]);
+        }
+    }
+    Vec::new()
 }
 
 pub(crate) fn validate(new: &HomeNetwork, _old: Option<&HomeNetwork>) -> Vec<Problem> {

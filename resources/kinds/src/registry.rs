@@ -11,6 +11,7 @@ use kube::CustomResourceExt;
 use kube::core::NamespaceResourceScope;
 use serde_json::Value;
 
+use crate::home_network::Profile;
 use crate::kind::{AppPart, Kind, Placement, Rights};
 use crate::network::Pool;
 use crate::{core, route};
@@ -24,11 +25,18 @@ pub struct Settings {
     pub host_name: Option<String>,
     /// The ports from which Routes get theirs.
     pub route_ports: RangeInclusive<u16>,
+    /// `None` leaves the profile of the HomeNetwork as it is, for a store of copies.
+    pub profile: Option<Profile>,
 }
 
 impl Default for Settings {
     fn default() -> Self {
-        Self { network_pool: Pool::DEFAULT, host_name: None, route_ports: route::DEFAULT_PORTS }
+        Self {
+            network_pool: Pool::DEFAULT,
+            host_name: None,
+            route_ports: route::DEFAULT_PORTS,
+            profile: None,
+        }
     }
 }
 
@@ -63,6 +71,7 @@ pub static KINDS: &[Entry] = &[
     Entry::of::<crate::exposure::Exposure>(),
     Entry::of::<crate::remote_access::RemoteAccess>(),
     Entry::of::<crate::remote_device::RemoteDevice>(),
+    Entry::of::<crate::backup_space::BackupSpace>(),
 ];
 
 /// What a kind declares about itself.

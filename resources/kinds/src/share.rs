@@ -1,6 +1,7 @@
 //! `Share`: a Folder that people open over the network, and who may read and change it.
 
 use hearth_meta::name::check_dns_label;
+use hearth_meta::resource::{Gate, ListObjects};
 use hearth_meta::{Claim, CommonStatus, HasCommonStatus, KindInfo, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
@@ -95,9 +96,19 @@ impl HasCommonStatus for ShareStatus {
     }
 }
 
+/// Why a rented server has no Shares.
+pub const NOT_WHEN_HOSTED: &str =
+    "A rented server shares no folders, because SMB is not made for the internet";
+
+fn check_profile(_new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    let is_hosted = || list("HomeNetwork").iter().any(|home| home["spec"]["profile"] == "Hosted");
+    (old.is_none() && is_hosted()).then(|| format!("{NOT_WHEN_HOSTED}; give the folder to an app instead"))
+}
+
 impl Kind for Share {
     const RIGHTS: Rights = Rights::Write;
     const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+    const GATE: Option<Gate> = Some(check_profile);
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
         let name = new.metadata.name.as_deref().unwrap_or_default();

@@ -27,6 +27,7 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
     // The fake backends simulate operations that take time, with the engine's clock.
     ("hearth-fake", &["hearth-meta", "hearth-kinds", "hearth-backends", "hearth-engine"], &[]),
     ("hearth-agent-client", &["hearth-meta", "hearth-kinds", "hearth-backends", "hearth-engine"], &[]),
+    ("hearth-receiver", BACKEND, &[]),
     ("hearth-gate", BACKEND, &["hearth-docker"]),
     (
         "hearth-agent",
@@ -41,6 +42,7 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
             "hearth-avahi",
             "hearth-agent-client",
             "hearth-gate",
+            "hearth-receiver",
         ],
         &["hearth-fake"],
     ),
@@ -111,23 +113,42 @@ const RESTRICTED: &[(&str, &[&str])] = &[
             "hearth-agent",
             "hearth-agent-client",
             "hearth-gate",
+            "hearth-receiver",
             "hearth-wire",
             "hearth-server",
             "hearth-simulation",
         ],
     ),
     ("bollard", &["hearth-docker"]),
-    ("hyper", &["hearth-agent", "hearth-agent-client", "hearth-gate", "hearth-docker", "hearth-server"]),
+    (
+        "hyper",
+        &[
+            "hearth-agent",
+            "hearth-agent-client",
+            "hearth-gate",
+            "hearth-docker",
+            "hearth-receiver",
+            "hearth-server",
+        ],
+    ),
     ("notify", &["hearth-server"]),
     ("reqwest", &["hearth-caddy"]),
     (
         "rustix",
-        &["hearth-agent", "hearth-linux", "hearth-avahi", "hearth-engine", "hearth-server", "hearth-cli"],
+        &[
+            "hearth-agent",
+            "hearth-linux",
+            "hearth-avahi",
+            "hearth-engine",
+            "hearth-receiver",
+            "hearth-server",
+            "hearth-cli",
+        ],
     ),
-    ("rustls", &["hearth-docker", "hearth-domain", "hearth-server", "hearth-cli"]),
+    ("rustls", &["hearth-docker", "hearth-domain", "hearth-receiver", "hearth-server", "hearth-cli"]),
     ("sqlx", &["hearth-engine"]),
     ("zbus", &["hearth-avahi"]),
-    ("tokio-rustls", &["hearth-server", "hearth-cli"]),
+    ("tokio-rustls", &["hearth-receiver", "hearth-server", "hearth-cli"]),
 ];
 
 /// Crates that only contain data types and pure functions.

@@ -244,6 +244,7 @@ fn config(folder: &TempDir, prefix: &str, pool: &str) -> Config {
         agent: None,
         edge_http_port: free_port(),
         edge_https_port: free_port(),
+        profile: Default::default(),
         route_ports: first_port..=first_port + 99,
         caddy_image: Some("hearth/caddy:local".to_owned()),
         network_pool: hearth_kinds::network::Pool::parse(pool).unwrap(),

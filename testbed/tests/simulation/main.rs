@@ -37,6 +37,8 @@ mod remote;
 mod edits;
 mod expectations;
 mod exposure;
+mod friends;
+mod hosted;
 mod faults;
 mod foreign;
 mod host_calls;

@@ -87,6 +87,7 @@ const UNUSED_BACKENDS: &[&str] = &[
     "HostConfig",
     "Moves",
     "Perimeter",
+    "Receivers",
     "Repositories",
     "Sensors",
     "Shares",
@@ -109,7 +110,9 @@ pub(crate) const CALLS_OF_RADIO: [Op; 6] = [
 /// Calls that may fail.
 pub(crate) fn calls() -> Vec<Op> {
     let is_excluded = |op: &Op| {
-        UNUSED_BACKENDS.contains(&op.trait_name()) && *op != Op::FindPlacement
+        // Every server reads these, also to find what a removed object has left.
+        let is_always_read = [Op::FindPlacement, Op::InspectTunnel, Op::ReadUplink].contains(op);
+        UNUSED_BACKENDS.contains(&op.trait_name()) && !is_always_read
             || CALLS_OF_RADIO.contains(op)
             || EXCLUDED.iter().any(|(excluded, _)| excluded == op)
     };

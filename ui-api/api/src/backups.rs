@@ -69,6 +69,12 @@ pub struct BackupKey {
     pub key: String,
 }
 
+/// `POST /hearth/v1/backup-spaces/NAME/code`. It holds the only copy of the code, so it is never logged.
+#[derive(Serialize, Deserialize, JsonSchema)]
+pub struct BackupSpaceCode {
+    pub code: String,
+}
+
 /// The body of `POST /hearth/v1/backup-targets/NAME/key/show`.
 #[derive(Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]

@@ -69,6 +69,15 @@ pub struct NewSecondFactor {
     pub current_password: String,
 }
 
+/// The field `secondFactor` of the first run, an invitation and a recovery. A rented server requires it.
+#[derive(Serialize, Deserialize, JsonSchema)]
+pub struct FirstSecondFactor {
+    /// 20 random bytes in base32.
+    pub secret: String,
+    /// What the app shows for that secret.
+    pub code: String,
+}
+
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct ListedPasskey {

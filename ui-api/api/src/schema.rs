@@ -21,6 +21,7 @@ pub fn schemas() -> Value {
     requests.subschema_for::<people::AccountChange>();
     requests.subschema_for::<people::NewSecondFactor>();
     requests.subschema_for::<backups::KeyRequest>();
+    requests.subschema_for::<people::FirstSecondFactor>();
     requests.subschema_for::<backups::SetupCode>();
     requests.subschema_for::<backups::SetupRestore>();
     requests.subschema_for::<backups::SetupTarget>();
@@ -30,6 +31,7 @@ pub fn schemas() -> Value {
     let mut responses = generator(SchemaSettings::for_serialize, "responses");
     responses.subschema_for::<backups::BackupDisk>();
     responses.subschema_for::<backups::BackupKey>();
+    responses.subschema_for::<backups::BackupSpaceCode>();
     responses.subschema_for::<backups::SavedBackup>();
     responses.subschema_for::<backups::SavedDirectory>();
     responses.subschema_for::<backups::SetupProgress>();

@@ -147,6 +147,9 @@ impl Cli {
             Command::Serve(options) if !server_dir::bypasses_agent(&options) => {
                 ControlFlow::Break(hearth_server::start::run(options))
             }
+            Command::Agent(agent::Agent { command: Some(agent::AgentCommand::Receive), .. }) => {
+                ControlFlow::Break(hearth_agent::run_receiver())
+            }
             Command::Agent(args) if args.command.is_none() => ControlFlow::Break(agent::serve(&args)),
             _ => ControlFlow::Continue(self),
         }

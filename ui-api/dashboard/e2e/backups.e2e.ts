@@ -96,3 +96,49 @@ test('the first run looks for backups only with the setup code', async ({ browse
   await expectAccessible(page);
   await page.context().close();
 });
+
+test('space is offered to a friend, and its code becomes a place', async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  const submit = (name: string) => page.getByRole('dialog').getByRole('button', { name, exact: true }).click();
+  await page.setViewportSize(PHONE);
+  await page.goto('/backups');
+  await press(page, 'Offer space');
+  await page.getByLabel('For whom').fill('Zoë’s parents');
+  const address = page.getByLabel('Name or address of your home');
+  await address.fill('https://family.example.org');
+  await submit('Offer space');
+  await expect(address).toHaveAttribute('aria-invalid');
+  await address.fill('Family.example.org');
+  await submit('Offer space');
+  const card = page.getByRole('region', { name: 'Zoë’s parents' });
+  await expect(card).toContainText('In your router, forward TCP port 8430');
+  await press(page, 'Show the code');
+  await submit('Make a new code');
+  const code = (await page.getByRole('code').textContent()) ?? '';
+  await expectToFit(page);
+  await page.keyboard.press('Escape');
+  await expectAccessible(page);
+
+  await press(page, 'Set up backups');
+  await page.getByRole('radio', { name: 'Friend' }).check();
+  await page.getByLabel('Code from your friend').fill(code.slice(0, -5));
+  await press(page, 'Test and back up');
+  await expect(page.getByRole('alert')).toContainText('Paste the whole code');
+  await expectToFit(page);
+  await page.getByLabel('Code from your friend').fill(code);
+  await press(page, 'Test and back up');
+  await expect(heading(page)).toContainText('Last backup');
+
+  await press(page, 'Undo deletions');
+  await page
+    .getByLabel('Return to the start of this day')
+    .fill(new Date(Date.now() - 2 * 86_400_000).toLocaleDateString('sv'));
+  await submit('Return to that day');
+  await expect(card).toContainText('It was returned to');
+  await press(page, 'Remove');
+  await submit('Remove');
+  await expect(card).toBeHidden();
+  const offer = () => server.cli('backup', 'offer', 'ben', '--quota', '1T', '--address', '203.0.113.5');
+  expect(await offer()).toMatch(/^hearth1,203.0.113.5:8430,.*,end/);
+  await expect(offer()).rejects.toThrow('has a code already');
+});

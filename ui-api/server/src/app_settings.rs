@@ -17,6 +17,7 @@ pub fn load(config: &Config) -> AppSettings {
         http_port: config.edge_http_port,
         https_port: config.edge_https_port,
         network_pool: config.network_pool,
+        is_hosted: config.profile.is_hosted(),
         domain: None,
     }
 }

@@ -6,6 +6,7 @@ use std::net::SocketAddr;
 use std::ops::RangeInclusive;
 use std::path::{Path, PathBuf};
 
+use hearth_kinds::home_network::Profile;
 use hearth_kinds::network::Pool;
 use hearth_kinds::route::DEFAULT_PORTS;
 use hearth_meta::former_names;
@@ -44,6 +45,8 @@ pub struct Config {
     pub network_pool: Pool,
     /// The prefix of all names in Docker.
     pub name_prefix: String,
+    /// Whether the machine is at home or rented.
+    pub profile: Profile,
     /// Whether the machine is simulated.
     pub fake: bool,
     /// The manifests folder.
@@ -66,6 +69,7 @@ struct FileSettings {
     caddy_image: Option<String>,
     network_pool: Option<String>,
     name_prefix: Option<String>,
+    profile: Option<String>,
     fake: Option<bool>,
     manifests: Option<PathBuf>,
     log: Option<String>,
@@ -115,6 +119,8 @@ impl Config {
         let route_ports = options.route_ports.or(file.route_ports);
         let route_ports =
             route_ports.and_then(|ports| check(&mut problems, "route-ports", parse_ports(&ports)));
+        let profile = options.profile.or(file.profile);
+        let profile = profile.and_then(|name| check(&mut problems, "profile", parse_profile(&name)));
         let (Some(listen), Some(network_pool), true) = (listen, network_pool, problems.is_empty()) else {
             return Err(problems);
         };
@@ -130,10 +136,19 @@ impl Config {
             caddy_image: options.caddy_image.or(file.caddy_image),
             network_pool,
             name_prefix,
+            profile: profile.unwrap_or_default(),
             fake: options.fake.or(former_fake).or(file.fake).unwrap_or(false),
             manifests: options.manifests.or(file.manifests),
             log: options.log.or(file.log).unwrap_or_else(|| "info".into()),
         })
+    }
+}
+
+fn parse_profile(name: &str) -> Result<Profile, String> {
+    match name {
+        "appliance" => Ok(Profile::Appliance),
+        "hosted" => Ok(Profile::Hosted),
+        _ => Err(format!("{name:?} is not a profile; write appliance or hosted")),
     }
 }
 
@@ -186,10 +201,9 @@ mod tests {
 
     #[test]
     fn reports_every_invalid_setting_by_name() {
-        let text =
-            "listen = \"here\"\nnetwork-pool = \"10.0.0.0\"\nname-prefix = \"a_b\"\nedge-http-port = 443\n";
+        let text = "listen = \"here\"\nnetwork-pool = \"10.0.0.0\"\nname-prefix = \"a_b\"\nedge-http-port = 443\nprofile = \"vps\"";
         let problems = with_file(text, ServeOptions::default()).unwrap_err();
-        for setting in ["listen:", "network-pool:", "name-prefix:", "edge-https-port:"] {
+        for setting in ["listen:", "network-pool:", "name-prefix:", "edge-https-port:", "profile:"] {
             assert!(problems.contains(setting), "{setting} in {problems}");
         }
     }

@@ -35,6 +35,7 @@ mod pause_warnings;
 mod former_names;
 mod state;
 mod backup;
+mod backup_spaces;
 mod backup_targets;
 mod diff;
 mod disk_usage;
@@ -123,6 +124,7 @@ pub struct ProxyAccess {
     pub socket_mode: u32,
     /// The port of the proxy.
     pub port: u16,
+    pub https_port: u16,
 }
 
 impl ServerOptions {
@@ -202,8 +204,9 @@ impl Server {
             // Objects that this field manager applied are deleted with their file, so no client may use its name.
             .with_reserved_managers(&[MANAGER])
             .with_views(kubernetes_views::views());
-        let dashboard =
-            port.map_or(DashboardAddress::Api(address), |port| DashboardAddress::Proxy(addresses, port));
+        let of_proxy =
+            |it: &ProxyAccess| DashboardAddress::of_proxy(&store, addresses, it.port, it.https_port);
+        let dashboard = proxy.as_ref().map_or(DashboardAddress::Api(address), of_proxy);
         let backends = machine.as_ref().map(|machine| machine.backends.clone());
         let sign_in = SignInState::new(&store, backends, dashboard.clone(), &data_dir)?;
         let setup = crate::auth::sign_in::setup::ensure_code(&sign_in).map(|code| (dashboard.url(), code));

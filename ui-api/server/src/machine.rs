@@ -99,6 +99,7 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
             config.data_dir.join("wireguard.key"),
         )),
         tailnet: Arc::new(hearth_linux::LinuxTailnet::new("tailscale", config.data_dir.join("tailscale"))),
+        receivers: Arc::new(hearth_linux::LinuxReceivers::new(config.data_dir.clone())),
         uplink: Arc::new(hearth_linux::LinuxUplink::default()),
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
         sensors: Arc::new(hearth_linux::LinuxSensors::default()),

@@ -178,7 +178,8 @@ impl Notifier {
             Some(Audience::Admin) => (Reach::Anywhere, "health"),
             _ => (Reach::Internet { own: self.machine.addresses.list() }, ""),
         };
-        let dashboard = DashboardAddress::Proxy(self.machine.addresses.clone(), self.machine.http_port);
+        let MachineAccess { addresses, http_port, https_port, .. } = &self.machine;
+        let dashboard = DashboardAddress::of_proxy(&self.store, addresses.clone(), *http_port, *https_port);
         let link =
             format!("{}/{page}", dashboard.url_by_name(&self.store).unwrap_or_else(|| dashboard.url()));
         let secret = self.find_secret(channel);

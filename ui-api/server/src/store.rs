@@ -26,6 +26,7 @@ pub(crate) async fn open(config: &Config, clock: Arc<dyn Clock>) -> anyhow::Resu
         network_pool: config.network_pool,
         host_name: app_settings::host_name(),
         route_ports: config.route_ports.clone(),
+        profile: Some(config.profile),
     };
     let kinds = admission::kinds(&settings);
     let options = OpenOptions { data_dir: config.data_dir.clone(), kinds, clock };

@@ -152,6 +152,7 @@ impl Simulation {
             network_pool: Pool::DEFAULT,
             manifests: None,
             name_prefix: PREFIX.to_owned(),
+            profile: hearth_kinds::home_network::Profile::Appliance,
             fake: true,
             log: "warn".to_owned(),
         };
@@ -205,8 +206,11 @@ impl Simulation {
             self.start_agent()?;
         }
         let runtime = self.new_runtime()?;
-        let kinds =
-            admission::kinds(&Settings { network_pool: self.config.network_pool, ..Settings::default() });
+        let kinds = admission::kinds(&Settings {
+            network_pool: self.config.network_pool,
+            profile: Some(self.config.profile),
+            ..Settings::default()
+        });
         let clock: Arc<dyn Clock> = Arc::new(self.clock.clone());
         let options = OpenOptions { data_dir: self.config.data_dir.clone(), kinds, clock };
         let hooks = self.store_hooks(self.scheduler.clone());

@@ -4,10 +4,11 @@
 //! only notified, so that it can record an event.
 
 use hearth_backends::proxy::{HomeOnly, REFUSED_PATH};
+use hearth_kinds::exposure::DASHBOARD_HOST;
 use serde_json::{Value, json};
 
 use crate::parse::texts;
-use crate::render::{self, SOCKET_PREFIX};
+use crate::render::{self, Listen, SOCKET_PREFIX};
 
 const PAGE: &str = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
 <meta name=\"viewport\" content=\"width=device-width\"><meta name=\"color-scheme\" content=\"light dark\">\
@@ -16,19 +17,32 @@ const PAGE: &str = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8
 <h1>At home only</h1><p>This address answers only devices at home. Connect to the home's network or its VPN.</p>\
 <p>If you are at home, an admin can add your network in the dashboard, under Addresses.</p></body></html>\n";
 
+const TLS_POLICY: &str = "/tls_connection_policies/0";
+
+/// A browser that opens an address names no host.
+fn policy_for_addresses() -> Value {
+    json!({ "default_sni": DASHBOARD_HOST })
+}
+
 /// Puts the refusal before the routes of every server.
-pub(crate) fn add(config: &mut Value, home: &HomeOnly) {
+pub(crate) fn add(config: &mut Value, home: &HomeOnly, listen: &Listen) {
     for server in render::servers(config) {
+        if let Some(policy) = server.pointer_mut(TLS_POLICY).filter(|_| home.is_hosted) {
+            *policy = policy_for_addresses();
+        }
         if let Some(routes) = server["routes"].as_array_mut() {
-            routes.insert(0, refusal(home));
+            routes.insert(0, refusal(home, listen));
         }
     }
 }
 
 /// Removes the refusals. Returns their settings if every server begins with the same one.
-pub(crate) fn take(config: &mut Value) -> Option<HomeOnly> {
-    let mut found = Vec::new();
+pub(crate) fn take(config: &mut Value, listen: &Listen) -> Option<HomeOnly> {
+    let (mut found, parse) = (Vec::new(), |route: &Value| parse(route, listen));
     for server in render::servers(config) {
+        if let Some(policy) = server.pointer_mut(TLS_POLICY).filter(|it| **it == policy_for_addresses()) {
+            *policy = json!({});
+        }
         let Some(routes) = server.get_mut("routes").and_then(Value::as_array_mut) else { continue };
         found.push(routes.first().and_then(parse));
         routes.retain(|route| parse(route).is_none());
@@ -37,8 +51,14 @@ pub(crate) fn take(config: &mut Value) -> Option<HomeOnly> {
     found.pop().filter(|_| found.is_empty())?
 }
 
-fn refusal(home: &HomeOnly) -> Value {
-    let page = json!([{ "handle": [render::page(403, PAGE)] }]);
+fn refusal(home: &HomeOnly, listen: &Listen) -> Value {
+    let page = match home.is_hosted {
+        false => json!([{ "handle": [render::page(403, PAGE)] }]),
+        true => json!([
+            { "match": [{ "protocol": "http" }], "handle": [render::redirect_to_https(listen)] },
+            { "handle": render::catch_all()["handle"] },
+        ]),
+    };
     let notify = |socket: &String| {
         json!([{ "handle": [{
             "handler": "reverse_proxy",
@@ -56,6 +76,11 @@ fn refusal(home: &HomeOnly) -> Value {
         // The ports of routes have no HTTPS, so they stay closed.
         admitted.push(json!({ "protocol": "https", "host": home.public_hosts }));
     }
+    if home.is_hosted {
+        let mut addresses = render::addresses_matcher();
+        addresses["protocol"] = "https".into();
+        admitted.push(addresses);
+    }
     json!({
         "match": [{ "not": admitted }],
         "handle": [{ "handler": "subroute", "routes": routes, "errors": { "routes": page } }],
@@ -63,10 +88,12 @@ fn refusal(home: &HomeOnly) -> Value {
     })
 }
 
-fn parse(route: &Value) -> Option<HomeOnly> {
+fn parse(route: &Value, listen: &Listen) -> Option<HomeOnly> {
     let networks = texts(route.pointer("/match/0/not/0/remote_ip/ranges")?)?;
     let socket = route.pointer("/handle/0/routes/0/handle/0/upstreams/0/dial").and_then(Value::as_str);
     let socket = socket.and_then(|socket| socket.strip_prefix(SOCKET_PREFIX)).map(str::to_owned);
     let public_hosts = route.pointer("/match/0/not/1/host").and_then(texts).unwrap_or_default();
-    Some(HomeOnly { networks, public_hosts, socket }).filter(|home| refusal(home) == *route)
+    let is_hosted = route.pointer("/handle/0/routes/0/match").is_some();
+    Some(HomeOnly { networks, public_hosts, socket, is_hosted })
+        .filter(|home| refusal(home, listen) == *route)
 }

@@ -11,7 +11,7 @@ use crate::{access, home, listeners, options, wildcard};
 /// Converts the configuration, except for its certificates. `etag` is the version that was read.
 pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedProxy {
     let mut rest = config.clone();
-    let (home_only, underscore_headers) = (home::take(&mut rest), options::take(&mut rest));
+    let (home_only, underscore_headers) = (home::take(&mut rest, listen), options::take(&mut rest));
     let (wildcard, ports) = (wildcard::take(&mut rest, listen), listeners::port_routes(&rest));
     let routes = rest
         .pointer_mut(&format!("/apps/http/servers/{SERVER}"))

@@ -99,7 +99,7 @@ impl Caddy {
         let mut config = render::config(&self.listen, routes);
         listeners::add(&mut config, &self.listen, &certificates, &listeners.ports);
         listeners.wildcard.iter().for_each(|it| wildcard::add_redirect(&mut config, it, &self.listen));
-        listeners.home_only.iter().for_each(|home| home::add(&mut config, home));
+        listeners.home_only.iter().for_each(|home| home::add(&mut config, home, &self.listen));
         options::add(&mut config, &listeners.underscore_headers);
         Ok(config)
     }

@@ -110,7 +110,7 @@ pub fn route(route: &ProxyRoute) -> Value {
 /// The route answers requests that fulfil any of these.
 fn matchers(route: &ProxyRoute) -> Value {
     let hosts = json!({ "host": route.hosts });
-    let addresses = json!({ "header_regexp": { "Host": { "pattern": ADDRESS_PATTERN } } });
+    let addresses = addresses_matcher();
     match &route.action {
         RouteAction::RefuseApps { ranges, allowed } => json!([apps_matcher(ranges, allowed)]),
         RouteAction::Dashboard { .. } => json!([hosts, addresses]),
@@ -120,6 +120,17 @@ fn matchers(route: &ProxyRoute) -> Value {
         })),
         _ => json!([hosts]),
     }
+}
+
+pub(crate) fn addresses_matcher() -> Value {
+    json!({ "header_regexp": { "Host": { "pattern": ADDRESS_PATTERN } } })
+}
+
+/// It is not permanent, since a domain can be removed.
+pub(crate) fn redirect_to_https(listen: &Listen) -> Value {
+    let port = if listen.https_port == 443 { String::new() } else { format!(":{}", listen.https_port) };
+    let location = format!("https://{{http.request.host}}{port}{{http.request.uri}}");
+    json!({ "handler": "static_response", "status_code": 307, "headers": { "Location": [location] } })
 }
 
 fn apps_matcher(ranges: &[String], allowed: &[AllowedHosts]) -> Value {

@@ -4,7 +4,7 @@ use hearth_backends::proxy::Wildcard;
 use serde_json::{Value, json};
 
 use crate::listeners;
-use crate::render::{Listen, SERVER};
+use crate::render::{self, Listen, SERVER};
 
 /// Takes the place of the series of the household's own certificates.
 const TAG: &str = "wildcard";
@@ -14,12 +14,9 @@ pub(crate) fn certificate(wildcard: &Wildcard) -> Value {
 }
 
 fn redirect(domain: &str, listen: &Listen) -> Value {
-    let port = if listen.https_port == 443 { String::new() } else { format!(":{}", listen.https_port) };
-    let location = format!("https://{{http.request.host}}{port}{{http.request.uri}}");
     json!({
         "match": [{ "protocol": "http", "host": [format!("*.{domain}")] }],
-        // Not permanent, since the domain can be removed.
-        "handle": [{ "handler": "static_response", "status_code": 307, "headers": { "Location": [location] } }],
+        "handle": [render::redirect_to_https(listen)],
         "terminal": true,
     })
 }

@@ -11,7 +11,8 @@ use crate::machine::Machine;
 /// The networks and then the ports.
 fn rules(filter: &PortFilter) -> Vec<String> {
     let networks = filter.networks.iter().filter(|_| !filter.ports.is_empty()).map(ToString::to_string);
-    networks.chain(filter.ports.iter().map(ToString::to_string)).collect()
+    let metadata = filter.blocks_metadata.then(|| "metadata".to_owned());
+    metadata.into_iter().chain(networks).chain(filter.ports.iter().map(ToString::to_string)).collect()
 }
 
 impl Machine {

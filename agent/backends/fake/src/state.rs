@@ -40,6 +40,7 @@ pub(crate) struct State {
     pub(crate) local_network: LocalNetwork,
     pub(crate) internet: Internet,
     pub(crate) remote: RemoteState,
+    pub(crate) receivers: crate::ReceiversState,
     pub(crate) samba: Samba,
     pub(crate) disk: Disk,
     pub(crate) storage: Storage,

@@ -2,6 +2,7 @@
 //!
 //! - [`volumes`]: data directories with their markers and snapshots, and the files of each instance.
 //! - [`backups`]: repositories of restic, and the transfers to and from them.
+//! - [`receivers`]: the processes that receive the backups of other homes.
 //! - [`file_systems`]: free space, and what running containers have mounted.
 //! - [`folders`]: directories of people's files, and their mounts for containers.
 //! - [`disks`]: drives, the file systems and pools on them, and their encryption.
@@ -37,6 +38,7 @@ pub mod ports;
 mod place;
 mod private_files;
 mod program;
+pub mod receivers;
 pub mod sensors;
 pub mod shares;
 pub mod tailnet;
@@ -57,6 +59,7 @@ pub use installed_caddy::InstalledCaddy;
 pub use moves::LinuxMoves;
 pub use perimeter::LinuxPerimeter;
 pub use program::{check_executes, run_step};
+pub use receivers::LinuxReceivers;
 pub use sensors::LinuxSensors;
 pub use shares::Samba;
 pub use tailnet::LinuxTailnet;

@@ -17,6 +17,9 @@ use crate::program;
 
 const IPV4: &str = "iptables";
 const IPV6: &str = "ip6tables";
+/// The metadata services of providers, with the tool for each. Some also answer DNS there.
+const METADATA: [(&str, &str); 3] =
+    [(IPV4, "169.254.169.254/32"), (IPV6, "fd00:ec2::254/128"), (IPV6, "fd20:ce::254/128")];
 /// The name of a chain has at most 28 characters.
 const MAX_PREFIX_LENGTH: usize = 23;
 
@@ -39,7 +42,7 @@ impl LinuxPerimeter {
 
     /// The rules as iptables prints them.
     fn rules(&self, tool: &str, filter: &PortFilter) -> Vec<String> {
-        if filter.ports.is_empty() {
+        if filter.is_empty() {
             return Vec::new();
         }
         // Answers to what an app has sent pass, and so does traffic that the machine only forwards.
@@ -48,7 +51,11 @@ impl LinuxPerimeter {
         let passed = exempt.into_iter().chain(networks.map(|network| format!("-s {network}")));
         let passed = passed.map(|rule| format!("-A {} {rule} -j RETURN", self.chain));
         let dropped = filter.ports.iter().map(|port| self.drop_rule(*port));
-        [self.jump()].into_iter().chain(passed).chain(dropped).collect()
+        // What the machine itself sends does not pass this chain.
+        let metadata = METADATA.iter().filter(|(own, _)| filter.blocks_metadata && *own == tool);
+        let metadata = metadata
+            .map(|(_, address)| format!("-A {} -d {address} -p tcp -m tcp ! --dport 53 -j DROP", self.chain));
+        [self.jump()].into_iter().chain(metadata).chain(passed).chain(dropped).collect()
     }
 
     fn drop_rule(&self, HostPort { port, protocol }: HostPort) -> String {
@@ -77,7 +84,7 @@ impl LinuxPerimeter {
         for tool in tools() {
             let observed = match self.load(tool) {
                 // A machine that needs no rules needs no iptables either.
-                Err(_) if filter.ports.is_empty() => continue,
+                Err(_) if filter.is_empty() => continue,
                 observed => observed?,
             };
             state.is_in_effect &= observed.iter().map(|(rule, _)| rule).eq(&self.rules(tool, filter));

@@ -56,6 +56,7 @@ fn environment(config: &Config, images: &ImageIds) -> Vec<(&'static str, String)
         ("MALLOC_ARENA_MAX", "1".to_owned()),
     ];
     variables.extend(config.lan_listen.map(|address| ("HEARTH_LAN_LISTEN", inside(address))));
+    variables.extend(config.profile.is_hosted().then(|| ("HEARTH_PROFILE", "hosted".to_owned())));
     variables.extend(config.manifests.as_deref().map(|path| ("HEARTH_MANIFESTS", text(path))));
     variables.extend(hearth_linux::host::time_zone().map(|zone| ("TZ", zone)));
     variables

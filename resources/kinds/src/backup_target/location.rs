@@ -76,6 +76,10 @@ pub struct S3Location {
 pub struct UrlLocation {
     /// Its URL, such as `https://backup.example.org:8000/family`.
     pub url: String,
+    /// The only certificate that is trusted for it, as PEM. By default the public authorities are.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(length(max = 16_384))]
+    pub certificate: Option<String>,
 }
 
 fn default_path() -> String {
@@ -89,7 +93,7 @@ pub enum Place<'a> {
     Folder(&'a str),
     Sftp(&'a SftpLocation),
     S3(&'a S3Location),
-    Rest(&'a str),
+    Rest(&'a UrlLocation),
 }
 
 impl Location {
@@ -101,7 +105,7 @@ impl Location {
             self.folder.as_deref().map(Place::Folder),
             self.sftp.as_ref().map(Place::Sftp),
             self.s3.as_ref().map(Place::S3),
-            self.rest.as_ref().map(|rest| Place::Rest(&rest.url)),
+            self.rest.as_ref().map(Place::Rest),
         ];
         match Vec::from_iter(places.into_iter().flatten())[..] {
             [place] if place.to_string().len() > MAX_BYTES => {
@@ -167,7 +171,14 @@ impl Place<'_> {
                 let is_region = region.as_deref().is_none_or(|region| is_word(region, "-_"));
                 require(is_region, "spec.s3.region", "must be a name such as eu-central-1")
             }
-            Self::Rest(url) => check_url("spec.rest.url", url).map(drop),
+            Self::Rest(UrlLocation { url, certificate }) => {
+                check_url("spec.rest.url", url)?;
+                require(
+                    certificate.iter().all(|text| is_certificate(text) && url.starts_with("https:")),
+                    "spec.rest.certificate",
+                    "must be one certificate as PEM, for a URL with https",
+                )
+            }
         }
     }
 }
@@ -175,6 +186,13 @@ impl Place<'_> {
 fn is_word(text: &str, punctuation: &str) -> bool {
     let is_allowed = |letter: char| letter.is_ascii_alphanumeric() || punctuation.contains(letter);
     !text.is_empty() && !text.starts_with('-') && text.chars().all(is_allowed)
+}
+
+fn is_certificate(text: &str) -> bool {
+    let body = text.trim().strip_prefix("-----BEGIN CERTIFICATE-----");
+    let body = body.and_then(|rest| rest.strip_suffix("-----END CERTIFICATE-----")).unwrap_or_default();
+    let digits = String::from_iter(body.split_whitespace());
+    is_word(&digits, "+/=") && digits.len().is_multiple_of(4)
 }
 
 fn is_relative(path: &str) -> bool {
@@ -207,7 +225,7 @@ impl fmt::Display for Place<'_> {
                 write!(f, "sftp://{user}@{host}:{}/{path}", port.unwrap_or(22))
             }
             Self::S3(S3Location { url, .. }) => write!(f, "s3:{url}"),
-            Self::Rest(url) => write!(f, "rest:{url}"),
+            Self::Rest(UrlLocation { url, .. }) => write!(f, "rest:{url}"),
         }
     }
 }

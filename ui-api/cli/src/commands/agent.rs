@@ -51,6 +51,9 @@ pub(crate) enum AgentCommand {
     /// Tell the household for five minutes that the agent cannot start.
     #[command(hide = true)]
     RecoveryPage,
+    /// Receive the backups of another home, as a child of the agent.
+    #[command(hide = true)]
+    Receive,
     /// Show the running version, and which store the agent follows.
     Status,
     /// Follow the server's store although it was restored or replaced.
@@ -87,6 +90,7 @@ impl Agent {
             edge_https_port: settings.edge_https_port,
             route_ports: settings.route_ports,
             network_pool: settings.network_pool,
+            profile: settings.profile,
             manifests: settings.manifests,
             log: settings.log,
         })
@@ -133,6 +137,8 @@ pub(crate) async fn run(args: Agent, out: &Output) -> Outcome {
         Some(AgentCommand::Upgrade(command)) => upgrade::run(&args, command, out)
             .await
             .map_err(|error| Failure::new(Exit::Rejected, format!("{error:#}"))),
-        None => Err(Failure::usage("`hearth agent` cannot run inside another command")),
+        Some(AgentCommand::Receive) | None => {
+            Err(Failure::usage("`hearth agent` cannot run inside another command"))
+        }
     }
 }

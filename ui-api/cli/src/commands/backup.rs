@@ -14,6 +14,7 @@ mod add;
 mod key;
 mod run;
 mod show;
+mod space;
 mod store_file;
 
 pub(super) use store_file::{file_error, store_error};
@@ -41,6 +42,8 @@ enum BackupCommand {
     Now(run::Now),
     Show(show::Show),
     Restore(run::Restore),
+    Offer(space::Offer),
+    Code(space::Code),
     #[command(flatten)]
     Store(store_file::StoreCommand),
 }
@@ -56,6 +59,8 @@ where
         BackupCommand::Disks => show::disks(&connect().await?, out).await,
         BackupCommand::Add(args) => add::run(args, &patient(connect().await?), out).await,
         BackupCommand::Key(args) => key::run(args, &patient(connect().await?), out).await,
+        BackupCommand::Offer(args) => space::offer(args, &connect().await?, out).await,
+        BackupCommand::Code(args) => space::code(args, &connect().await?, out).await,
         BackupCommand::Now(args) => run::back_up(args, &connect().await?, out).await,
         BackupCommand::Show(args) => show::run(args, &patient(connect().await?), out).await,
         BackupCommand::Restore(args) => run::restore(args, &patient(connect().await?), out).await,

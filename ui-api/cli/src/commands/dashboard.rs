@@ -20,6 +20,11 @@ pub(super) async fn run(_: Dashboard, client: &Client, out: &Output) -> Outcome 
     let url = link["url"].as_str();
     out.line(url.ok_or_else(|| Failure::new(Exit::Bug, "the server sent no link"))?);
     out.note("Open this link within 10 minutes. It works once; everybody who has it can sign in as you.");
+    if let Some(hash) = link["certificateSha256"].as_str() {
+        out.note(&format!(
+            "Without a domain your browser warns of the certificate. Go on only if its SHA-256 fingerprint is {hash}"
+        ));
+    }
     if let Some(code) = link["setupCode"].as_str() {
         out.note(&format!(
             "No admin has an account yet. Without the link, create the first one with the setup code {code}"

@@ -66,6 +66,7 @@ impl FullServer {
             agent: None,
             edge_http_port: 18080,
             edge_https_port: 18443,
+            profile: Default::default(),
             route_ports: hearth_kinds::route::DEFAULT_PORTS,
             caddy_image: None,
             network_pool: Pool::DEFAULT,

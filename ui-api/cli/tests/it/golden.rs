@@ -105,6 +105,7 @@ impl StoppedClockServer {
             agent: None,
             edge_http_port: 80,
             edge_https_port: 443,
+            profile: Default::default(),
             route_ports: hearth_kinds::route::DEFAULT_PORTS,
             caddy_image: Some("hearth/caddy:local".into()),
             network_pool: Pool::DEFAULT,

@@ -81,11 +81,12 @@ export const retryTarget = (target: BackupTarget) =>
   patchTarget(target, { metadata: { annotations: retryAnnotation() } });
 
 export async function moveTarget(target: BackupTarget, place: Place, keepsCredentials: boolean): Promise<void> {
-  const { disk = null, folder = null, sftp, s3, rest = null } = place.location;
+  const { disk = null, folder = null, sftp, s3, rest } = place.location;
   const secret = place.credentials && secretName(target.metadata.name);
   // A merge patch keeps every field that it does not set to null.
   const spec = {
-    ...{ disk, folder, rest },
+    ...{ disk, folder },
+    rest: rest ? { ...rest, certificate: rest.certificate ?? null } : null,
     sftp: sftp ? { ...sftp, port: sftp.port ?? null } : null,
     s3: s3 ? { ...s3, region: s3.region ?? null } : null,
     credentials: keepsCredentials ? undefined : (secret ?? null),

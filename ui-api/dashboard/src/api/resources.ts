@@ -39,6 +39,7 @@ export type HomeNetwork = Resource<Spec<'Homenetwork'>, Status<'Homenetwork'>>;
 export type Image = Resource<Spec<'Image'>, Status<'Image'>>;
 export type MdnsName = Resource<Spec<'Mdnsname'>, Status<'Mdnsname'>>;
 export type NotificationChannel = Resource<Spec<'Notificationchannel'>, Status<'Notificationchannel'>>;
+export type BackupSpace = Resource<Spec<'Backupspace'>, Status<'Backupspace'>>;
 export type RemoteAccess = Resource<Spec<'Remoteaccess'>, Status<'Remoteaccess'>>;
 export type RemoteDevice = Resource<Spec<'Remotedevice'>, Status<'Remotedevice'>>;
 export type Restore = Resource<Spec<'Restore'>, Status<'Restore'>>;

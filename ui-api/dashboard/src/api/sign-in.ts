@@ -1,4 +1,5 @@
 /** The ways in for a browser without a session. Each loads the page again, so that nothing of an earlier person stays. */
+import type { Requests } from './bodies';
 import { request } from './client';
 import { RequestError } from './errors';
 import { saveSessionKey } from './session-key';
@@ -10,6 +11,11 @@ const deviceKey = (name: string) => `hearth-device-${name}`;
 
 /** This visitor is on the internet, where the server offers only what it takes to sign in to an app. */
 export const isSignInOnly = () => 'signInOnly' in document.documentElement.dataset;
+
+/** This is a rented server: nobody is at home, and there are neither `.local` names nor shares. */
+export const isHosted = () => 'hosted' in document.documentElement.dataset;
+
+type SecondFactor = Requests['FirstSecondFactor'];
 
 export interface Named {
   name: string;
@@ -41,7 +47,7 @@ export async function needsSetup(): Promise<boolean> {
 }
 
 /** Without a setup code, the browser must be signed in with root's link. */
-export const createAdmin = (admin: Named & { password: string; code?: string }) =>
+export const createAdmin = (admin: Named & { password: string; code?: string; secondFactor?: SecondFactor }) =>
   startSession(admin.code === undefined ? 'account' : 'setup', admin);
 
 const claim = (user: string) => ({ user, device: localStorage.getItem(deviceKey(user)) });
@@ -52,14 +58,15 @@ export const signInWithPassword = (user: string, password: string, secondFactor:
 export const lacksSecondFactor = (error: unknown) =>
   error instanceof RequestError && error.causes.some(({ field }) => field === 'secondFactor');
 
-export const recover = (user: string, code: string, password: string) =>
-  startSession('recovery', { ...claim(user), code, password });
+export const recover = (user: string, code: string, password: string, secondFactor?: SecondFactor) =>
+  startSession('recovery', { ...claim(user), code, password, secondFactor });
 
 export const inviteCode = () => location.hash.match(/^#invite=(\w+)/)?.[1];
 
 export const loadInvite = (code: string) => request<Named>('/hearth/v1/invite', { method: 'POST', body: { code } });
 
-export const acceptInvite = (code: string, password: string) => startSession('invite/accept', { code, password });
+export const acceptInvite = (code: string, password: string, secondFactor?: SecondFactor) =>
+  startSession('invite/accept', { code, password, secondFactor });
 
 /** The tab keeps a new recovery code until the person has saved it. */
 export const unsavedRecoveryCode = () => sessionStorage.getItem(RECOVERY_CODE);

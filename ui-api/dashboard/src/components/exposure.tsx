@@ -1,6 +1,8 @@
 /** Whether an app or the dashboard is on the internet, and the button that changes it. */
+
 import { useDomain } from '../api/domain';
 import type { Exposure } from '../api/resources';
+import { isHosted } from '../api/sign-in';
 import { t } from '../texts/texts';
 import { Button } from '../ui/button';
 import { Sheet } from '../ui/sheet';
@@ -18,7 +20,7 @@ export function ExposureState({ exposure, url }: { exposure?: Exposure; url?: st
     <>
       <b>{url ?? texts.notYet}</b>
       <div>{problem || (approved && !url && texts.needsDomain)}</div>
-      {url && <div className="small soft">{[...advice, texts.check].join('. ')}</div>}
+      {url && !isHosted() && <div className="small soft">{[...advice, texts.check].join('. ')}</div>}
     </>
   );
 }
@@ -45,7 +47,7 @@ function ExposeSheet({ name, warnings, obstacle, expose, onClose }: ExposeProps 
   const missing = obstacle ?? (isComplete && !domain?.status?.certificate && texts.needsDomain);
   return (
     <Sheet isOpen onClose={onClose} title={texts.question(name)}>
-      {[...warnings, texts.warnings.alternative].map((warning) => (
+      {[...warnings, isHosted() ? texts.hosted.alternative : texts.warnings.alternative].map((warning) => (
         <p key={warning}>{warning}</p>
       ))}
       {missing && <Failure title={missing} />}
@@ -55,7 +57,7 @@ function ExposeSheet({ name, warnings, obstacle, expose, onClose }: ExposeProps 
           {texts.yes}
         </Button>
         <Button look="plain" onClick={onClose}>
-          {texts.cancel}
+          {isHosted() ? texts.hosted.cancel : texts.cancel}
         </Button>
       </div>
     </Sheet>

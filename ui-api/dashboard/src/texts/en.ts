@@ -9,6 +9,7 @@ import { disk } from './en/disk';
 import { domain } from './en/domain';
 import { exposure } from './en/exposure';
 import { form } from './en/form';
+import { friends } from './en/friends';
 import { home } from './en/home';
 import { issues } from './en/issues';
 import { machine } from './en/machine';
@@ -41,6 +42,7 @@ export const en = {
   disk,
   exposure,
   form,
+  friends,
   home,
   issues,
   machine,

@@ -50,6 +50,10 @@ pub(crate) enum Peer {
 #[derive(Clone, Copy, Debug)]
 pub(crate) struct FromInternet;
 
+/// An extension of all requests to a rented server.
+#[derive(Clone, Copy)]
+pub(crate) struct Hosted;
+
 impl Peer {
     /// The peer of a request that came over no connection, as in tests.
     pub(crate) const UNKNOWN: Self = Self::Socket(u32::MAX);

@@ -32,6 +32,7 @@ use super::browser;
 use super::limits::{FromInternet, Peer};
 use super::person::Person;
 use super::sessions::other_origin;
+use crate::certificates::web_authority::WebAuthority;
 
 pub(crate) mod account;
 mod codes;
@@ -60,6 +61,7 @@ pub(crate) struct SignInState {
     accounts: Option<Arc<dyn Accounts>>,
     repositories: Option<Arc<dyn Repositories>>,
     address: DashboardAddress,
+    authority: WebAuthority,
     links: SignInLinks,
     records: records::RecordFile,
     throttle: Arc<throttle::Throttle>,
@@ -82,6 +84,7 @@ impl SignInState {
             accounts: backends.as_ref().map(|backends| backends.accounts.clone()),
             repositories: backends.map(|backends| backends.repositories),
             address,
+            authority: WebAuthority::new(data_dir),
             links: SignInLinks::new(store.clock().clone()),
             records: records::RecordFile::new(data_dir),
             throttle: Arc::new(throttle::Throttle::new(store.clock().clone())),
@@ -89,6 +92,10 @@ impl SignInState {
             setup_code_file: data_dir.join("setup-code"),
             credential_lock: Arc::default(),
         })
+    }
+
+    fn is_hosted(&self) -> bool {
+        hearth_controllers::home_network::is_hosted(&self.store)
     }
 
     fn accounts(&self) -> Result<&Arc<dyn Accounts>, ApiError> {

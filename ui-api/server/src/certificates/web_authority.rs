@@ -17,8 +17,8 @@ use rcgen::{
     CertificateParams, CidrSubnet, DnType, ExtendedKeyUsagePurpose, GeneralSubtree, Issuer, KeyPair,
     KeyUsagePurpose, NameConstraints, date_time_ymd,
 };
-use rustls::pki_types::PrivateKeyDer;
 use rustls::pki_types::pem::PemObject;
+use rustls::pki_types::{CertificateDer, PrivateKeyDer};
 
 use super::authority_params;
 use crate::credentials::fingerprint;
@@ -75,6 +75,12 @@ impl WebAuthority {
         };
         let advice = "restore it from a backup, or delete it and restart Hearth for a new authority";
         load().with_context(|| format!("reading {} ({advice})", file.display()))
+    }
+
+    /// The SHA-256 of the certificate that was issued for a host, which a person compares with that in their browser.
+    pub(crate) fn find_fingerprint(&self, host: &str) -> Option<String> {
+        let file = self.data_dir.join(ISSUED_FOLDER).join(format!("{host}.pem"));
+        CertificateDer::from_pem_file(file).ok().map(|certificate| fingerprint(&certificate))
     }
 
     fn load_or_issue(&self, host: &str, now: Timestamp) -> anyhow::Result<String> {

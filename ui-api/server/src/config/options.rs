@@ -41,6 +41,9 @@ pub struct ServeOptions {
     /// Prefix of all names in Docker [default: hearth].
     #[arg(long, env = "HEARTH_NAME_PREFIX", hide_env_values = true, value_name = "NAME")]
     pub name_prefix: Option<String>,
+    /// `hosted` for a rented server, where nobody is at home [default: appliance].
+    #[arg(long, env = "HEARTH_PROFILE", hide_env_values = true, value_name = "PROFILE")]
+    pub profile: Option<String>,
     /// Simulate the machine, without Docker.
     #[arg(long, env = "HEARTH_FAKE", hide_env_values = true, num_args = 0..=1, default_missing_value = "true", value_name = "BOOL")]
     pub fake: Option<bool>,

@@ -5,11 +5,12 @@ use axum::http::header::{
     ACCEPT, ACCEPT_ENCODING, CACHE_CONTROL, CONTENT_ENCODING, CONTENT_SECURITY_POLICY, CONTENT_TYPE, ETAG,
     IF_NONE_MATCH, REFERRER_POLICY, VARY, X_CONTENT_TYPE_OPTIONS,
 };
-use axum::http::{HeaderMap, HeaderName, HeaderValue, Method, StatusCode};
+use axum::http::{Extensions, HeaderMap, HeaderName, HeaderValue, Method, StatusCode};
 use axum::middleware::Next;
 use axum::response::{IntoResponse, Redirect, Response};
 
 use super::sign_in_pages::SignInOnly;
+use crate::auth::limits::Hosted;
 use crate::credentials::{fingerprint, generate_token};
 
 struct Asset {
@@ -65,14 +66,14 @@ pub(super) async fn serve(request: Request, next: Next) -> Response {
     }
     // Only a page that a person opens; a missing script must not be answered with HTML.
     if has(request.headers(), &ACCEPT, "text/html") {
-        page(request.extensions().get::<SignInOnly>().is_some())
+        page(request.extensions())
     } else {
         next.run(request).await
     }
 }
 
 /// The page with a new nonce, so it has no `ETag`: a cached copy would have another nonce than the header.
-fn page(is_sign_in_only: bool) -> Response {
+fn page(extensions: &Extensions) -> Response {
     let Ok(nonce) = generate_token().map(|generated| generated.token) else {
         return StatusCode::INTERNAL_SERVER_ERROR.into_response();
     };
@@ -89,9 +90,13 @@ fn page(is_sign_in_only: bool) -> Response {
         (REFERRER_POLICY, "no-referrer"),
         (X_CONTENT_TYPE_OPTIONS, "nosniff"),
     ];
-    // The page then starts without the rest of the dashboard, whose requests would be refused.
-    let html =
-        if is_sign_in_only { html.replacen("<html", "<html data-sign-in-only", 1).into() } else { html };
+    let tag = match (extensions.get::<SignInOnly>(), extensions.get::<Hosted>()) {
+        // The page then starts without the rest of the dashboard, whose requests would be refused.
+        (Some(_), _) => "<html data-sign-in-only",
+        (_, Some(_)) => "<html data-hosted",
+        _ => "<html",
+    };
+    let html = html.replacen("<html", tag, 1);
     (headers, html.replace(NONCE, &nonce)).into_response()
 }
 

@@ -20,7 +20,7 @@ use hearth_wire::ApiError;
 use super::listen::Proxied;
 use super::sign_in_pages::{self, SignInOnly};
 use crate::auth::browser::PlainHttp;
-use crate::auth::limits::{FromInternet, Peer};
+use crate::auth::limits::{FromInternet, Hosted, Peer};
 
 /// Scanners try every public address all day, and must not fill the events or keep the disk awake.
 const EVENT_INTERVAL: Duration = Duration::from_secs(10 * 60);
@@ -90,6 +90,12 @@ fn find_served(public: &PublicNames, request: &Request) -> Option<Served> {
 
 /// Comes before all paths, also the one at which the proxy reports a refusal.
 pub(super) async fn refuse(State(outsiders): State<Outsiders>, mut request: Request, next: Next) -> Response {
+    // The proxy of a rented server lets everybody reach the dashboard, and nobody is at home.
+    if home_network::is_hosted(&outsiders.store) {
+        request.extensions_mut().insert(Hosted);
+        request.extensions_mut().insert(FromInternet);
+        return next.run(request).await;
+    }
     let Some(visitor) = outsiders.find_outsider(&request) else { return next.run(request).await };
     let (reach, public) =
         (home_network::load(&outsiders.store).spec.reach, PublicNames::load(&outsiders.store));

@@ -171,6 +171,8 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/backup-targets/{name}/key", post(backup_targets::enter_key))
         .route("/hearth/v1/backup-targets/{name}/key/show", post(backup_targets::show_key))
         .route("/hearth/v1/backup-targets/{name}/key/confirm", post(backup_targets::confirm_key))
+        // The object has only the hash of the code's password.
+        .route("/hearth/v1/backup-spaces/{name}/code", post(super::backup_spaces::create_code))
         // Drives are read on request, and the secrets of a Disk are in no object.
         .route(hearth_api::storage::PATH, get(super::storage::show))
         .route("/hearth/v1/storage/erase", post(super::storage::erase::create))

@@ -27,6 +27,7 @@ use crate::http::ProxyAccess;
 use crate::machine::{MachineAccess, proxy_folder};
 use crate::manifests::ManifestsFolder;
 use crate::system::bundle::{self, API_SOCKET_IN_CONTAINER, Bundle};
+use crate::system::home_network;
 
 /// The running controllers.
 pub struct Controllers {
@@ -82,6 +83,7 @@ pub(super) fn proxy_access(config: &Config) -> Option<ProxyAccess> {
         socket,
         socket_mode: bundle::socket_mode(config),
         port: config.edge_http_port,
+        https_port: config.edge_https_port,
     })
 }
 
@@ -96,6 +98,7 @@ pub async fn start_controllers(
     catalog: Arc<dyn CatalogCopies>,
     config: &Config,
 ) -> anyhow::Result<Controllers> {
+    home_network::apply_profile(store).await?;
     let mirror = agent.clone().map(|agent| Mirror::new(store.clone(), agent));
     if let Some(mirror) = &mirror {
         backends = backends.with_layer(mirror.clone());

@@ -122,9 +122,13 @@ impl Bundle {
     /// If a write fails.
     pub async fn apply(&self, store: &Store) -> anyhow::Result<()> {
         let image = self.image.as_ref().map(|spec| Image::new(&name_of_image(&spec.reference), spec.clone()));
-        let others = [volume("data", None), volume(SOCKET_DATA_DIR, self.socket_owner), host_name()];
+        let others = [volume("data", None), volume(SOCKET_DATA_DIR, self.socket_owner)];
         for object in image.iter().map(Object::from_typed).chain(others) {
             apply(store, object).await?;
+        }
+        match hearth_controllers::home_network::is_hosted(store) {
+            true => remove(store, host_name().key()).await?,
+            false => apply(store, host_name()).await?,
         }
         super::standard_folders::ensure_used(store).await?;
         let Some(spec) = &self.image else { return Ok(()) };

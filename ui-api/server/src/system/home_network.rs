@@ -1,10 +1,10 @@
 //! Creates the HomeNetwork. A new installation answers only at home; one from before that setting keeps its reach.
 
 use anyhow::Context;
-use hearth_controllers::home_network::key;
+use hearth_controllers::home_network::{initial, key, load};
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::core::Namespace;
-use hearth_kinds::home_network::{NAME, Reach};
+use hearth_kinds::home_network::{NAME, Profile, Reach};
 use hearth_kinds::{HomeNetwork, HomeNetworkSpec, SYSTEM};
 
 /// Annotation on the namespace `system` of every store that knows the setting. Without it, a HomeNetwork that a person
@@ -24,6 +24,23 @@ pub(crate) async fn keep_earlier_reach(store: &Store) -> anyhow::Result<()> {
         Ok(new)
     };
     store.update(&system, &options(), mark).await.map(drop).context("recording the upgrade")
+}
+
+/// Runs before the controllers start, since the setting may have changed. Every write gives the object the profile.
+pub(crate) async fn apply_profile(store: &Store) -> anyhow::Result<()> {
+    let profile = initial(store).spec.profile;
+    if profile.is_hosted() {
+        create(store, HomeNetworkSpec::default()).await?;
+    }
+    if load(store).spec.profile == profile {
+        return Ok(());
+    }
+    let change = move |old: &Object| {
+        let mut new = old.clone();
+        new.body["spec"]["profile"] = serde_json::json!(profile);
+        Ok(new)
+    };
+    store.update(&key(), &options(), change).await.map(drop).context("changing the profile")
 }
 
 /// Creates the default whenever there is no HomeNetwork, until the store closes.
@@ -46,7 +63,10 @@ pub(crate) async fn keep_existing(store: Store) {
 
 /// Whether an object is the HomeNetwork as Hearth created it.
 pub(crate) fn is_unchanged(object: &Object) -> bool {
-    let is_initial = |home: HomeNetwork| [HomeNetworkSpec::default(), upgraded()].contains(&home.spec);
+    let is_initial = |home: HomeNetwork| {
+        let spec = HomeNetworkSpec { profile: Profile::Appliance, ..home.spec };
+        [HomeNetworkSpec::default(), upgraded()].contains(&spec)
+    };
     object.is::<HomeNetwork>() && object.typed().is_ok_and(is_initial)
 }
 

@@ -41,8 +41,12 @@ async fn start() -> TestServer {
 
 async fn start_with_clock(clock: Arc<dyn Clock>) -> TestServer {
     let server = TestServer::start_with_clock_and(clock, |options| {
-        options.proxy =
-            Some(ProxyAccess { socket: options.data_dir.join("api.sock"), socket_mode: 0o600, port: 8080 });
+        options.proxy = Some(ProxyAccess {
+            https_port: 443,
+            socket: options.data_dir.join("api.sock"),
+            socket_mode: 0o600,
+            port: 8080,
+        });
     })
     .await;
     while !server.folder.path().join("api.sock").exists() {
@@ -243,6 +247,7 @@ async fn sessions_survive_restarts_and_can_be_ended() {
     let server = server
         .restart_with(|options| {
             options.proxy = Some(ProxyAccess {
+                https_port: 443,
                 socket: options.data_dir.join("api.sock"),
                 socket_mode: 0o600,
                 port: 8080,

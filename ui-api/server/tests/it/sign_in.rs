@@ -18,6 +18,7 @@ use tempfile::TempDir;
 
 use super::test_server::{Answer, ApiClient, client};
 
+mod hosted;
 mod internet;
 mod second_factor;
 
@@ -39,10 +40,12 @@ impl Household {
     }
 
     async fn serve(folder: TempDir, machine: Machine) -> Self {
+        Box::pin(Self::serve_with(folder, machine, ServeOptions::default())).await
+    }
+
+    async fn serve_with(folder: TempDir, machine: Machine, options: ServeOptions) -> Self {
         let (data_dir, listen) = (Some(folder.path().to_owned()), Some("127.0.0.1:0".into()));
-        let config =
-            Config::resolve(ServeOptions { data_dir, listen, fake: Some(true), ..ServeOptions::default() })
-                .unwrap();
+        let config = Config::resolve(ServeOptions { data_dir, listen, fake: Some(true), ..options }).unwrap();
         let clock: Arc<dyn Clock> = Arc::new(SystemClock::start());
         let running = RunningServer::start_with(&config, clock, Backends::of(machine.clone())).await.unwrap();
         let root =

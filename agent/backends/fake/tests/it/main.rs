@@ -10,6 +10,7 @@ mod disks;
 mod domain;
 #[cfg(test)]
 mod tunnel;
+mod receivers;
 #[cfg(test)]
 mod grants;
 #[cfg(test)]

@@ -50,7 +50,7 @@ const CAUSES: &[Cause] = &[
             "permission denied (",
             "authentication failures",
         ],
-        meaning: "The target refuses the credentials; check the name, the password or the key",
+        meaning: "The target refuses the credentials; check the name, the password or the key, or ask your friend for a new code",
         is_final: true,
     },
     Cause {
@@ -60,7 +60,7 @@ const CAUSES: &[Cause] = &[
     },
     Cause {
         signs: &["x509:", "gave http response to https client"],
-        meaning: "The target has no certificate that this machine trusts; check its URL",
+        meaning: "The target has no certificate that this machine trusts; check its URL, or ask your friend for a new code",
         is_final: true,
     },
     Cause {

@@ -3,7 +3,7 @@
 //! ```text
 //! backups/<uid>/key          the key of the repository
 //!               state.json   its ID and where it was last opened
-//!               ssh_key, known_hosts, cache/
+//!               ssh_key, known_hosts, server.pem, cache/
 //! ```
 
 use std::fs::File;
@@ -19,6 +19,7 @@ use crate::private_files;
 
 const KEY: &str = "key";
 const STATE: &str = "state.json";
+pub(super) const CERTIFICATE: &str = "server.pem";
 pub(super) const SSH_KEY: &str = "ssh_key";
 
 pub(super) struct TargetFiles {

@@ -9,11 +9,11 @@ use std::time::Duration;
 
 use hearth_backends::BackendError;
 use hearth_backends::repositories::{Connection, Target, tidy_key};
-use hearth_kinds::backup_target::{DiskLocation, Place, SftpLocation};
+use hearth_kinds::backup_target::{DiskLocation, Place, SftpLocation, UrlLocation};
 use serde_json::Value;
 
 use super::diagnosis::Failure;
-use super::keys::{SSH_KEY, TargetFiles, generate_key};
+use super::keys::{CERTIFICATE, SSH_KEY, TargetFiles, generate_key};
 use super::restic::{self, Call, Restic};
 use super::view::{Access, View};
 use super::{Machine, disks};
@@ -152,8 +152,12 @@ impl Machine {
                     .extend(s3.region.as_deref().map(|region| ("AWS_DEFAULT_REGION", region.into())));
                 format!("s3:{}", s3.url).into()
             }
-            Place::Rest(url) => {
+            Place::Rest(UrlLocation { url, certificate }) => {
                 sign_in(["RESTIC_REST_USERNAME", "RESTIC_REST_PASSWORD"]);
+                if let Some(certificate) = certificate {
+                    files.save(CERTIFICATE, certificate, 0o600)?;
+                    restic.environment.push(("RESTIC_CACERT", files.directory.join(CERTIFICATE).into()));
+                }
                 format!("rest:{url}").into()
             }
         };

@@ -4,6 +4,7 @@ use std::sync::Once;
 use std::time::Duration;
 
 use clap::Args;
+use hearth_kinds::backup_space::{SpaceCode, USERNAME};
 use hearth_kinds::backup_target::{DiskLocation, Location, S3Location, SftpLocation, UrlLocation};
 use hearth_kinds::{BackupTarget, BackupTargetSpec, SYSTEM};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
@@ -22,7 +23,7 @@ const TEST_TIME: Duration = Duration::from_secs(180);
 /// Add a place for backups. Hearth tests it, makes the first backup at once, and then one every night.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth backup add usb --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13\n  hearth backup add nas --sftp anna@nas.example.org:backups/hearth\n  hearth backup add cloud --s3 https://s3.example.org/family --username KEY_ID"
+    after_help = "Examples:\n  hearth backup add usb --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13\n  hearth backup add nas --sftp anna@nas.example.org:backups/hearth\n  hearth backup add cloud --s3 https://s3.example.org/family --username KEY_ID\n  hearth backup add parents --friend"
 )]
 pub(super) struct Add {
     /// Name of the target.
@@ -49,6 +50,11 @@ pub(super) struct PlaceOptions {
     /// A server for restic's REST protocol.
     #[arg(long, value_name = "URL", group = "location")]
     rest: Option<String>,
+    /// The Hearth of a friend. The code that they have sent you is asked for, or read from a pipe.
+    #[arg(long, group = "location", conflicts_with = "username")]
+    friend: bool,
+    #[arg(skip)]
+    code: Option<SpaceCode>,
     /// Region of the S3 bucket.
     #[arg(long, value_name = "NAME", requires = "s3")]
     region: Option<String>,
@@ -65,7 +71,15 @@ pub(super) struct PlaceOptions {
 
 impl PlaceOptions {
     /// `None` without a location.
-    pub(super) fn spec(&self) -> Result<Option<BackupTargetSpec>, Failure> {
+    pub(super) async fn spec(&mut self, out: &Output) -> Result<Option<BackupTargetSpec>, Failure> {
+        if self.friend {
+            let location = self.code.insert(super::space::read_code(out).await?).location();
+            return Ok(Some(BackupTargetSpec {
+                location,
+                append_only: self.append_only,
+                ..BackupTargetSpec::default()
+            }));
+        }
         let disk = |text: &str| {
             let (uuid, path) = text.split_once('/').unwrap_or((text, "hearth"));
             DiskLocation { uuid: uuid.into(), path: path.into() }
@@ -79,7 +93,7 @@ impl PlaceOptions {
             folder: self.folder.as_deref().map(|path| path.trim_end_matches('/').to_owned()),
             sftp: self.sftp.as_deref().map(|text| parse_sftp(text).ok_or_else(invalid)).transpose()?,
             s3: self.s3.clone().map(|url| S3Location { url, region: self.region.clone() }),
-            rest: self.rest.clone().map(|url| UrlLocation { url }),
+            rest: self.rest.clone().map(|url| UrlLocation { url, certificate: None }),
         };
         if location == Location::default() {
             return Ok(None);
@@ -98,7 +112,7 @@ impl PlaceOptions {
         out: &Output,
     ) -> Result<(), Failure> {
         let path = format!("{KINDS_PATH}/backuptargets/{name}");
-        let has_password = self.password || self.username.is_some();
+        let has_password = self.password || self.username.is_some() || self.friend;
         let is_same = |target: &Value| {
             parse_answer::<BackupTarget>(target).is_ok_and(|it| it.spec.location == spec.location)
         };
@@ -108,6 +122,8 @@ impl PlaceOptions {
             Ok(target) if is_same(&target) && has_password == target["spec"]["credentials"].is_string() => {
                 exists = true
             }
+            // The friend has another address. The target still accepts only its own repository.
+            Ok(target) if self.friend && target["spec"]["rest"]["certificate"].is_string() => exists = true,
             Ok(target) if is_new(&target) => remove(&path, client).await?,
             Ok(_) => {
                 let failure = Failure::new(
@@ -123,10 +139,7 @@ impl PlaceOptions {
         if has_password {
             let (secret, secrets) =
                 (format!("backup-{name}"), format!("/api/v1/namespaces/{SYSTEM}/secrets"));
-            let password =
-                prompt::read_hidden(if self.s3.is_some() { "Secret of the key" } else { "Password" }, out)
-                    .await?;
-            let data = json!({ "username": self.username.clone().unwrap_or_default(), "password": password });
+            let data = self.read_credentials(out).await?;
             let object = json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": secret }, "stringData": data });
             remove(&format!("{secrets}/{secret}"), client).await?;
             client.send(Method::POST, &secrets, JSON, &object).await?;
@@ -134,7 +147,7 @@ impl PlaceOptions {
         }
         if exists {
             let annotations = json!({ RECONCILE_REQUESTED_AT: client.now().to_string() });
-            let change = json!({ "metadata": { "annotations": annotations }, "spec": { "credentials": spec.credentials } });
+            let change = json!({ "metadata": { "annotations": annotations }, "spec": { "credentials": spec.credentials, "rest": spec.location.rest } });
             client.send(Method::PATCH, &path, "application/merge-patch+json", &change).await?;
             // Until then the status has the result of the earlier attempt.
             tokio::time::sleep(4 * POLL_INTERVAL).await;
@@ -149,6 +162,16 @@ impl PlaceOptions {
                 .await?;
         }
         Ok(())
+    }
+
+    async fn read_credentials(&self, out: &Output) -> Result<Value, Failure> {
+        if let Some(code) = &self.code {
+            return Ok(json!({ "username": USERNAME, "password": code.password }));
+        }
+        let password =
+            prompt::read_hidden(if self.s3.is_some() { "Secret of the key" } else { "Password" }, out)
+                .await?;
+        Ok(json!({ "username": self.username.clone().unwrap_or_default(), "password": password }))
     }
 }
 
@@ -172,10 +195,13 @@ async fn remove(path: &str, client: &Client) -> Result<(), Failure> {
     Err(Failure::new(Exit::TimedOut, "the earlier target of this name is still being deleted"))
 }
 
-pub(super) async fn run(Add { name, place }: Add, client: &Client, out: &Output) -> Outcome {
-    let missing =
-        || Failure::usage("the target needs a place").hint("add --disk, --folder, --sftp, --s3 or --rest");
-    place.create(&name, place.spec()?.ok_or_else(missing)?, client, out).await?;
+pub(super) async fn run(Add { name, mut place }: Add, client: &Client, out: &Output) -> Outcome {
+    let missing = || {
+        Failure::usage("the target needs a place")
+            .hint("add --disk, --folder, --sftp, --s3, --rest or --friend")
+    };
+    let spec = place.spec(out).await?.ok_or_else(missing)?;
+    place.create(&name, spec, client, out).await?;
     if wait_until_tested(&name, client, out).await? == Tested::NeedsKey {
         key::enter(&name, client, out).await?;
         out.line(&format!("added the backup target {name}, with the backups that it holds"));

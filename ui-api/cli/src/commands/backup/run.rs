@@ -79,8 +79,8 @@ pub(super) async fn back_up(args: Now, client: &Client, out: &Output) -> Outcome
     start(("Backup", &format!("{target}-")), json!(spec), args.no_wait, client, out).await
 }
 
-pub(super) async fn restore(args: Restore, client: &Client, out: &Output) -> Outcome {
-    let target = match args.place.spec()? {
+pub(super) async fn restore(mut args: Restore, client: &Client, out: &Output) -> Outcome {
+    let target = match args.place.spec(out).await? {
         Some(spec) => {
             let name = args.target.target.as_deref().unwrap_or(ADDED_TARGET);
             args.place

@@ -828,6 +828,198 @@ export interface components {
                 warning?: string | null;
             } | null;
         };
+        Backupspace: {
+            /** @description Desired state of a BackupSpace: room for the encrypted backups of another home. */
+            spec: {
+                /** @description The name or address at which the other home reaches this machine. After a change, it needs a new code. */
+                address: string;
+                /**
+                 * @description Whether the backups are deleted with this object. If they stay, a new BackupSpace of the same name has them.
+                 * @default Retain
+                 * @enum {string}
+                 */
+                dataPolicy?: "Retain" | "Delete";
+                /** @description Name of the Disk that holds it; by default the disk of Hearth's data. It cannot be changed. */
+                disk?: string | null;
+                /** @description SHA-256 of the password in the newest code, in hex. Without one, nobody can use the space. */
+                passwordSha256?: string | null;
+                /**
+                 * Format: int32
+                 * @description Its TCP port, here and at the router. By default it is the first free one from 8430 on.
+                 */
+                port?: number | null;
+                /** @description How much it may hold, such as `500G`. Deleted files count until they are removed after 30 days. */
+                quota: string;
+                /**
+                 * Format: date-time
+                 * @description A time in the last 30 days. Once, what was deleted since then comes back, and what was added counts as deleted.
+                 */
+                returnTo?: string | null;
+            };
+            /** @description Observed state of a BackupSpace. */
+            status?: {
+                /** @description What a person has to do, and Hearth cannot check. */
+                advice?: string[];
+                /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */
+                blockedBy?: {
+                    /** @description Kind of the object, such as `Container`. */
+                    kind: string;
+                    /** @description Name of the object. */
+                    name: string;
+                    /** @description Namespace of the object; absent for cluster-scoped kinds. */
+                    namespace?: string | null;
+                }[];
+                /** @description The certificate by which the sender knows this machine, in base64. Absent while nothing is received. */
+                certificate?: string | null;
+                /** @description Conditions of the object, by type. */
+                conditions?: {
+                    /**
+                     * Format: date-time
+                     * @description Time of the last change of `status`.
+                     */
+                    lastTransitionTime: string;
+                    /** @description Explanation for people; may be empty. */
+                    message: string;
+                    /**
+                     * Format: int64
+                     * @description Generation of the object that the condition describes.
+                     */
+                    observedGeneration?: number | null;
+                    /** @description Short name of the cause, in CamelCase. */
+                    reason: string;
+                    /** @description `True`, `False` or `Unknown`. */
+                    status: string;
+                    /** @description Type of the condition, such as `Ready`. */
+                    type: string;
+                }[];
+                /**
+                 * Format: int64
+                 * @description Those of them that the sender has deleted in the last 30 days.
+                 */
+                deletedBytes?: number | null;
+                /** @description Fields whose observed value differs from the desired value. Empty means in sync. */
+                differences?: {
+                    /** @description Desired value; absent if the field should not be set. */
+                    desired?: string | null;
+                    /** @description Path of the field in the spec, such as `spec.env[TZ]`. */
+                    field: string;
+                    /** @description Observed value; absent if the field is not set. */
+                    observed?: string | null;
+                    /** @description Who set the desired value, if known. */
+                    setBy?: string | null;
+                    /**
+                     * Format: date-time
+                     * @description When the difference was first observed.
+                     */
+                    since?: string | null;
+                    /**
+                     * @description What happens to the difference.
+                     * @enum {string}
+                     */
+                    state: "Pending" | "Applying" | "Drifted" | "Blocked";
+                    /**
+                     * Format: date-time
+                     * @description Time of the next attempt.
+                     */
+                    willRetryAt?: string | null;
+                }[];
+                /** @description Details of a change made outside Hearth; `differences` lists the changed fields. */
+                drift?: {
+                    /**
+                     * Format: int64
+                     * @description Number of changes so far: different changes if they are only reported, or those reverted within the last hour.
+                     */
+                    count: number;
+                    /**
+                     * @description ID of exactly this change. A request to revert or accept it must name it, so that it cannot apply to a later
+                     *     change.
+                     */
+                    id: string;
+                    /**
+                     * Format: date-time
+                     * @description Time at which exactly this change was detected, in microseconds.
+                     */
+                    since: string;
+                } | null;
+                /**
+                 * Format: date-time
+                 * @description Time at which the newest backup arrived.
+                 */
+                lastBackupAt?: string | null;
+                /** @description Explanation of the summary for people. */
+                message?: string | null;
+                /**
+                 * Format: date-time
+                 * @description Time of the next attempt after a failure.
+                 */
+                nextTryAt?: string | null;
+                /**
+                 * Format: int64
+                 * @description Generation of the spec that this status refers to.
+                 */
+                observedGeneration?: number | null;
+                /** @description Progress of the running operation. */
+                progress?: {
+                    /**
+                     * Format: int64
+                     * @description Completed amount of the current step.
+                     */
+                    done?: number | null;
+                    /**
+                     * Format: int32
+                     * @description Number of the current step, starting at 1.
+                     */
+                    index: number;
+                    /**
+                     * Format: date-time
+                     * @description Time of the last progress.
+                     */
+                    lastAdvanceAt?: string | null;
+                    /**
+                     * Format: int64
+                     * @description Total amount of the current step, if known.
+                     */
+                    of?: number | null;
+                    /**
+                     * Format: date-time
+                     * @description Time at which the operation started.
+                     */
+                    startedAt?: string | null;
+                    /** @description Current step, such as `Pulling`. */
+                    step: string;
+                    /**
+                     * Format: int32
+                     * @description Total number of steps.
+                     */
+                    total: number;
+                    /**
+                     * @description Unit of `done` and `of`.
+                     * @enum {string|null}
+                     */
+                    unit?: "Bytes" | "Items" | null;
+                } | null;
+                /**
+                 * @description A stable code for the state of an object.
+                 * @enum {string|null}
+                 */
+                reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                /**
+                 * Format: date-time
+                 * @description The `returnTo` that was carried out.
+                 */
+                returnedTo?: string | null;
+                /**
+                 * @description State of an object in one word.
+                 * @enum {string|null}
+                 */
+                summary?: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing" | null;
+                /**
+                 * Format: int64
+                 * @description Bytes that count towards the quota.
+                 */
+                usedBytes?: number | null;
+            } | null;
+        };
         Backuptarget: {
             /** @description A place for encrypted backups of the whole home, with their schedule. */
             spec: {
@@ -890,6 +1082,8 @@ export interface components {
                 };
                 /** @description A server for restic's REST protocol. */
                 rest?: {
+                    /** @description The only certificate that is trusted for it, as PEM. By default the public authorities are. */
+                    certificate?: string | null;
                     /** @description Its URL, such as `https://backup.example.org:8000/family`. */
                     url: string;
                 } | null;
@@ -3099,6 +3293,11 @@ export interface components {
                  *     IPv6 prefix and its VPNs always do.
                  */
                 networks?: string[];
+                /**
+                 * @description Where the machine stands. Hearth copies it from the setting `profile`, so it cannot be changed here.
+                 * @enum {string}
+                 */
+                profile?: "Appliance" | "Hosted";
                 /** @description Addresses or networks of tunnels and proxies that pass on visitors from the internet. They never count as home. */
                 proxies?: string[];
                 /**

@@ -64,6 +64,13 @@ export interface components {
             /** @description The last four characters of its serial number, or the name of its device if it has none. */
             serialEnd: string;
         };
+        /** @description The field `secondFactor` of the first run, an invitation and a recovery. A rented server requires it. */
+        FirstSecondFactor: {
+            /** @description What the app shows for that secret. */
+            code: string;
+            /** @description 20 random bytes in base32. */
+            secret: string;
+        };
         /** @description The body of `POST /hearth/v1/backup-targets/NAME/key/show`. */
         KeyRequest: {
             /** @description An approver's password. The agent asks for it once the key was confirmed. */
@@ -297,6 +304,8 @@ export interface components {
         };
         /** @description A repository on a web server. */
         UrlLocation: {
+            /** @description The only certificate that is trusted for it, as PEM. By default the public authorities are. */
+            certificate?: string | null;
             /** @description Its URL, such as `https://backup.example.org:8000/family`. */
             url: string;
         };

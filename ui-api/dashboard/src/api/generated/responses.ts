@@ -61,6 +61,10 @@ export interface components {
         BackupKey: {
             key: string;
         };
+        /** @description `POST /hearth/v1/backup-spaces/NAME/code`. It holds the only copy of the code, so it is never logged. */
+        BackupSpaceCode: {
+            code: string;
+        };
         /** @description A class of requests that an issue refuses. */
         Blocked: "Writes" | "Apps" | "Users";
         /** @description A Linux capability of a service. */

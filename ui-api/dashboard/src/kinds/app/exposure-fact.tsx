@@ -1,5 +1,6 @@
 import type { App, Exposure, Route } from '../../api/resources';
 import { isMember } from '../../api/role';
+import { isHosted } from '../../api/sign-in';
 import { ExposeButton, ExposureState, WithdrawButton } from '../../components/exposure';
 import { t } from '../../texts/texts';
 import { Fact } from '../../ui/facts';
@@ -21,7 +22,7 @@ export function ExposureFact({ app }: { app: App }) {
     );
   }
   // The home may also answer everybody, and then this is no question about one app.
-  if (isMember() || !route?.status?.atHomeOnly) return null;
+  if (isMember() || !(isHosted() ? route : route?.status?.atHomeOnly)) return null;
   const { who = 'Everyone', publicPaths = [] } = app.spec.access ?? {};
   const paths = publicPaths.length > 0 ? [t.access.publicPaths(publicPaths)] : [];
   const button = (
@@ -37,7 +38,7 @@ export function ExposureFact({ app }: { app: App }) {
   );
   return (
     <Fact label={texts.title} action={button}>
-      {texts.no}
+      {isHosted() ? texts.hosted.no : texts.no}
     </Fact>
   );
 }

@@ -3,6 +3,7 @@ import { openedBundle } from '../../api/bundle';
 import { useObjects } from '../../api/live';
 import type { App, MdnsName, Route, Share } from '../../api/resources';
 import { isMember } from '../../api/role';
+import { isHosted } from '../../api/sign-in';
 import { useTitle } from '../../components/use-title';
 import { appName } from '../../kinds/app/status';
 import { useHome } from '../../kinds/app/use-home';
@@ -46,7 +47,7 @@ export default function AddressesPage() {
   return (
     <>
       <h1>{texts.sentence(working, rows.length + shares.length)}</h1>
-      <p className="soft lead">{texts.lead}</p>
+      <p className="soft lead">{isHosted() ? t.exposure.hosted.lead : texts.lead}</p>
       {rows.length === 0 ? (
         <Empty
           title={texts.title}
@@ -79,18 +80,18 @@ export default function AddressesPage() {
         </table>
       )}
       <ShareAddresses shares={shares} machine={machine} />
-      <NetworkView names={names} />
+      {!isHosted() && <NetworkView names={names} />}
       {!isMember() && <DomainSection />}
       <RemoteLine className="address-section" />
-      {!isMember() && <Exposures routes={routes.items} />}
-      {!isMember() && <Reach />}
-      {!openedBundle() && <Certificate problem={routes.items[0]?.status?.httpsProblem} />}
+      {!isMember() && !isHosted() && <Exposures routes={routes.items} />}
+      {!isMember() && !isHosted() && <Reach />}
+      {!openedBundle() && !isHosted() && <Certificate problem={routes.items[0]?.status?.httpsProblem} />}
     </>
   );
 }
 
 const hostsOf = ({ spec, status }: Route) => [
-  ...new Set([...spec.hosts, ...(status?.domainHost ? [status.domainHost] : [])]),
+  ...new Set([...(isHosted() ? [] : spec.hosts), ...(status?.domainHost ? [status.domainHost] : [])]),
 ];
 
 function appOf({ metadata }: Route, apps: App[]): App | undefined {

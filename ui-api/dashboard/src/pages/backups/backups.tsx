@@ -10,12 +10,13 @@ import { Button } from '../../ui/button';
 import { Forbidden, Loading } from '../../ui/states';
 import { PlaceSheet } from './place-sheet';
 import { RestoreList } from './restore-list';
+import { Spaces } from './spaces';
 import { freshest, hasProblem, lastBackupSentence } from './status';
 import { TargetCard } from './target-card';
 import './backups.css';
 
 const texts = t.backups;
-const MANUAL = ['back-up', 'restore', 'new-machine'] as const;
+const MANUAL = ['back-up', 'restore', 'new-machine', 'friends'] as const;
 
 export default function BackupsPage() {
   const { items: targets, isComplete, denial } = useTargets();
@@ -48,6 +49,7 @@ export default function BackupsPage() {
       <Button look={isEmpty ? 'main' : 'plain'} unavailable={unavailable} onClick={() => show(paths.newBackupTarget)}>
         {isEmpty ? texts.setUp : texts.addPlace}
       </Button>
+      <Spaces />
       <nav className="manual-links small" aria-label={texts.manual.title}>
         <span className="soft">{texts.manual.title}</span>
         {MANUAL.map((page) => (

@@ -16,7 +16,7 @@ import { Field } from '../../ui/field';
 import { PasswordField } from '../../ui/password-field';
 import { Failure, Loading } from '../../ui/states';
 import { CredentialForm, VERBATIM } from '../sign-in/credential-form';
-import { describeLocation } from './location';
+import { describeLocation, kindOf } from './location';
 import { targetName } from './status';
 import { TargetPage } from './target-page';
 
@@ -86,7 +86,10 @@ function PrintedKey({ target, text, onSaved }: { target: BackupTarget; text: str
         <Fact label={texts.key} action={<CopyButton text={text} label={texts.key} />}>
           <code>{text}</code>
         </Fact>
-        <Fact label={t.backups.target.place} note={(spec.credentials || spec.sftp) && texts.alsoCredentials}>
+        <Fact
+          label={t.backups.target.place}
+          note={kindOf(spec) === 'friend' ? texts.friendCode : (spec.credentials || spec.sftp) && texts.alsoCredentials}
+        >
           <b>{targetName(target)}</b>
           <div>{describeLocation(spec)}</div>
         </Fact>

@@ -3,7 +3,7 @@ import type { UseQueryResult } from '@tanstack/react-query';
 import type { BackupDisk, Location } from '../../api/backup-targets';
 import { bytes } from '../../lib/format';
 import { t } from '../../texts/texts';
-import { Choice, Field, Select } from '../../ui/field';
+import { Choice, Field, Select, TextArea } from '../../ui/field';
 import { PasswordField } from '../../ui/password-field';
 import { Empty, Failure, Loading } from '../../ui/states';
 import { VERBATIM } from '../sign-in/credential-form';
@@ -49,7 +49,14 @@ interface LocationFieldsProps {
 export function LocationFields(props: LocationFieldsProps) {
   const { kind, onKind } = props;
   const options = PLACE_KINDS.map((value) => ({ value, label: texts.kinds[value] }));
-  const Fields = { disk: DiskFields, folder: FolderFields, sftp: SftpFields, s3: S3Fields, rest: RestFields }[kind];
+  const Fields = {
+    disk: DiskFields,
+    friend: FriendFields,
+    folder: FolderFields,
+    sftp: SftpFields,
+    s3: S3Fields,
+    rest: RestFields,
+  }[kind];
   return (
     <>
       <div className="field place-kind">
@@ -84,6 +91,12 @@ function DiskFields({ disks: { data, error }, initial, problems }: LocationField
         problem={problems?.['disk.path']}
       />
     </>
+  );
+}
+
+function FriendFields() {
+  return (
+    <TextArea {...VERBATIM} name="friendCode" rows={6} autoComplete="off" label={texts.code} hint={texts.codeHint} />
   );
 }
 

@@ -8,6 +8,11 @@ test.each<[PlaceKind, Record<string, string>, string]>([
   ['folder', { path: ' /mnt/nas/hearth/ ' }, '/mnt/nas/hearth'],
   ['sftp', { host: 'nas', username: 'anna', path: '/srv/b' }, 'sftp://anna@nas:22//srv/b'],
   ['s3', { url: 'https://s3.example.org/family/', region: 'eu' }, 's3:https://s3.example.org/family (eu)'],
+  [
+    'friend',
+    { friendCode: 'Hello!\r\n> hearth1,a.example:84\n> 30,secret,QUJD,end. Bye' },
+    'rest:https://a.example:8430',
+  ],
   ['rest', { url: 'http://nas:8000' }, 'rest:http://nas:8000'],
 ])('the fields of %s become its location', (kind, fields, described) => {
   expect(describeLocation(read(kind, fields).location)).toBe(described);
@@ -19,6 +24,10 @@ test('a password is kept as typed, and none means no credentials', () => {
     password: ' a ',
   });
   expect(read('sftp', { username: 'anna' }).credentials).toBeUndefined();
+});
+
+test('a part of a code is refused', () => {
+  expect(() => read('friend', { friendCode: 'hearth1,a.example:8430,secret,QUJD' })).toThrow('whole code');
 });
 
 test('a taken name gets a number', () => {

@@ -2,13 +2,14 @@
 import type { BackupDisk, Credentials, Location, Place } from '../../api/backup-targets';
 import { t } from '../../texts/texts';
 
-export const PLACE_KINDS = ['disk', 'folder', 'sftp', 's3', 'rest'] as const;
+export const PLACE_KINDS = ['disk', 'friend', 'folder', 'sftp', 's3', 'rest'] as const;
 export type PlaceKind = (typeof PLACE_KINDS)[number];
 export const DEFAULT_PATH = 'hearth';
 
 const texts = t.backups.place;
 
-export const kindOf = (location: Location): PlaceKind => PLACE_KINDS.find((kind) => location[kind]) ?? 'disk';
+export const kindOf = (location: Location): PlaceKind =>
+  location.rest?.certificate ? 'friend' : (PLACE_KINDS.find((kind) => kind !== 'friend' && location[kind]) ?? 'disk');
 
 export const diskName = ({ label, model }: BackupDisk) => label || model || texts.unnamedDisk;
 
@@ -38,6 +39,8 @@ export function readPlace(kind: PlaceKind, value: (name: string) => string, disk
         location: { disk: { uuid, path: path('path') } },
       };
     }
+    case 'friend':
+      return readCode(value('friendCode'));
     case 'folder':
       return { title: path('path'), location: { folder: path('path') } };
     case 'sftp': {
@@ -50,6 +53,18 @@ export function readPlace(kind: PlaceKind, value: (name: string) => string, disk
     case 'rest':
       return { title: host, location: { rest: { url } }, credentials };
   }
+}
+
+/** Finds the code of a friend in a pasted text. Mail programs wrap and quote it. */
+function readCode(pasted: string): Place {
+  const text = pasted.replace(/[^!-~]|>/g, '');
+  const [, host, password, certificate] = text.match(/hearth1,([^,]+),([^,]+),([A-Za-z0-9+/=]+),end/) ?? [];
+  if (!host || !password) throw new Error(texts.incompleteCode);
+  const rest = {
+    url: `https://${host}`,
+    certificate: `-----BEGIN CERTIFICATE-----\n${certificate}\n-----END CERTIFICATE-----\n`,
+  };
+  return { title: host.replace(/:\d+$/, ''), location: { rest }, credentials: { username: 'friend', password } };
 }
 
 /** `usb`, or `usb-2` if that is taken. */

@@ -17,7 +17,7 @@ export function PlaceSheet({ target, onClose }: { target?: BackupTarget; onClose
   const [wantsToKeep, setWantsToKeep] = useState(true);
   const disks = useQuery({ ...DISK_POLLING, queryKey: ['disks'], queryFn: loadDisks, enabled: kind === 'disk' });
   const taken = useTargets().items.map(({ metadata }) => metadata.name);
-  const canKeep = !!target?.spec.credentials && kindOf(target.spec) === kind;
+  const canKeep = !!target?.spec.credentials && kindOf(target.spec) === kind && kind !== 'friend';
   const keeps = canKeep && wantsToKeep;
   const send = async (value: (name: string) => string) => {
     const place = readPlace(kind, value, disks.data ?? []);

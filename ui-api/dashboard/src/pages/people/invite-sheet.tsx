@@ -1,6 +1,7 @@
 import { type FormEvent, useState } from 'react';
 import { RequestError } from '../../api/errors';
 import { HOUSEHOLD } from '../../api/resources';
+import { isHosted } from '../../api/sign-in';
 import { accountName } from '../../lib/account-name';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -82,7 +83,7 @@ export function InviteSheet({ onInvited, onClose }: { onInvited: () => void; onC
             <RoleChoice value={role} onChange={setRole} />
             <p className="hint">{t.people.roleHints[role]}</p>
           </div>
-          <fieldset>
+          <fieldset hidden={isHosted()}>
             <legend>{texts.folders}</legend>
             {folders.map((folder) => (
               <Tick

@@ -4,6 +4,7 @@ import { useOverview } from '../../api/overview';
 import { HOUSEHOLD, type User } from '../../api/resources';
 import { usePerson } from '../../api/session';
 import { rightOf, setRight } from '../../api/shares';
+import { isHosted } from '../../api/sign-in';
 import { changeUser } from '../../api/users';
 import { IssueList } from '../../components/issue-list';
 import { useAction } from '../../components/use-action';
@@ -81,7 +82,7 @@ function Settings({ user, users }: { user: User; users: User[] }) {
   return (
     <>
       <AccountFacts user={user} apps={apps} isRoleFixed={!!protection} />
-      <Folders person={name} />
+      {!isHosted() && <Folders person={name} />}
       <section>
         <h2>{texts.leaving}</h2>
         {error && <Failure title={texts.changeFailed} error={error} />}

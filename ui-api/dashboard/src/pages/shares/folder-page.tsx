@@ -4,6 +4,7 @@ import { useObjects } from '../../api/live';
 import { type Issue, useOverview } from '../../api/overview';
 import { type App, type Folder, HOUSEHOLD, refKey, refOf } from '../../api/resources';
 import { isMember } from '../../api/role';
+import { isHosted } from '../../api/sign-in';
 import { Differences } from '../../components/differences';
 import { FixList } from '../../components/fix-list';
 import { issueTitle } from '../../components/issue-words';
@@ -51,12 +52,12 @@ export default function FolderPage() {
         {!received && (
           <div>
             <Problems entry={entry} />
-            <Rights entry={entry} />
+            {!isHosted() && <Rights entry={entry} />}
             {source && <Apps folder={source} />}
             {!isMember() && <Objects entry={entry} />}
           </div>
         )}
-        <Connect entry={entry} />
+        {!isHosted() && <Connect entry={entry} />}
       </div>
     </div>
   );

@@ -2,6 +2,7 @@ import { useState } from 'react';
 import { useOverview } from '../../api/overview';
 import { isMember } from '../../api/role';
 import { useShareConnections } from '../../api/shares';
+import { isHosted } from '../../api/sign-in';
 import { IssueList } from '../../components/issue-list';
 import { list } from '../../components/issue-words';
 import { useConnectionReason } from '../../components/use-action';
@@ -31,8 +32,8 @@ export default function SharesPage() {
     <div className="shares">
       <header className="shares-head">
         <div>
-          <h1>{texts.sentence(entries.filter(isShared).length)}</h1>
-          <p className="soft">{texts.lead}</p>
+          <h1>{isHosted() ? texts.hosted.sentence : texts.sentence(entries.filter(isShared).length)}</h1>
+          <p className="soft">{isHosted() ? texts.hosted.lead : texts.lead}</p>
         </div>
         {!isMember() && (
           <Button look="main" unavailable={unavailable} onClick={() => setAdding(true)}>

@@ -3,6 +3,7 @@ import { createAdmin } from '../../api/sign-in';
 import { accountName } from '../../lib/account-name';
 import { t } from '../../texts/texts';
 import { Field } from '../../ui/field';
+import { FirstSecondFactor, readSecondFactor } from './authenticator-fields';
 import { CredentialForm, NewPassword, VERBATIM } from './credential-form';
 
 const texts = t.signIn.setup;
@@ -20,6 +21,7 @@ export function AdminForm({ needsCode }: { needsCode: boolean }) {
           name,
           displayName: displayName.trim(),
           password: value('password'),
+          secondFactor: readSecondFactor(value),
           code: needsCode ? value('code') : undefined,
         })
       }
@@ -45,6 +47,7 @@ export function AdminForm({ needsCode }: { needsCode: boolean }) {
             problem={problem('metadata.name')}
           />
           <NewPassword problem={problem('password')} />
+          <FirstSecondFactor problem={problem} />
         </>
       )}
     </CredentialForm>

@@ -80,7 +80,7 @@ export function Refusal({ error, wrong }: { error: Error; wrong?: string }) {
 /** For the code of an authenticator app. */
 export function CodeField(props: Omit<ComponentProps<typeof Field>, 'label'>) {
   return (
-    <Field {...VERBATIM} {...props} name="code" label={texts.code} inputMode="numeric" autoComplete="one-time-code" />
+    <Field {...VERBATIM} name="code" {...props} label={texts.code} inputMode="numeric" autoComplete="one-time-code" />
   );
 }
 

@@ -5,6 +5,7 @@ import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Field } from '../../ui/field';
 import { Failure, Loading } from '../../ui/states';
+import { FirstSecondFactor, readSecondFactor } from './authenticator-fields';
 import { CredentialForm, NewPassword } from './credential-form';
 import { SignInFrame } from './frame';
 
@@ -37,12 +38,13 @@ export default function Invite({ code }: { code: string }) {
       <CredentialForm
         button={texts.submit}
         wrong={texts.expired}
-        send={(value) => acceptInvite(code, value('password'))}
+        send={(value) => acceptInvite(code, value('password'), readSecondFactor(value))}
       >
         {(problem) => (
           <>
             <Field readOnly label={t.signIn.setup.name} autoComplete="username" value={person.name} />
             <NewPassword problem={problem('password')} />
+            <FirstSecondFactor problem={problem} />
           </>
         )}
       </CredentialForm>

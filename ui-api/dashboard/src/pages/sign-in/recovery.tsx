@@ -3,6 +3,7 @@ import { accountName } from '../../lib/account-name';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Field } from '../../ui/field';
+import { FirstSecondFactor, readSecondFactor } from './authenticator-fields';
 import { CredentialForm, NewPassword, VERBATIM } from './credential-form';
 import { SignInFrame } from './frame';
 
@@ -15,7 +16,7 @@ export function Recovery({ onBack }: { onBack: () => void }) {
       <CredentialForm
         button={texts.submit}
         wrong={texts.wrong}
-        send={(value) => recover(accountName(value('user')), value('code'), value('password'))}
+        send={(value) => recover(accountName(value('user')), value('code'), value('password'), readSecondFactor(value))}
       >
         {(problem) => (
           <>
@@ -29,6 +30,7 @@ export function Recovery({ onBack }: { onBack: () => void }) {
             />
             <Field {...VERBATIM} name="code" label={texts.code} autoComplete="off" />
             <NewPassword label={t.signIn.newPassword} problem={problem('password')} />
+            <FirstSecondFactor problem={problem} />
           </>
         )}
       </CredentialForm>

@@ -14,6 +14,7 @@ export const backups = {
     title: 'In the manual',
     'back-up': 'How to back up',
     restore: 'How to restore',
+    friends: 'Backups at a friend’s home',
     'new-machine': 'Move to a new machine',
   },
   /** For Home and the tray, by kind. */
@@ -82,9 +83,10 @@ export const backups = {
     title: 'Set up backups',
     lead: 'Everything is included, also what you add later. Backups are encrypted and made every night.',
     kind: 'Where',
-    kinds: { disk: 'USB disk', folder: 'Folder', sftp: 'SFTP', s3: 'S3', rest: 'REST' },
+    kinds: { disk: 'USB disk', friend: 'Friend', folder: 'Folder', sftp: 'SFTP', s3: 'S3', rest: 'REST' },
     about: {
       disk: 'A disk that is plugged into the server. Nothing on it is erased.',
+      friend: 'The Hearth of somebody who offers you space. They cannot read your backups.',
       folder: 'A folder of the server, such as one from a network drive.',
       sftp: 'Another computer or a NAS that you reach with SSH.',
       s3: 'A bucket of a storage service on the internet.',
@@ -96,6 +98,9 @@ export const backups = {
     noDisks: 'No disk was found',
     noDisksHint: 'Plug one into the server, and it appears here. It must be formatted already.',
     chooseDisk: 'Plug in a disk, or choose another kind of place.',
+    code: 'Code from your friend',
+    codeHint: 'They get it on their page Backups, under Space for friends.',
+    incompleteCode: 'Paste the whole code, from “hearth1” to “end”.',
     diskPath: 'Folder on the disk',
     folder: 'Folder on the server',
     folderHint: 'Such as /mnt/nas/hearth',
@@ -130,6 +135,7 @@ export const backups = {
     howTo:
       'To restore on a new server: install Hearth, open it in a browser and choose “Restore from a backup”. Enter the place and the key from this page. The free program restic opens the backups too, with the key as its password.',
     alsoCredentials: 'You also need the user name and the password of that place. Write them on this page.',
+    friendCode: 'You also need a new code from your friend.',
     keepAway: 'Keep this page away from the server. Whoever has it and the backups can read all your data.',
     print: 'Print',
     saved: 'I have saved it',

@@ -25,6 +25,12 @@ export const exposure = {
   check: 'Then try it on a phone with Wi-Fi off. Your other apps must not open there.',
   failed: 'That did not work',
   changed: 'changed whether it is on the internet',
+  hosted: {
+    lead: 'This is a rented server. Apps open at their names in your domain, after Hearth’s sign-in.',
+    no: 'Only after Hearth’s sign-in',
+    alternative: 'You need this only for phone apps and for visitors without an account.',
+    cancel: 'Keep the sign-in',
+  },
   signedIn: (name: string) => `Hello, ${name}.`,
   atHomeOnly: 'You are signed in, and can open your apps by their addresses. The dashboard opens only at home.',
 };

@@ -7,6 +7,10 @@ export const shares = {
       ? 'No folder is shared yet.'
       : `${count === 1 ? '1 folder is' : `${count} folders are`} on your network.`,
   lead: 'Choose a folder to see how to open it on a computer or a phone.',
+  hosted: {
+    sentence: 'These folders are for your apps.',
+    lead: 'A rented server shares none on a network. Open their files through an app.',
+  },
   columns: { folder: 'Folder', people: 'People', connected: 'Connected', state: 'State' },
   filesOf: (person: string) => `${person}’s files`,
   partOf: (folder: string) => `A part of ${folder}`,

@@ -85,6 +85,8 @@ export const account = {
     use: 'A code from an app on your phone. Away from home, your password works only with it.',
     isOn: 'Asked for with your password',
     add: 'Set up a second factor',
+    replace: 'Use another app or phone',
+    required: 'This server is on the internet, so your password needs a code from your phone.',
     scan: 'Scan this with an authenticator app, such as Aegis, Google Authenticator or the Passwords app of an iPhone.',
     qrCode: 'Code for your authenticator app',
     openApp: 'Open the app on this device,',

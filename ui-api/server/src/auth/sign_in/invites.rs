@@ -6,15 +6,16 @@ use axum::Extension;
 use axum::extract::{Path, State};
 use axum::http::StatusCode;
 use axum::response::Response;
-use hearth_api::people::InviteLink;
+use hearth_api::people::{FirstSecondFactor, InviteLink};
 use hearth_engine::{Key, WriteError};
 use hearth_kinds::User;
 use hearth_meta::Time;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde::Deserialize;
 
+use super::links::DashboardAddress;
 use super::records::Invite;
-use super::{Form, SignInState, internal, passwords, run_to_end, uncached};
+use super::{Form, SignInState, internal, passwords, run_to_end, second_factor, uncached};
 use crate::auth::person::{self, Person};
 use crate::auth::sessions::timestamp_after;
 use crate::credentials::{generate_token, hash_token};
@@ -42,6 +43,8 @@ pub(crate) async fn create(
     let link = |dashboard: String| format!("{dashboard}/#invite={}", code.token);
     let by_address = link(state.address.url());
     let (url, url_by_address) = match state.address.url_by_name(&state.store) {
+        // Its address has no trusted certificate.
+        Some(by_name) if matches!(state.address, DashboardAddress::Hosted(..)) => (link(by_name), None),
         Some(by_name) => (link(by_name), Some(by_address)),
         None => (by_address, None),
     };
@@ -57,10 +60,12 @@ pub(crate) async fn create(
 }
 
 #[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct InviteRequest {
     code: String,
     #[serde(default)]
     password: String,
+    second_factor: Option<FirstSecondFactor>,
 }
 
 /// `POST /hearth/v1/invite`: for whom the link is. It stays valid.
@@ -79,11 +84,12 @@ pub(crate) async fn accept(
 ) -> Result<Response, ApiError> {
     visitor.check_origin()?;
     passwords::check_new(&request.password)?;
+    let second_factor = second_factor::check_first(&state, request.second_factor.as_ref())?;
     passwords::wait_for_account(&state, &invited_person(&state, &request.code)?).await?;
     run_to_end(async move {
         let _lock = state.credential_lock.lock().await;
         let person = invited_person(&state, &request.code)?;
-        passwords::reset(&state, &visitor, &person, &request.password).await
+        passwords::reset(&state, &visitor, &person, (&request.password, second_factor)).await
     })
     .await
 }

@@ -11,8 +11,10 @@ use std::time::Duration;
 use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
+use hearth_controllers::domain::find_served;
 use hearth_controllers::home_network;
 use hearth_engine::{Clock, Key, Store};
+use hearth_kinds::exposure::DASHBOARD_HOST;
 use hearth_kinds::{MdnsName, SYSTEM};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::json;
@@ -46,31 +48,52 @@ struct Link {
 pub(crate) enum DashboardAddress {
     /// Through the proxy, at this port of the machine.
     Proxy(Addresses, u16),
+    /// Through the proxy of a rented server, at this port of HTTPS.
+    Hosted(Addresses, u16),
     /// At the address of the API.
     Api(SocketAddr),
 }
 
 impl DashboardAddress {
+    pub(crate) fn of_proxy(store: &Store, addresses: Addresses, http_port: u16, https_port: u16) -> Self {
+        match home_network::is_hosted(store) {
+            true => Self::Hosted(addresses, https_port),
+            false => Self::Proxy(addresses, http_port),
+        }
+    }
+
     pub(crate) fn url(&self) -> String {
         match self {
             Self::Proxy(addresses, 80) => format!("http://{}", addresses.preferred()),
             Self::Proxy(addresses, port) => {
                 format!("http://{}", SocketAddr::new(addresses.preferred(), *port))
             }
+            Self::Hosted(addresses, port) => https_url(&addresses.preferred().to_string(), *port),
             Self::Api(address) => format!("https://{address}"),
         }
     }
 
     /// A URL that outlasts a change of the machine's address: with the first name that an admin has added, or else with
-    /// `hearth.local` while that is published.
+    /// `hearth.local` while that is published. On a rented server it has the name in the Domain.
     pub(crate) fn url_by_name(&self, store: &Store) -> Option<String> {
-        let Self::Proxy(_, port) = self else { return None };
+        let port = match self {
+            Self::Proxy(_, port) => port,
+            Self::Hosted(_, port) => {
+                let domain = find_served(store).filter(|domain| domain.is_in_use)?;
+                return Some(https_url(&format!("hearth.{}", domain.name), *port));
+            }
+            Self::Api(_) => return None,
+        };
         let local = store.get(&Key::of::<MdnsName>(SYSTEM, "hearth"));
         let local =
             local.filter(|name| name.status()["addresses"].is_array()).map(|_| "hearth.local".to_owned());
         let name = home_network::load(store).spec.host_names.into_iter().next().or(local)?;
         Some(if *port == 80 { format!("http://{name}") } else { format!("http://{name}:{port}") })
     }
+}
+
+fn https_url(host: &str, port: u16) -> String {
+    if port == 443 { format!("https://{host}") } else { format!("https://{host}:{port}") }
 }
 
 impl SignInLinks {
@@ -106,11 +129,17 @@ pub(crate) async fn create(
 ) -> Result<Response, ApiError> {
     caller.check(&AccessRequest::path("post", "/hearth/v1/sign-in-links"))?;
     let code = state.links.create(&caller).map_err(internal)?;
-    Ok(uncached(json!({
-        "url": format!("{}/#{code}", state.address.url()),
+    let is_hosted = matches!(state.address, DashboardAddress::Hosted(..));
+    let trusted = state.address.url_by_name(&state.store).filter(|_| is_hosted);
+    let mut body = json!({
+        "url": format!("{}/#{code}", trusted.clone().unwrap_or_else(|| state.address.url())),
         "expiresAt": sessions::timestamp_after(state.store.clock(), LINK_LIFETIME).to_string(),
         "setupCode": setup::ensure_code(&state),
-    })))
+    });
+    if is_hosted && trusted.is_none() {
+        body["certificateSha256"] = state.authority.find_fingerprint(DASHBOARD_HOST).into();
+    }
+    Ok(uncached(body))
 }
 
 pub(super) async fn exchange(

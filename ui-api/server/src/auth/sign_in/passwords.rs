@@ -18,6 +18,7 @@ use serde_json::json;
 use tokio::sync::MutexGuard;
 
 use super::throttle::Attempt;
+use super::totp::Totp;
 use super::{
     Form, SignInState, Visitor, account, codes, internal, invalid, links, run_to_end, second_factor, setup,
     unavailable, uncached,
@@ -120,6 +121,9 @@ async fn authenticate<'a>(
     let code = request.second_factor.as_deref().filter(|code| !code.trim().is_empty());
     let wrong = match (visitor.is_from_internet(), code) {
         (true, None) => return Err(second_factor::ask_for_code()),
+        (true, Some(_)) if state.is_hosted() => {
+            "the name, the password or the code is wrong; without a second factor, ask an admin for a new invitation"
+        }
         (true, Some(_)) => {
             "the name, the password or the code is wrong; away from home you need a second factor, which you set up at \
              home on your own page"
@@ -237,7 +241,7 @@ pub(super) async fn reset(
     state: &SignInState,
     visitor: &Visitor,
     person: &Person,
-    password: &str,
+    (password, second_factor): (&str, Option<Totp>),
 ) -> Result<Response, ApiError> {
     let (code, hash) = if person.is_admin() { Some(codes::generate_hashed().await?) } else { None }.unzip();
     set(state, person, None, password).await?;
@@ -245,7 +249,7 @@ pub(super) async fn reset(
     let recorded = state.records.update(person, |record| {
         record.password_changes += 1;
         (record.invite, record.recovery_code) = (None, hash);
-        record.second_factor = None;
+        record.second_factor = second_factor;
         record.passkeys.clear();
         record.devices.clear();
     });

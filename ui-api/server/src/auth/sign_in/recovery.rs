@@ -3,20 +3,23 @@
 use axum::Extension;
 use axum::extract::State;
 use axum::response::Response;
+use hearth_api::people::FirstSecondFactor;
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
 use serde_json::json;
 
 use super::passwords::{self, Claim};
-use super::{Form, SignInState, codes, forbidden, run_to_end, uncached};
+use super::{Form, SignInState, codes, forbidden, run_to_end, second_factor, uncached};
 use crate::auth::person::Person;
 
 #[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
 pub(crate) struct RecoveryRequest {
     #[serde(flatten)]
     claim: Claim,
     code: String,
     password: String,
+    second_factor: Option<FirstSecondFactor>,
 }
 
 /// `POST /hearth/v1/recovery`: sets the password and signs in. The response has the next code.
@@ -26,6 +29,7 @@ pub(crate) async fn redeem(
 ) -> Result<Response, ApiError> {
     visitor.check_origin()?;
     passwords::check_new(&request.password)?;
+    let second_factor = second_factor::check_first(&state, request.second_factor.as_ref())?;
     run_to_end(async move {
         let wrong = || ApiError::unauthorized("the name or the recovery code is wrong");
         let (person, attempt) = request.claim.resolve(&state, &visitor)?;
@@ -39,7 +43,7 @@ pub(crate) async fn redeem(
         let is_unused = state.records.load_record(&person)?.recovery_code == Some(hash);
         let person =
             Person::find_by_uid(&state.store, person.uid()).filter(|_| is_unused).ok_or_else(wrong)?;
-        passwords::reset(&state, &visitor, &person, &request.password).await
+        passwords::reset(&state, &visitor, &person, (&request.password, second_factor)).await
     })
     .await
 }

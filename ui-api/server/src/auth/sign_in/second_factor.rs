@@ -7,7 +7,7 @@ use axum::Extension;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
-use hearth_api::people::{NewSecondFactor, SECOND_FACTOR_FIELD, SecondFactorSecret};
+use hearth_api::people::{FirstSecondFactor, NewSecondFactor, SECOND_FACTOR_FIELD, SecondFactorSecret};
 use hearth_wire::{ApiError, Caller};
 use serde_json::json;
 
@@ -17,6 +17,8 @@ use super::totp::{self, Totp};
 use super::{Form, SignInState, Visitor, account, internal, invalid, passwords, run_to_end, uncached};
 use crate::auth::limits::rate_limited;
 use crate::auth::person::Person;
+
+const REQUIRED: &str = "on a rented server every password needs a second factor";
 
 /// Clients recognize the field, and repeat the request with a code.
 pub(super) fn ask_for_code() -> ApiError {
@@ -65,23 +67,41 @@ pub(crate) async fn propose(
     Ok(uncached(SecondFactorSecret { secret, url }))
 }
 
-/// `POST /hearth/v1/account/second-factor`: replaces an earlier one. The code proves that the app has the secret.
-pub(crate) async fn add(
-    State(state): State<SignInState>,
-    Extension(caller): Extension<Caller>,
-    Form(_, new): Form<NewSecondFactor>,
-) -> Result<StatusCode, ApiError> {
-    let totp = Totp::new(new.secret);
-    let mut totp = totp.ok_or_else(|| invalid("secret", "this is not a secret that Hearth has proposed"))?;
-    let now = state.store.clock().now();
-    totp.used_period = Some(totp.find_period(&new.code, now).ok_or_else(|| {
+/// The code proves that the person's app has the secret. `prefix` comes before the names of the fields.
+fn prove(state: &SignInState, secret: String, code: &str, prefix: &str) -> Result<Totp, ApiError> {
+    let not_proposed =
+        || invalid(&format!("{prefix}secret"), "this is not a secret that Hearth has proposed");
+    let (mut totp, now) = (Totp::new(secret).ok_or_else(not_proposed)?, state.store.clock().now());
+    totp.used_period = Some(totp.find_period(code, now).ok_or_else(|| {
         let time = now.strftime("%H:%M");
         let message = format!(
             "this is not the code that the app should show now; if it keeps failing, compare your clock with the \
              server's, which says {time} UTC"
         );
-        invalid("code", &message)
+        invalid(&format!("{prefix}code"), &message)
     })?);
+    Ok(totp)
+}
+
+/// The second factor that comes with a new password. On a rented server, the password would not work without one.
+pub(super) fn check_first(
+    state: &SignInState,
+    first: Option<&FirstSecondFactor>,
+) -> Result<Option<Totp>, ApiError> {
+    match first {
+        Some(first) => prove(state, first.secret.clone(), &first.code, "secondFactor.").map(Some),
+        None if state.is_hosted() => Err(invalid(SECOND_FACTOR_FIELD, REQUIRED)),
+        None => Ok(None),
+    }
+}
+
+/// `POST /hearth/v1/account/second-factor`: replaces an earlier one.
+pub(crate) async fn add(
+    State(state): State<SignInState>,
+    Extension(caller): Extension<Caller>,
+    Form(_, new): Form<NewSecondFactor>,
+) -> Result<StatusCode, ApiError> {
+    let totp = prove(&state, new.secret, &new.code, "")?;
     run_to_end(async move {
         let (person, _lock) = passwords::confirm(&state, &caller, &new.current_password).await?;
         state.records.update(&person, |record| record.second_factor = Some(totp)).await?;
@@ -99,6 +119,9 @@ pub(crate) async fn remove(
     Extension(caller): Extension<Caller>,
     Form(_, request): Form<Confirmation>,
 ) -> Result<StatusCode, ApiError> {
+    if state.is_hosted() {
+        return Err(super::forbidden(&format!("{REQUIRED}; set up another one instead")));
+    }
     run_to_end(async move {
         let (person, _lock) = passwords::confirm(&state, &caller, &request.current_password).await?;
         if state.records.load_record(&person)?.second_factor.is_some() {

@@ -7,6 +7,7 @@ use axum::Extension;
 use axum::extract::State;
 use axum::http::StatusCode;
 use axum::response::Response;
+use hearth_api::people::FirstSecondFactor;
 use hearth_backends::accounts::{AccountRef, AccountState};
 use hearth_engine::{Object, WriteError, WriteOptions};
 use hearth_wire::{AccessRequest, ApiError, Caller};
@@ -14,7 +15,8 @@ use serde::Deserialize;
 use serde_json::json;
 
 use super::{
-    Form, SignInState, Visitor, codes, internal, invalid, passwords, run_to_end, unavailable, uncached,
+    Form, SignInState, Visitor, codes, internal, invalid, passwords, run_to_end, second_factor, unavailable,
+    uncached,
 };
 use crate::auth::person::Person;
 use crate::auth::sessions;
@@ -79,6 +81,7 @@ pub(crate) struct NewAdmin {
     name: String,
     display_name: String,
     password: String,
+    second_factor: Option<FirstSecondFactor>,
 }
 
 /// `POST /hearth/v1/setup`. The code is too long to guess, so attempts are not limited.
@@ -119,6 +122,7 @@ async fn create_admin(
     actor: String,
 ) -> Result<Response, ApiError> {
     passwords::check_new(&admin.password)?;
+    let second_factor = second_factor::check_first(state, admin.second_factor.as_ref())?;
     let options = WriteOptions { actor, source: "dashboard".into(), dry_run: false };
     let person = ensure_user(state, admin, &options).await?;
     // An earlier attempt with another name may have left a User. One with a record was invited or has signed in.
@@ -135,7 +139,7 @@ async fn create_admin(
         }
     }
     passwords::wait_for_account(state, &person).await?;
-    passwords::reset(state, visitor, &person, &admin.password).await
+    passwords::reset(state, visitor, &person, (&admin.password, second_factor)).await
 }
 
 /// Creates the User, or continues with an admin of this name who never had a password.

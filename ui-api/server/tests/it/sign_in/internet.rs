@@ -24,8 +24,12 @@ async fn behind_proxy(home: &Household) -> TestServer {
     ok(home.root.post("/apis/hearth.dev/v1/homenetworks", &object("HomeNetwork", "home", &json!({}))).await);
     let server = TestServer::start_with(|options| {
         options.store = home.running.store.clone();
-        options.proxy =
-            Some(ProxyAccess { socket: options.data_dir.join("api.sock"), socket_mode: 0o600, port: 80 });
+        options.proxy = Some(ProxyAccess {
+            socket: options.data_dir.join("api.sock"),
+            socket_mode: 0o600,
+            port: 80,
+            https_port: 443,
+        });
         options.machine = Some(MachineAccess {
             backends: Backends::of(home.machine.clone()),
             agent: None,

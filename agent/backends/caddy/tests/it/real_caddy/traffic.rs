@@ -322,6 +322,7 @@ async fn stranger_is_refused_at_every_port_with_and_without_server() {
     let own_port = serve_app(&fixture).await;
     let (socket, observed) = (fixture.directory.path().join("api.sock"), fixture.proxy.read().await.unwrap());
     let home = HomeOnly {
+        is_hosted: false,
         networks: vec!["192.168.0.0/16".into()],
         public_hosts: vec!["b.local".into()],
         socket: Some(socket.display().to_string()),
@@ -357,8 +358,12 @@ async fn public_host_answers_strangers_only_over_https() {
     let Some(ObservedRoute::Managed(route)) = observed.routes.first().cloned() else {
         panic!("{observed:?}")
     };
-    let home =
-        HomeOnly { networks: vec!["192.168.0.0/16".into()], public_hosts: route.hosts.clone(), socket: None };
+    let home = HomeOnly {
+        networks: vec!["192.168.0.0/16".into()],
+        public_hosts: route.hosts.clone(),
+        socket: None,
+        is_hosted: false,
+    };
     let neighbour = ProxyRoute { id: "b".into(), hosts: vec!["b.local".into()], ..route.clone() };
     let listeners = Listeners { home_only: Some(home), ..observed.listeners };
     fixture.proxy.write(&[route, neighbour], &listeners, &observed.etag).await.unwrap();

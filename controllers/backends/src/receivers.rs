@@ -1,0 +1,65 @@
+//! The programs that receive the backups of other homes: one for each BackupSpace, by its name.
+
+use hearth_backend_macros::backend;
+use hearth_meta::Time;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::layer::Observation;
+
+#[backend(Disk)]
+pub trait Receivers: Send + Sync {
+    /// `None` unless it runs.
+    #[read(InspectReceiver, target = name)]
+    async fn inspect(&self, name: &str) -> Result<Option<ObservedReceiver>, BackendError>;
+
+    /// Replaces the one that runs, and returns when the new one listens. It runs until this process ends. Returns
+    /// [`BackendError::NotFound`] if its disk is not mounted.
+    #[write(StartReceiver, target = name)]
+    async fn start(&self, name: &str, settings: &ReceiverSettings) -> Result<(), BackendError>;
+
+    #[write(StopReceiver, target = name)]
+    async fn stop(&self, name: &str) -> Result<(), BackendError>;
+
+    /// Returns [`BackendError::NotFound`] if the disk is not mounted.
+    #[read(FindReceived, target = name)]
+    async fn has_files(&self, name: &str, disk: Option<&str>) -> Result<bool, BackendError>;
+
+    /// Stops it, and deletes all that it has received.
+    #[write(RemoveReceived, target = name)]
+    async fn remove_files(&self, name: &str, disk: Option<&str>) -> Result<(), BackendError>;
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ReceiverSettings {
+    /// `None` for the data directory.
+    pub disk: Option<String>,
+    /// The name or address in its certificate, which lasts as long as this stays the same.
+    pub address: String,
+    pub port: u16,
+    pub quota_bytes: u64,
+    /// Without one, every request is refused.
+    pub password_sha256: Option<String>,
+    /// Before it listens, it returns to this time, unless it has done so already or the time is not in the last 30 days.
+    pub return_to: Option<Time>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct ObservedReceiver {
+    /// `None` if its directory is not at its place any more, because the disk was unplugged.
+    pub settings: Option<ReceiverSettings>,
+    pub report: ReceiverReport,
+}
+
+impl Observation for ObservedReceiver {}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ReceiverReport {
+    /// In base64.
+    pub certificate: String,
+    pub used_bytes: u64,
+    /// The part of `used_bytes` that the sender has deleted.
+    pub deleted_bytes: u64,
+    pub last_backup_at: Option<Time>,
+    pub returned_to: Option<Time>,
+}

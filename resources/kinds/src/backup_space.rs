@@ -1,0 +1,182 @@
+//! `BackupSpace`: room on this machine for the backups of another home, which this one cannot read.
+
+use std::net::IpAddr;
+use std::ops::RangeInclusive;
+use std::sync::Arc;
+
+use hearth_meta::name::{check_dns_label, check_host_name};
+use hearth_meta::quantity::parse_bytes;
+use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::kind::{Kind, Placement, Rights};
+use crate::permissions::{Protocol, port_claim};
+use crate::{DataPolicy, Settings};
+
+mod code;
+
+pub use code::{SpaceCode, USERNAME};
+
+/// How long the files stay that the sender has deleted. So long an intruder there cannot destroy the backups.
+pub const DELETION_DELAY_DAYS: i64 = 30;
+/// Those that Hearth chooses from.
+const PORTS: RangeInclusive<u16> = 8430..=8449;
+/// A smaller number is most likely one without its unit.
+const MIN_QUOTA_BYTES: i64 = 1_000_000;
+
+/// Desired state of a BackupSpace: room for the encrypted backups of another home.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "BackupSpace",
+    plural = "backupspaces",
+    singular = "backupspace",
+    status = "BackupSpaceStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Quota","type":"string","jsonPath":".spec.quota","description":"How much it may hold"}"#,
+    printcolumn = r#"{"name":"Port","type":"integer","jsonPath":".spec.port","description":"Its TCP port"}"#,
+    printcolumn = r#"{"name":"Last-Backup","type":"date","jsonPath":".status.lastBackupAt","description":"Time since a backup arrived"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct BackupSpaceSpec {
+    /// How much it may hold, such as `500G`. Deleted files count until they are removed after 30 days.
+    pub quota: String,
+    /// The name or address at which the other home reaches this machine. After a change, it needs a new code.
+    pub address: String,
+    /// Its TCP port, here and at the router. By default it is the first free one from 8430 on.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<i32>", range(min = 1024, max = 65535))]
+    pub port: Option<u16>,
+    /// Name of the Disk that holds it; by default the disk of Hearth's data. It cannot be changed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub disk: Option<String>,
+    /// SHA-256 of the password in the newest code, in hex. Without one, nobody can use the space.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub password_sha256: Option<String>,
+    /// A time in the last 30 days. Once, what was deleted since then comes back, and what was added counts as deleted.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub return_to: Option<Time>,
+    /// Whether the backups are deleted with this object. If they stay, a new BackupSpace of the same name has them.
+    #[serde(default)]
+    pub data_policy: DataPolicy,
+}
+
+/// Observed state of a BackupSpace.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct BackupSpaceStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// The certificate by which the sender knows this machine, in base64. Absent while nothing is received.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub certificate: Option<String>,
+    /// Bytes that count towards the quota.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub used_bytes: Option<i64>,
+    /// Those of them that the sender has deleted in the last 30 days.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub deleted_bytes: Option<i64>,
+    /// Time at which the newest backup arrived.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub last_backup_at: Option<Time>,
+    /// The `returnTo` that was carried out.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub returned_to: Option<Time>,
+    /// What a person has to do, and Hearth cannot check.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub advice: Vec<String>,
+}
+
+impl HasCommonStatus for BackupSpaceStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+fn needs_port(space: &Value) -> bool {
+    space["spec"].is_object() && space["spec"]["port"].is_null()
+}
+
+/// A manifest has neither the port nor the password, and applying it again must not end the code.
+fn keep_generated(new: &mut Value, old: Option<&Value>) {
+    for field in ["port", "passwordSha256"] {
+        let is_missing = new["spec"].is_object() && new["spec"][field].is_null();
+        if let Some(value) = old.and_then(|old| old["spec"].get(field)).filter(|_| is_missing) {
+            new["spec"][field] = value.clone();
+        }
+    }
+}
+
+fn claim(port: u16) -> Claim {
+    port_claim(port, Protocol::Tcp, "spec.port")
+}
+
+fn claims(space: &Value) -> Vec<Claim> {
+    Vec::from_iter(space["spec"]["port"].as_u64().and_then(|port| port.try_into().ok()).map(claim))
+}
+
+fn allocate(space: &mut Value, holder: &dyn Fn(&Claim) -> ClaimHolder) -> Vec<Problem> {
+    match PORTS.clone().find(|port| !holder(&claim(*port)).is_other()) {
+        _ if !needs_port(space) => {}
+        Some(port) => space["spec"]["port"] = port.into(),
+        None => return vec![Problem::new("spec.port", "the usual ports are taken; name another one")],
+    }
+    Vec::new()
+}
+
+fn check_quota(text: &str) -> Result<(), String> {
+    match parse_bytes(text) {
+        Ok(bytes) if bytes >= MIN_QUOTA_BYTES => Ok(()),
+        _ => Err(format!("{text:?} is not a size of at least 1M; write it as 500G or 2T")),
+    }
+}
+
+fn check_address(text: &str) -> Result<(), String> {
+    let is_valid = text.parse::<IpAddr>().is_ok() || check_host_name(text).is_ok();
+    let message =
+        || format!("{text:?} must be a name such as family.example.org or an address, without a port");
+    is_valid.then_some(()).ok_or_else(message)
+}
+
+impl Kind for BackupSpace {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        let spec = &new.spec;
+        let is_hash =
+            |text: &String| text.len() == 64 && text.bytes().all(|it| b"0123456789abcdef".contains(&it));
+        let is_moved = old.is_some_and(|old| old.spec.disk != spec.disk);
+        let checks = [
+            ("metadata.name", new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err())),
+            ("spec.quota", check_quota(&spec.quota).err()),
+            ("spec.address", check_address(&spec.address).err()),
+            ("spec.disk", spec.disk.as_deref().and_then(|name| check_dns_label(name).err())),
+            ("spec.disk", is_moved.then(|| "cannot be changed; offer another space on that disk".into())),
+            (
+                "spec.passwordSha256",
+                (!spec.password_sha256.iter().all(is_hash))
+                    .then(|| "must be 64 hex digits in lower case".into()),
+            ),
+        ];
+        checks.into_iter().filter_map(|(field, message)| Some(Problem::new(field, message?))).collect()
+    }
+
+    fn extend(info: KindInfo, _: &Settings) -> KindInfo {
+        KindInfo { default: keep_generated, claims: Some(claims), allocate: Arc::new(allocate), ..info }
+    }
+}

@@ -1,0 +1,136 @@
+//! `hearth backup offer` and `code`: room for the backups of a friend.
+
+use std::time::Duration;
+
+use clap::Args;
+use hearth_api::backups::BackupSpaceCode;
+use hearth_kinds::backup_space::SpaceCode;
+use hearth_kinds::{BackupSpace, BackupSpaceSpec};
+use hearth_meta::{Reason, Summary};
+use http::Method;
+use serde_json::json;
+
+use crate::client::{Client, JSON, parse_answer};
+use crate::commands::approval;
+use crate::complete;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+use crate::resource::{Target, find_kind};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+const MAX_PASTED_BYTES: usize = 64 * 1024;
+const MAX_POLLS: u32 = 240;
+
+/// Offer space for the backups of a friend's Hearth, and print the code for it. You cannot read those backups.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth backup offer parents --quota 500G --address family.example.org\n  hearth get backupspaces"
+)]
+pub(super) struct Offer {
+    /// Name of the space.
+    #[arg(value_name = "NAME")]
+    name: String,
+    /// How much it may hold, such as 500G.
+    #[arg(long, value_name = "SIZE")]
+    quota: String,
+    /// The name or address at which your friend reaches this machine.
+    #[arg(long, value_name = "HOST")]
+    address: String,
+    /// Its TCP port [default: the first free one from 8430 on].
+    #[arg(long, value_name = "PORT")]
+    port: Option<u16>,
+    /// The disk that holds it [default: that of Hearth's data].
+    #[arg(long, value_name = "NAME", add = complete::names_of("disk"))]
+    disk: Option<String>,
+}
+
+/// Print a new code for a space that you offer. The earlier one stops working, and the backups stay.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth backup code parents")]
+pub(super) struct Code {
+    /// Name of the space.
+    #[arg(value_name = "NAME", add = complete::names_of("backupspace"))]
+    name: String,
+}
+
+pub(super) async fn offer(args: Offer, client: &Client, out: &Output) -> Outcome {
+    let Offer { name, quota, address, port, disk } = args;
+    let target = Target::new(find_kind("backupspace")?, "", &name);
+    let spec = BackupSpaceSpec { quota, address, port, disk, ..BackupSpaceSpec::default() };
+    match client.find(&target).await? {
+        // A new code would end the backups of the friend who has it.
+        Some(stored) if stored["spec"]["passwordSha256"].is_string() => {
+            let hint =
+                format!("change it with `hearth set backupspace/{name}`, or run `hearth backup code {name}`");
+            return Err(
+                Failure::new(Exit::Conflict, format!("the space {name} has a code already")).hint(hint)
+            );
+        }
+        _ => crate::commands::notify::save(&target, json!(BackupSpace::new(&name, spec)), client).await?,
+    };
+    code(Code { name }, client, out).await
+}
+
+pub(super) async fn code(Code { name }: Code, client: &Client, out: &Output) -> Outcome {
+    let space = wait_until_receiving(&Target::new(find_kind("backupspace")?, "", &name), client, out).await?;
+    let path = format!("/hearth/v1/backup-spaces/{name}/code");
+    let BackupSpaceCode { code } = parse_answer(&client.send(Method::POST, &path, JSON, &json!({})).await?)?;
+    out.line(&code);
+    out.note(
+        "Send this code to your friend in private. They enter it with `hearth backup add NAME --friend`.",
+    );
+    space
+        .status
+        .iter()
+        .flat_map(|status| &status.advice)
+        .for_each(|advice| out.note(&format!("to do: {advice}")));
+    Ok(Exit::Done)
+}
+
+/// On a terminal it offers the approval.
+async fn wait_until_receiving(
+    target: &Target,
+    client: &Client,
+    out: &Output,
+) -> Result<BackupSpace, Failure> {
+    let mut is_approved = false;
+    for _ in 0..MAX_POLLS {
+        let space: BackupSpace = parse_answer(&client.get_existing(target).await?)?;
+        let status = space.status.clone().unwrap_or_default();
+        let is_current = status.common.observed_generation == space.metadata.generation;
+        let problem = Failure::new(Exit::Unhealthy, status.common.message.unwrap_or_default());
+        let problem = problem.hint(format!("then run `hearth backup code {}`", target.name));
+        match (status.common.reason, status.common.summary) {
+            _ if !is_current => {}
+            _ if status.certificate.is_some() => return Ok(space),
+            (Some(Reason::ApprovalRequired), _) if is_approved => {}
+            (Some(Reason::ApprovalRequired), _) if prompt::is_interactive(out) => {
+                is_approved = approval::approve(&["BackupSpace"], &target.name, client, out).await?;
+                is_approved.then_some(()).ok_or(problem)?;
+            }
+            (_, None | Some(Summary::Progressing)) => {}
+            _ => return Err(problem),
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    Err(Failure::new(Exit::TimedOut, "the space was not ready in time")
+        .hint(format!("see `hearth why backupspace/{}`", target.name)))
+}
+
+/// A code that was wrapped in a message has several lines.
+pub(super) async fn read_code(out: &Output) -> Result<SpaceCode, Failure> {
+    if prompt::is_interactive(out) {
+        out.message("Paste the code of your friend, and press Enter:");
+    }
+    let mut text = String::new();
+    loop {
+        let line = prompt::read_line().await?;
+        text.push_str(&line);
+        let is_last =
+            line.is_empty() || line == "\n" && prompt::is_interactive(out) || text.len() > MAX_PASTED_BYTES;
+        match SpaceCode::parse(&text) {
+            Err(_) if !is_last => {}
+            result => return result.map_err(Failure::usage),
+        }
+    }
+}

@@ -1,0 +1,42 @@
+/** Space for the backups of friends. */
+export const friends = {
+  title: 'Space for friends',
+  lead: 'Keep the backups of another Hearth here. You cannot read them, and what is deleted there stays here for 30 days.',
+  offer: 'Offer space',
+  name: 'For whom',
+  quota: 'Most it may hold, in GB',
+  address: 'Name or address of your home on the internet',
+  addressHint:
+    'A name that follows your address is best, such as that of remote access. After a change, send a new code.',
+  disk: 'Disk',
+  dataDisk: 'The disk of Hearth’s data',
+  used: (used: string, quota: string) => `${used} of ${quota}`,
+  deleted: (size: string) => `${size} of that was deleted, and is kept for 30 days.`,
+  space: 'Space',
+  lastBackup: 'Last backup',
+  noBackup: 'None has arrived yet',
+  reachedAt: 'Reached at',
+  starting: 'Getting ready',
+  needsApproval: 'It opens a port to the internet, so an admin has to approve it.',
+  code: {
+    first: 'Show the code',
+    again: 'New code',
+    ends: 'The earlier code stops working, so your friend has to enter the new one. The backups stay.',
+    make: 'Make a new code',
+    name: 'the code',
+    send: 'Send it in private. Your friend chooses Friend as the place for backups, and pastes it. It is shown only now.',
+  },
+  undo: {
+    open: 'Undo deletions',
+    lead: 'Use this if your friend’s backups were destroyed. What was deleted since that day comes back, and newer backups count as deleted. Then make a new code.',
+    day: 'Return to the start of this day',
+    submit: 'Return to that day',
+    done: (time: string) => `It was returned to ${time}.`,
+  },
+  remove: {
+    open: 'Remove',
+    title: (name: string) => `Stop keeping backups for ${name}?`,
+    lead: 'No more backups arrive, and your friend cannot restore any. You can close the port in your router.',
+    alsoFiles: 'Also delete the backups, which cannot be undone',
+  },
+};
