@@ -3,15 +3,21 @@
 //! The package has a compose file that needs no other file and has passed admission. What the author's file takes from
 //! the host becomes a request in `package.yaml`, or is left out. The report lists every change with its field.
 //!
+//! Whatever the files declare either takes effect or is named in the plan: each entry of the report is part of
+//! [`ImportReport::notes`] or of its warnings, unless a stage states with `rewrite` that the effect is the same.
+//!
 //! In the order in which they run:
 //!
 //! - `siblings`: names the files that belong to a compose file, and reads them from a folder.
+//! - `documents`: reads the compose file with its override file, or a command of `docker_run`.
 //! - `catalogue`: reads what CasaOS, Coolify, Dokploy, Runtipi and Umbrel say about an app.
 //! - `prepare`: removes what belongs to other tools, adds env files, and normalises the file.
 //! - `variables`: decides whether a variable is a text, a secret or a question (`values`).
-//! - `main_service`: finds the service with the app's pages, and its port.
+//! - `main_service`: finds the service with the app's pages, and its port; `pages` says how they are protected.
+//! - `networks`: reports what one network for the app changes.
 //! - `service`: converts the fields of a service, with `volumes` and `mounted_files`.
 //! - `address`: fills in the app's own address.
+//! - `literals`: replaces published passwords and examples.
 //! - `render` and `describe`: write `compose.yaml` and `package.yaml`.
 
 use std::collections::BTreeMap;
@@ -23,16 +29,21 @@ use crate::package::{COMPOSE_FILE, PACKAGE_FILE, PROVIDED_VARIABLES, PackageFile
 
 mod report;
 mod siblings;
+mod documents;
+mod docker_run;
 mod catalogue;
 mod prepare;
 mod values;
 mod variables;
 mod images;
 mod main_service;
+mod pages;
+mod networks;
 mod service;
 mod volumes;
 mod mounted_files;
 mod address;
+mod literals;
 mod render;
 mod describe;
 
@@ -55,6 +66,16 @@ pub struct ImportRequest<'a> {
 impl<'a> ImportRequest<'a> {
     fn text(&self, file: &str) -> Option<&'a str> {
         std::str::from_utf8(self.files.get(file)?).ok()
+    }
+
+    /// The texts of the compose file and its override file.
+    fn compose_texts(&self) -> impl Iterator<Item = &'a str> {
+        [self.file].into_iter().chain(documents::override_file(self)).filter_map(|file| self.text(file))
+    }
+
+    /// How often the compose file and its override file contain a text.
+    fn count(&self, text: &str) -> usize {
+        self.compose_texts().map(|file| file.matches(text).count()).sum()
     }
 }
 
@@ -82,6 +103,13 @@ impl ImportedPackage {
             (COMPOSE_FILE.to_owned(), self.compose.clone().into_bytes()),
         ])
     }
+
+    /// Turns passwords into questions that need an answer, so that the files of the package can be shared.
+    pub fn remove_passwords(&mut self, names: &[String]) {
+        for question in self.file.spec.questions.iter_mut().filter(|it| names.contains(&it.name)) {
+            (question.default, question.required) = (String::new(), true);
+        }
+    }
 }
 
 /// Placeholder for the folder of the compose file, to resolve relative paths.
@@ -97,11 +125,37 @@ struct Conversion<'a> {
     mounted_files: mounted_files::MountedFiles,
     permissions: RequestedPermissions,
     report: ImportReport,
+    /// Whether the passwords and examples that the file spells out stay in it.
+    keeps_literals: bool,
 }
 
 /// Imports a file. Errors are part of the report.
 #[must_use]
 pub fn import(request: &ImportRequest<'_>) -> ImportResult {
+    run(request, false)
+}
+
+/// Like [`import`], but the passwords and examples that the file spells out stay. The data of an app may depend on them.
+#[must_use]
+pub fn import_keeping_literals(request: &ImportRequest<'_>) -> ImportResult {
+    run(request, true)
+}
+
+fn run(request: &ImportRequest<'_>, keeps_literals: bool) -> ImportResult {
+    let mut report = ImportReport { name: describe::app_name(request, None, None), ..Default::default() };
+    let cleaned = match documents::clean(request) {
+        Ok(cleaned) => cleaned,
+        Err((file, error)) => {
+            report.reject(file, error.to_string());
+            report.unsupported = Some(UnsupportedReason::InvalidFile);
+            return ImportResult { package: None, report };
+        }
+    };
+    let request = &ImportRequest { files: &cleaned.files, ..*request };
+    if cleaned.is_converted {
+        report.change("", "the `docker run` command was converted to a compose file");
+    }
+    documents::report_overrides(request, &mut report);
     let mut conversion = Conversion {
         request,
         catalogue: Default::default(),
@@ -110,14 +164,18 @@ pub fn import(request: &ImportRequest<'_>) -> ImportResult {
         folders: Default::default(),
         mounted_files: Default::default(),
         permissions: Default::default(),
-        report: ImportReport { name: describe::app_name(request, None, None), ..Default::default() },
+        report,
+        keeps_literals,
     };
     let package = read(&mut conversion).map(|root| convert(&mut conversion, &root));
     let mut report = conversion.report;
     let package = package.unwrap_or_else(|errors| {
-        for problem in errors.into_problems(&[request.file.to_owned()]) {
-            let line = problem.position.map(|at| format!(" (line {})", at.line)).unwrap_or_default();
-            report.reject(problem.field, format!("{}{line}", problem.message));
+        let files = [request.file, documents::override_file(request).unwrap_or_default()].map(str::to_owned);
+        for problem in errors.into_problems(&files) {
+            let file = problem.file.filter(|file| file != request.file).map(|file| format!(" of {file}"));
+            let position = problem.position.filter(|_| !cleaned.is_converted);
+            let line = position.map(|at| format!(" (line {}{})", at.line, file.unwrap_or_default()));
+            report.reject(problem.field, format!("{}{}", problem.message, line.unwrap_or_default()));
         }
         report.unsupported = Some(UnsupportedReason::InvalidFile);
         None
@@ -128,10 +186,12 @@ pub fn import(request: &ImportRequest<'_>) -> ImportResult {
 fn read(conversion: &mut Conversion<'_>) -> Result<Node, ValidationErrors> {
     let mut root = prepare::parse(conversion.request)?;
     catalogue::read(conversion, &mut root);
-    prepare::drop_foreign_keys(&mut root, &mut conversion.report);
+    let declared_networks = root.get("networks").cloned().unwrap_or_else(|| render::map([]));
+    prepare::drop_foreign_keys(conversion, &mut root);
     prepare::add_env_files(conversion, &mut root)?;
     variables::replace(conversion, &mut root)?;
     prepare::normalise(conversion, &mut root)?;
+    networks::review(conversion, &root, &declared_networks);
     Ok(root)
 }
 
@@ -139,10 +199,12 @@ fn convert(conversion: &mut Conversion<'_>, root: &Node) -> Option<ImportedPacka
     conversion.main = main_service::detect(conversion, root);
     conversion.folders = volumes::DataFolders::new(root);
     let mut services = service::convert_all(conversion, root);
+    conversion.folders.report_empty(&mut conversion.report);
     if !conversion.report.rejected.is_empty() {
         return None;
     }
     let requires_https = address::fill_in(conversion, &mut services);
+    literals::replace(conversion, &mut services);
     let compose = render::compose(&services, &conversion.mounted_files.sections);
     let mut file = describe::package(conversion, &services, &compose);
     file.spec.requires_https = requires_https;
@@ -165,8 +227,9 @@ fn verify_admission(package: &ImportedPackage, report: &mut ImportReport) {
         devices: &[],
         main_service: Some(&package.file.spec.main_service),
     };
-    for problem in admit::admit(&request).err().unwrap_or_default() {
-        report.reject(problem.field, problem.message);
+    match admit::admit(&request) {
+        Ok(app) => app.warnings.iter().for_each(|warning| report.change(&warning.field, &warning.message)),
+        Err(problems) => problems.iter().for_each(|problem| report.reject(&problem.field, &problem.message)),
     }
 }
 

@@ -61,6 +61,24 @@ fn step<'a, 'b>(node: &'a Node, path: &'b str) -> Option<(&'a Node, &'b str)> {
     Some((&entries[key], &path[key.len()..]))
 }
 
+/// Like [`parse_documents`], for a file that a person has written or pasted.
+///
+/// # Errors
+/// Also those of [`crate::text::clean`], and if it is a compose file.
+pub fn parse_manifests(file_name: &str, text: &str) -> Result<Vec<Document>, Vec<Problem>> {
+    let text = crate::text::clean(text).map_err(|error| vec![error.into_problem(file_name)])?;
+    let documents = parse_documents(file_name, &text)?;
+    let is_compose = |value: &Json| value["services"].is_object() && value["kind"].is_null();
+    match documents.iter().find(|document| is_compose(&document.value)).and_then(|it| it.position("services"))
+    {
+        Some(position) => {
+            let message = "this is a compose file, not a manifest; use `hearth install FILE`";
+            Err(vec![Problem::new("", message).at(file_name, position)])
+        }
+        None => Ok(documents),
+    }
+}
+
 /// Parses the documents of a file, without empty ones.
 ///
 /// # Errors

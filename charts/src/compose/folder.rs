@@ -6,6 +6,7 @@ use std::fs;
 use std::path::{Path, PathBuf};
 
 use super::files::Files;
+use crate::text;
 use crate::yaml::limits::MAX_BYTES;
 
 #[derive(Clone, Debug)]
@@ -25,20 +26,31 @@ impl Folder {
     pub fn path(&self) -> &Path {
         &self.root
     }
+
+    /// The content of a file as it is; `None` if it does not exist.
+    pub(crate) fn read_bytes(&self, path: &str) -> Result<Option<Vec<u8>>, String> {
+        self.find(path).map_or(Ok(None), |found| read_bytes(&found, path))
+    }
+
+    fn find(&self, path: &str) -> Option<PathBuf> {
+        let found = fs::canonicalize(self.root.join(path)).ok()?;
+        (found.starts_with(&self.root) && found.is_file()).then_some(found)
+    }
 }
 
 impl Files for Folder {
     fn read(&self, path: &str) -> Result<Option<String>, String> {
-        let Ok(found) = fs::canonicalize(self.root.join(path)) else { return Ok(None) };
-        if !found.starts_with(&self.root) || !found.is_file() {
-            return Ok(None);
-        }
-        read(&found, path)
+        self.find(path).map_or(Ok(None), |found| read(&found, path))
     }
 }
 
 /// Reads a file; `shown` is its name in error messages.
 pub(super) fn read(file: &Path, shown: &str) -> Result<Option<String>, String> {
+    let decode = |bytes: Vec<u8>| text::decode(&bytes).map_err(|error| format!("{shown}: {error}"));
+    read_bytes(file, shown)?.map(decode).transpose()
+}
+
+fn read_bytes(file: &Path, shown: &str) -> Result<Option<Vec<u8>>, String> {
     let wrong = |error: std::io::Error| format!("the file {shown} cannot be read: {error}");
     let length = match fs::metadata(file) {
         Err(error) if error.kind() == std::io::ErrorKind::NotFound => return Ok(None),
@@ -47,6 +59,5 @@ pub(super) fn read(file: &Path, shown: &str) -> Result<Option<String>, String> {
     if length > 16 * MAX_BYTES as u64 {
         return Err(format!("the file {shown} is too large"));
     }
-    let bytes = fs::read(file).map_err(wrong)?;
-    String::from_utf8(bytes).map(Some).map_err(|_| format!("the file {shown} is not UTF-8 text"))
+    fs::read(file).map(Some).map_err(wrong)
 }

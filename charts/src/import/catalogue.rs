@@ -2,7 +2,7 @@
 
 use std::collections::BTreeMap;
 
-use super::siblings::ENV_FILES;
+use super::siblings::{ENV_FILES, UNREADABLE};
 use super::variables::{names, used_as_passwords};
 use super::{Conversion, address, describe, prepare, text_of, values};
 use crate::node::Node;
@@ -89,20 +89,31 @@ pub(super) fn read(conversion: &mut Conversion<'_>, root: &mut Node) {
 }
 
 fn read_env_file(conversion: &mut Conversion<'_>, root: &Node) {
+    if conversion.request.files.contains_key(".env/") {
+        conversion.report.warn(".env", format!("it {UNREADABLE}"));
+    }
     let Some(file) = ENV_FILES.into_iter().find(|file| conversion.request.files.contains_key(*file)) else {
         return;
     };
-    let variables = prepare::read_env_file(conversion, file).unwrap_or_default();
+    let variables = prepare::read_env_file(conversion, file, false).unwrap_or_default();
     conversion.catalogue.env_file = Some(variables.keys().cloned().collect());
-    conversion.report.change(file, "its values became part of the compose file");
+    match file {
+        ".env" => conversion.report.rewrite(file, "its values became part of the compose file"),
+        _ => conversion.report.change(file, "there is no .env, so the values of this example are used"),
+    }
+    if variables.get("COMPOSE_FILE").is_some_and(|files| files != conversion.request.file) {
+        let reason = "the files that it names are not read; merge them with `hearth compose config`";
+        conversion.report.warn("COMPOSE_FILE", reason);
+    }
     let passwords = used_as_passwords(root);
     for (name, mut value) in variables {
         let is_secret = names::is_secret(&name) || passwords.contains(&name);
-        if file == ".env" && is_secret && !value.contains(['$', '\n']) && !value.is_empty() {
-            // As an answer, it is stored in the app's Secret.
-            value = conversion
-                .values
-                .ask(Question { r#type: QuestionType::Password, ..values::question(&name, &value) });
+        let has_variable = value.replace("$$", "").contains('$');
+        let is_plain = !value.contains(['$', '\n']);
+        let is_movable = is_plain || (!has_variable && !conversion.keeps_literals);
+        if file == ".env" && is_secret && is_movable && !value.is_empty() {
+            conversion.report.has_replaced_literals |= !is_plain;
+            value = conversion.ask_for_own_password(&name, &value.replace("$$", "$"));
         }
         // The passwords of an example are public, and its empty values are for people to fill in.
         let is_example = value.is_empty() || names::is_secret(&name) || name == "TZ";
@@ -113,6 +124,14 @@ fn read_env_file(conversion: &mut Conversion<'_>, root: &Node) {
 }
 
 impl Conversion<'_> {
+    /// Returns the placeholder of a password from a person's files. As an answer, it is stored in the app's Secret.
+    pub(super) fn ask_for_own_password(&mut self, name: &str, value: &str) -> String {
+        let question = Question { r#type: QuestionType::Password, ..values::question(name, value) };
+        let placeholder = self.values.ask(question);
+        self.report.own_passwords.extend(self.values.questions.last().map(|asked| asked.name.clone()));
+        placeholder
+    }
+
     fn define(&mut self, name: &str, value: impl Into<String>) {
         self.catalogue.variables.insert(name.to_owned(), value.into());
     }

@@ -13,6 +13,7 @@ use crate::compose::template;
 use crate::node::{Map, Node};
 use crate::package::{
     Category, DataClass, DataPath, FirstSignIn, Links, PackageFile, PackageMetadata, PackageSpec, Question,
+    QuestionType,
 };
 
 /// Catalogues do not say how long a first start takes, and many apps create their database then.
@@ -91,7 +92,8 @@ fn shorten(question: &Question) -> Question {
     let mut question = question.clone();
     question.title = one_line(&question.title, 60);
     question.help = question.help.map(|help| one_line(&help, 160));
-    question.default.retain(|c| !c.is_control());
+    // A password is never printed, and must keep its exact value.
+    question.default.retain(|c| !c.is_control() || question.r#type == QuestionType::Password);
     for choice in &mut question.choices {
         choice.title = one_line(&choice.title, 60);
         choice.value.retain(|c| !c.is_control());

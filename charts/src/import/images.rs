@@ -81,6 +81,20 @@ pub(super) fn is_backing_service(service: &Node) -> bool {
     database(service).is_some() || has_word(name(service), NAMES)
 }
 
+/// Whether the image has no other purpose than to show or manage containers.
+pub(super) fn manages_containers(service: &Node) -> bool {
+    const NAMES: &str = "portainer dockge dozzle watchtower yacht diun arcane cadvisor dockhand autoheal dockpeek \
+        whatsupdocker wud docker container containers";
+    let is_of_portainer = repository_and_tag(service).0.split('/').any(|part| part == "portainer");
+    // Many images are named `docker-APP` or `APP-docker`.
+    let word = name(service).trim_start_matches("docker-").trim_end_matches("-docker");
+    is_of_portainer || has_word(word, NAMES)
+}
+
+pub(super) fn is_dns_server(service: &Node) -> bool {
+    has_word(name(service), "dns adguardhome pihole unbound dnsmasq blocky coredns bind9")
+}
+
 /// Whether the image is known to start with `docker-entrypoint.sh`, as the official images of databases do.
 pub(super) fn has_standard_entrypoint(service: &Node) -> bool {
     let repository =

@@ -6,8 +6,9 @@
 use std::collections::BTreeSet;
 
 use super::variables::names::{ends_with_word, has_word};
-use super::{Conversion, entries_of, images, items_of, port_of, render, text_of};
+use super::{Conversion, entries_of, images, items_of, pages, port_of, render, text_of};
 use crate::node::Node;
+use crate::package::Access;
 
 #[derive(Default)]
 pub(super) struct MainService {
@@ -17,6 +18,10 @@ pub(super) struct MainService {
     pub published: Option<u16>,
     /// Whether that port only speaks https.
     pub has_own_tls: bool,
+    /// Whether it is a usual port for https, and the file does not say what it speaks.
+    pub may_have_tls: bool,
+    /// Whether the file keeps people from the pages.
+    pub is_protected: bool,
     pub uses_host_network: bool,
 }
 
@@ -48,12 +53,26 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
         .or(catalogue.published_port.filter(|_| uses_host_network));
     let port = declared.or_else(|| guess_port(node));
     let port = port.filter(|port| *port > 0 && !catalogue.has_no_pages && !OTHER_PROTOCOLS.contains(port));
-    let has_own_tls = port.is_some_and(|port| catalogue.has_own_tls || port == 443);
+    let speaks_https = port.and_then(|port| pages::speaks_https(node, port));
+    let has_own_tls = port.is_some_and(|port| catalogue.has_own_tls || speaks_https.unwrap_or(port == 443));
+    let may_have_tls =
+        !has_own_tls && speaks_https.is_none() && port.is_some_and(|it| TLS_PORTS.contains(&it));
+    if let Some(port) = port {
+        report.change("mainPort", describe_page(name, node, port, declared.is_none()));
+    }
+    let protection = pages::find_protection(node, port);
+    if let Some(protection) = &protection {
+        catalogue.access = Access::Household;
+        report.change("access", format!("{protection}, so Hearth's sign-in protects it by default"));
+    }
     if has_own_tls {
         report.warn(
             "mainPort",
             "the app only speaks https itself; open it at its port of the machine, not at its name",
         );
+    } else if may_have_tls {
+        let reason = "the port often speaks https; if the page does not open, grant the port and open that";
+        report.change("mainPort", reason);
     } else if port.is_none() {
         report.change(
             "mainPort",
@@ -62,7 +81,19 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
     }
     let published = tcp_ports(node).find(|entry| port_of(entry, "target") == port);
     let published = catalogue.published_port.or_else(|| port_of(published?, "published"));
-    MainService { service: name.clone(), port, published, has_own_tls, uses_host_network }
+    let (service, is_protected) = (name.clone(), protection.is_some());
+    MainService { service, port, published, has_own_tls, may_have_tls, is_protected, uses_host_network }
+}
+
+fn describe_page(service: &str, node: &Node, port: u16, is_guess: bool) -> String {
+    let others =
+        ports_of(node).into_iter().filter(|other| *other != port && !OTHER_PROTOCOLS.contains(other));
+    let others: Vec<String> = others.take(5).map(|other| other.to_string()).collect();
+    let page = format!("the app's address leads to port {port} of `{service}`");
+    match others.is_empty() || !is_guess {
+        true => page,
+        false => format!("{page}; if its page is at {}, set mainPort of the App", others.join(" or ")),
+    }
 }
 
 fn tcp_ports(node: &Node) -> impl Iterator<Item = &Node> {

@@ -8,35 +8,18 @@ use super::{
 };
 use crate::compose::load::Loader;
 use crate::compose::merge::as_printed;
-use crate::compose::{canonical, defaults, dotenv, extends, path, secret, size, unique, validate};
+use crate::compose::{canonical, defaults, dotenv, extends, path, secret, size, template, unique, validate};
 use crate::errors::ValidationErrors;
 use crate::node::{Location, Map, Node, Value};
+use crate::text;
 use crate::yaml::limits::{MAX_BYTES, MAX_SERVICES};
-use crate::yaml::parser;
 
 /// Parses the compose file. Each `environment` becomes a mapping of texts.
 pub(super) fn parse(request: &ImportRequest<'_>) -> Result<Node, ValidationErrors> {
-    let error = |field: &str, message: &str| ValidationErrors::single(Location::default(), field, message);
-    let text =
-        request.text(request.file).ok_or_else(|| error("", "the compose file is missing or is not text"))?;
-    let converted = super::catalogue::to_compose(request);
-    let text = converted.as_deref().unwrap_or(text);
-    let mut roots =
-        parser::parse(text, 0)?.into_iter().map(|document| document.root).filter(|root| !root.is_null());
-    let mut root = roots.next().ok_or_else(|| error("", "the file is empty"))?;
-    let extends_file =
-        |(_, service): (_, &Node)| service.get("extends").is_some_and(|base| base.get("file").is_some());
-    if roots.next().is_some()
-        || root.get("include").is_some()
-        || entries_of(&root, "services").any(extends_file)
-    {
-        return Err(error(
-            "",
-            "the app has several compose files or documents; merge them with `hearth compose config`",
-        ));
-    }
+    let mut root = super::documents::parse(request)?;
     if !(1..=MAX_SERVICES).contains(&entries_of(&root, "services").count()) {
-        return Err(error("services", &format!("must be a mapping of 1 to {MAX_SERVICES} services")));
+        let message = format!("must be a mapping of 1 to {MAX_SERVICES} services");
+        return Err(ValidationErrors::single(Location::default(), "services", message));
     }
     size::check(&root)?;
     for environment in services_mut(&mut root).filter_map(|(_, fields)| fields.get_mut("environment")) {
@@ -57,11 +40,17 @@ pub(super) fn parse(request: &ImportRequest<'_>) -> Result<Node, ValidationError
 }
 
 /// Removes what has no effect here, so that nobody is asked for its variables.
-pub(super) fn drop_foreign_keys(root: &mut Node, report: &mut ImportReport) {
+pub(super) fn drop_foreign_keys(conversion: &mut Conversion<'_>, root: &mut Node) {
+    let Conversion { catalogue, report, .. } = conversion;
+    let is_set = |option: &Node| {
+        let value = template::substitute(&as_printed(option), &|name| catalogue.variables.get(name).cloned());
+        value.is_ok_and(|value| !matches!(&*value, "" | "false" | "local"))
+    };
     for (name, volume) in entries_of(root, "volumes") {
-        let device = volume.get("driver_opts").map(|options| text_of(options, "device")).unwrap_or_default();
         let is_external = volume.get("external").is_some_and(|external| !external.is_empty_value());
-        if is_external || device.contains('/') {
+        let mut options =
+            entries_of(volume, "driver_opts").map(|(_, option)| option).chain(volume.get("driver"));
+        if is_external || options.any(is_set) {
             report.warn(
                 format!("volumes.{name}"),
                 "the app gets an empty folder instead of the existing volume",
@@ -69,7 +58,7 @@ pub(super) fn drop_foreign_keys(root: &mut Node, report: &mut ImportReport) {
         }
     }
     if root.get("networks").is_some() {
-        report.change("networks", "all services share one network of the app");
+        report.rewrite("networks", "all services share one network of the app");
     }
     if let Some(sections) = root.as_map_mut() {
         sections.retain(|key, _| {
@@ -91,21 +80,38 @@ pub(super) fn drop_foreign_keys(root: &mut Node, report: &mut ImportReport) {
     }
 }
 
-/// The paths in the field `env_file`, and whether each is required.
-pub(super) fn env_files(field: &Node) -> Vec<(String, bool)> {
-    let entry = |node: &Node| {
-        let path = node.as_text().unwrap_or_else(|| text_of(node, "path"));
-        (path.to_owned(), node.get("required").and_then(Node::as_bool) != Some(false))
+/// An entry of the field `env_file`.
+pub(super) struct EnvFile {
+    pub path: String,
+    is_required: bool,
+    /// Whether quotes and dollars in it are ordinary characters.
+    is_raw: bool,
+}
+
+pub(super) fn env_files(field: &Node) -> Vec<EnvFile> {
+    let entry = |node: &Node| EnvFile {
+        path: node.as_text().unwrap_or_else(|| text_of(node, "path")).to_owned(),
+        is_required: node.get("required").and_then(Node::as_bool) != Some(false),
+        is_raw: text_of(node, "format") == "raw",
     };
     field.as_list().unwrap_or(std::slice::from_ref(field)).iter().map(entry).collect()
 }
 
 /// The values of an env file, in which variables from elsewhere are not yet replaced.
-pub(super) fn read_env_file(conversion: &mut Conversion<'_>, file: &str) -> Option<dotenv::Variables> {
-    let text = conversion.request.text(file)?;
+pub(super) fn read_env_file(
+    conversion: &mut Conversion<'_>,
+    file: &str,
+    is_raw: bool,
+) -> Option<dotenv::Variables> {
+    let text = text::decode(conversion.request.files.get(file)?).and_then(|text| text::clean(&text));
+    let text = &text.unwrap_or_else(|error| {
+        conversion.report.reject(file, error.to_string());
+        String::new()
+    });
+    let read = if is_raw { dotenv::read_raw } else { dotenv::read };
     let (mut own, mut variables) = (dotenv::Variables::new(), dotenv::Variables::new());
-    let outcome = dotenv::read(text, &mut own, &|_| Some("set".to_owned())).and_then(|()| {
-        dotenv::read(text, &mut variables, &|name| {
+    let outcome = read(text, &mut own, &|_| Some("set".to_owned())).and_then(|()| {
+        read(text, &mut variables, &|name| {
             (siblings::ENV_FILES.contains(&file) || !own.contains_key(name))
                 .then(|| secret::placeholder(name))
         })
@@ -128,17 +134,20 @@ pub(super) fn add_env_files(
         let environment =
             fields.entry("environment".to_owned()).or_insert_with(|| Node::map(Map::new(), location));
         let Some(environment) = environment.as_map_mut() else { continue };
-        for (file, is_required) in env_files(&field).into_iter().rev() {
+        for EnvFile { path: file, is_required, is_raw } in env_files(&field).into_iter().rev() {
             let local = siblings::local_path(&file).unwrap_or_default();
             let variables = match &conversion.catalogue.env_file {
-                Some(names) if local == ".env" => {
+                Some(names) if local == ".env" && !is_raw => {
                     Some(names.iter().map(|name| (name.clone(), reference(conversion, name))).collect())
                 }
-                _ => read_env_file(conversion, &local),
+                _ => read_env_file(conversion, &local, is_raw),
             };
             match (&variables, is_required) {
                 (Some(_), _) => {
-                    conversion.report.change(&path, format!("the variables of `{file}` were added"))
+                    conversion.report.rewrite(&path, format!("the variables of `{file}` were added"))
+                }
+                (None, _) if conversion.request.files.contains_key(&format!("{local}/")) => {
+                    conversion.report.warn(&path, format!("`{file}` {}", siblings::UNREADABLE))
                 }
                 (None, true) => conversion.report.warn(
                     &path,
@@ -193,12 +202,17 @@ pub(super) fn normalise(conversion: &mut Conversion<'_>, root: &mut Node) -> Res
     Ok(())
 }
 
-/// Repairs ports in which a variable had no number: the host port becomes that of the container.
+/// Repairs ports in which a variable had no number: the host port becomes that of the container. Docker takes
+/// the protocol in any case.
 fn repair_ports(root: &mut Node, report: &mut ImportReport) {
     for (name, fields) in services_mut(root) {
         for (key, field) in fields.iter_mut().filter(|(key, _)| matches!(key.as_str(), "ports" | "expose")) {
             let Value::List(ports) = &mut field.value else { continue };
             ports.retain_mut(|port| {
+                let protocol = port.as_map_mut().and_then(|fields| fields.get_mut("protocol"));
+                if let Some(Node { value: Value::Text(protocol), .. }) = protocol {
+                    protocol.make_ascii_lowercase();
+                }
                 let Value::Text(text) = &mut port.value else { return true };
                 let target = text.rsplit(':').next().unwrap_or_default();
                 let number = target.split('/').next().unwrap_or_default();

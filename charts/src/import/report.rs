@@ -1,9 +1,10 @@
 //! The report of an import, which is also written as `report.json`.
 
+use std::fmt;
+
 use serde::Serialize;
 
 use super::SOURCE_FOLDER;
-use super::volumes::{CATALOGUE_ROOT, is_under};
 use crate::compose::secret;
 
 #[derive(Clone, Debug, Default, Serialize)]
@@ -13,6 +14,9 @@ pub struct ImportReport {
     pub name: String,
     /// What has another form in the package.
     pub changed: Vec<ReportEntry>,
+    /// Those of these changes that are guesses, or after which the app behaves differently.
+    #[serde(skip)]
+    pub notable: Vec<ReportEntry>,
     /// The paths of the machine among these changes, with what the app gets instead. A person may have files there.
     #[serde(skip)]
     pub replaced_paths: Vec<ReportEntry>,
@@ -24,19 +28,36 @@ pub struct ImportReport {
     pub rejected: Vec<ReportEntry>,
     /// Set if Hearth can never run the file as an app.
     pub unsupported: Option<UnsupportedReason>,
+    /// The questions whose default is a person's own password.
+    #[serde(skip)]
+    pub own_passwords: Vec<String>,
+    /// Whether [`super::import_keeping_literals`] has another result.
+    #[serde(skip)]
+    pub has_replaced_literals: bool,
 }
 
 impl ImportReport {
+    /// What a plan says besides the warnings.
+    #[must_use]
+    pub fn notes(&self) -> Vec<String> {
+        let paths = self.replaced_paths.iter().map(|entry| format!("It does not see the files in {entry}"));
+        let dropped = self.dropped.iter().map(|entry| format!("Left out {entry}"));
+        paths.chain(self.notable.iter().map(ToString::to_string)).chain(dropped).collect()
+    }
+
+    /// Records a guess or another behaviour, which the plan shows.
     pub(super) fn change(&mut self, field: impl AsRef<str>, reason: impl AsRef<str>) {
+        add(&mut self.notable, field.as_ref(), reason.as_ref());
+        self.rewrite(field, reason);
+    }
+
+    /// Records another form with the same effect.
+    pub(super) fn rewrite(&mut self, field: impl AsRef<str>, reason: impl AsRef<str>) {
         add(&mut self.changed, field.as_ref(), reason.as_ref());
     }
 
-    /// Ignores the folder of the compose file, and paths that only exist on the system of a catalogue.
     pub(super) fn replace_path(&mut self, path: &str, replacement: &str) {
-        let is_ignored = [SOURCE_FOLDER, CATALOGUE_ROOT, "/files", "/DATA/AppData"]
-            .iter()
-            .any(|folder| is_under(path, folder));
-        if !is_ignored && self.replaced_paths.iter().all(|entry| entry.field != path) {
+        if self.replaced_paths.iter().all(|entry| entry.field != path) {
             add(&mut self.replaced_paths, path, replacement);
         }
     }
@@ -86,6 +107,13 @@ pub struct ReportEntry {
     /// The field's path in the author's file, or the name of a variable or sibling file.
     pub field: String,
     pub reason: String,
+}
+
+impl fmt::Display for ReportEntry {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        let separator = if self.field.is_empty() { "" } else { ": " };
+        write!(out, "{}{separator}{}", self.field, self.reason)
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize)]

@@ -62,6 +62,7 @@ impl ServiceConverter<'_, '_> {
             }
         }
 
+        self.further_pages();
         self.expose();
         self.aliases();
         self.hide_secrets_in_commands();
@@ -86,6 +87,10 @@ impl ServiceConverter<'_, '_> {
 
     fn change(&mut self, why: impl AsRef<str>) {
         self.conversion.report.change(self.path(), why);
+    }
+
+    fn rewrite(&mut self, why: impl AsRef<str>) {
+        self.conversion.report.rewrite(self.path(), why);
     }
 
     fn warn(&mut self, why: impl AsRef<str>) {

@@ -5,9 +5,11 @@ use std::fs;
 use std::path::Path;
 
 use super::catalogue::SERVICES_FILE;
-use super::{ImportRequest, entries_of, items_of, prepare, text_of, volumes};
+use super::{ImportRequest, documents, entries_of, items_of, prepare, text_of, volumes};
 use crate::admit::COMPOSE_NAMES;
-use crate::compose::{Files, Folder, path, template};
+use crate::compose::{Folder, path, template};
+use crate::node::Node;
+use crate::text;
 
 /// Files with values of variables, the first of which is used. All but `.env` are examples.
 pub(super) const ENV_FILES: [&str; 4] = [".env", ".env.example", "example.env", ".env.sample"];
@@ -18,6 +20,14 @@ const METADATA: [(&str, &[&str]); 3] = [
     ("template.toml", &["meta.json"]),
     ("umbrel-app.yml", &["exports.sh", "hooks/pre-start"]),
 ];
+
+/// The metadata that has to be text.
+pub(super) const METADATA_TEXTS: [&str; 4] =
+    ["config.json", SERVICES_FILE, "template.toml", "umbrel-app.yml"];
+
+/// Why a file that exists was not read.
+pub(super) const UNREADABLE: &str =
+    "was not read, because it is too large, not readable, not a file, or a link out of the folder";
 
 /// Bounds the requests for one URL, and the files of one mounted folder.
 const MAX_FILES: usize = 60;
@@ -34,22 +44,33 @@ pub fn sibling_files(file: &str, files: &BTreeMap<String, Vec<u8>>) -> Vec<Strin
         .filter(|(first, _)| files.contains_key(*first))
         .flat_map(|(_, further)| further.iter().copied());
     let names = METADATA.iter().map(|(first, _)| *first).chain(ENV_FILES).chain(further);
-    let named = references(file, files).into_iter().filter(|(_, is_file)| *is_file);
+    let named = parse(file, files)
+        .iter()
+        .flat_map(references)
+        .collect::<Vec<_>>()
+        .into_iter()
+        .filter(|(_, is_file)| *is_file);
     let named = named.flat_map(|(name, _)| [format!("{name}.template"), name]);
     let all = names.map(str::to_owned).chain(named).take(MAX_FILES);
     all.filter(|name| !files.contains_key(name)).collect::<BTreeSet<_>>().into_iter().collect()
 }
 
+fn parse(file: &str, files: &BTreeMap<String, Vec<u8>>) -> Option<Node> {
+    let request = ImportRequest { file, files, name: None, folder: None };
+    prepare::parse(&ImportRequest { files: &documents::clean(&request).ok()?.files, ..request }).ok()
+}
+
+/// The env files of all services.
+fn env_files(root: &Node) -> impl Iterator<Item = String> {
+    let fields = entries_of(root, "services").filter_map(|(_, service)| service.get("env_file"));
+    fields.flat_map(prepare::env_files).filter_map(|file| local_path(&file.path))
+}
+
 /// The paths in its own folder that a compose file names, and whether each is known to be a file.
-fn references(file: &str, files: &BTreeMap<String, Vec<u8>>) -> BTreeSet<(String, bool)> {
-    let Ok(root) = prepare::parse(&ImportRequest { file, files, name: None, folder: None }) else {
-        return BTreeSet::new();
-    };
-    let configs = entries_of(&root, "configs").filter_map(|(_, config)| local_path(text_of(config, "file")));
-    let mut found: BTreeSet<_> = configs.map(|name| (name, true)).collect();
-    for (_, service) in entries_of(&root, "services") {
-        let env_files = service.get("env_file").map(prepare::env_files).unwrap_or_default();
-        found.extend(env_files.iter().filter_map(|(name, _)| Some((local_path(name)?, true))));
+fn references(root: &Node) -> BTreeSet<(String, bool)> {
+    let configs = entries_of(root, "configs").filter_map(|(_, config)| local_path(text_of(config, "file")));
+    let mut found: BTreeSet<_> = configs.chain(env_files(root)).map(|name| (name, true)).collect();
+    for (_, service) in entries_of(root, "services") {
         for mount in items_of(service, "volumes") {
             let text = expand(mount.as_text().unwrap_or_else(|| text_of(mount, "source")));
             let source = text.split(':').next().filter(|source| source.starts_with('.'));
@@ -97,21 +118,16 @@ pub fn read_from_disk(path: &Path) -> Result<LocalFiles, String> {
     }
     let name_of = |path: &Path| path.file_name().map(|name| name.to_string_lossy().into_owned());
     let file = name_of(&compose).unwrap_or_default();
-    let mut files = BTreeMap::from([(file.clone(), fs::read(&compose).map_err(unreadable)?)]);
+    let files = BTreeMap::from([(file.clone(), text::read_file(&compose).map_err(unreadable)?.into_bytes())]);
     let folder = Folder::open(compose.parent().unwrap_or(&compose)).map_err(unreadable)?;
-    let mut free = MAX_BYTES;
-    let mut add = |files: &mut BTreeMap<String, Vec<u8>>, name: &str| {
-        let found = read_tree(&folder, name, free).unwrap_or_else(|| vec![(format!("{name}/"), Vec::new())]);
-        free -= found.iter().map(|(_, content)| content.len()).sum::<usize>();
-        files.extend(found);
-    };
-    for name in METADATA.iter().flat_map(|(first, further)| further.iter().chain([first])).chain(&ENV_FILES) {
-        add(&mut files, name);
+    let mut reader = Reader { folder: &folder, files, free: MAX_BYTES };
+    for name in documents::override_names(&file) {
+        if !reader.add_text(name)? {
+            return Err(format!("{name} {UNREADABLE}; merge it into {file}"));
+        }
     }
-    for (name, _) in references(&file, &files) {
-        add(&mut files, &name);
-        add(&mut files, &format!("{name}.template"));
-    }
+    reader.add_siblings(&file)?;
+    let files = reader.files;
     let mut siblings = files.iter().filter(|(name, content)| **name != file && !content.is_empty());
     if let Some((name, _)) = siblings.find(|(name, _)| is_hidden(&folder, name)) {
         return Err(format!(
@@ -120,6 +136,66 @@ pub fn read_from_disk(path: &Path) -> Result<LocalFiles, String> {
         ));
     }
     Ok(LocalFiles { file, files, folder: name_of(folder.path()) })
+}
+
+/// Collects the files of a folder within [`MAX_BYTES`].
+struct Reader<'a> {
+    folder: &'a Folder,
+    files: BTreeMap<String, Vec<u8>>,
+    free: usize,
+}
+
+impl Reader<'_> {
+    fn add_siblings(&mut self, file: &str) -> Result<(), String> {
+        self.add_text(".env")?;
+        for name in
+            METADATA.iter().flat_map(|(first, further)| further.iter().chain([first])).chain(&ENV_FILES)
+        {
+            self.add(name, |bytes| match str::from_utf8(&bytes) {
+                Ok(_) => Some(bytes),
+                Err(_) => text::decode(&bytes).ok().map(String::into_bytes),
+            });
+        }
+        let Some(root) = parse(file, &self.files) else { return Ok(()) };
+        for name in env_files(&root) {
+            self.add_text(&name)?;
+        }
+        let secrets =
+            entries_of(&root, "secrets").filter_map(|(_, secret)| local_path(text_of(secret, "file")));
+        let secrets: Vec<String> = secrets.filter(|name| !is_hidden(self.folder, name)).collect();
+        let named = references(&root).into_iter().flat_map(|(name, _)| [format!("{name}.template"), name]);
+        for name in secrets.into_iter().chain(named) {
+            // An app gets these files byte for byte.
+            self.add(&name, |bytes| str::from_utf8(&bytes).is_ok().then_some(bytes));
+        }
+        Ok(())
+    }
+
+    /// Adds a file in any encoding. Returns false if it exists and was not read.
+    fn add_text(&mut self, name: &str) -> Result<bool, String> {
+        let is_read = self.add(name, Some);
+        if let Some(bytes) = self.files.get_mut(name) {
+            *bytes = text::decode(bytes).map_err(|error| format!("{name}: {error}"))?.into_bytes();
+        }
+        Ok(is_read)
+    }
+
+    /// Adds a file or folder, or marks it as unread and returns false.
+    fn add(&mut self, name: &str, convert: impl Fn(Vec<u8>) -> Option<Vec<u8>>) -> bool {
+        if self.files.contains_key(name) {
+            return true;
+        }
+        let converted = |found: Vec<(String, Vec<u8>)>| {
+            found.into_iter().map(|(name, bytes)| Some((name, convert(bytes)?))).collect::<Option<Vec<_>>>()
+        };
+        let Some(found) = read_tree(self.folder, name, self.free).and_then(converted) else {
+            self.files.insert(format!("{name}/"), Vec::new());
+            return false;
+        };
+        self.free = self.free.saturating_sub(found.iter().map(|(_, content)| content.len()).sum());
+        self.files.extend(found);
+        true
+    }
 }
 
 /// A compose file that was saved in a home folder has `.ssh` and the credentials of Hearth next to it.
@@ -131,16 +207,16 @@ fn is_hidden(folder: &Folder, name: &str) -> bool {
     path.starts_with('.') && !is_for_apps
 }
 
-/// A file, or the files below a folder. `None` unless they are few, small, readable, text and inside the folder.
+/// A file, or the files below a folder. `None` unless they are few, small, readable and inside the folder.
 fn read_tree(folder: &Folder, name: &str, mut free: usize) -> Option<Vec<(String, Vec<u8>)>> {
     let (mut open, mut found, mut count) = (vec![name.to_owned()], Vec::new(), 0);
     while let Some(name) = open.pop() {
         if fs::canonicalize(folder.path().join(&name)).is_ok_and(|real| !real.starts_with(folder.path())) {
             return None;
         }
-        if let Some(text) = folder.read(&name).ok()? {
-            free = free.checked_sub(text.len())?;
-            found.push((name, text.into_bytes()));
+        if let Some(bytes) = folder.read_bytes(&name).ok()? {
+            free = free.checked_sub(bytes.len())?;
+            found.push((name, bytes));
         } else if folder.path().join(&name).is_dir() {
             for entry in fs::read_dir(folder.path().join(&name)).ok()? {
                 count += 1;

@@ -199,11 +199,10 @@ impl Resolver<'_, '_> {
             return None;
         }
         let request = self.conversion.request;
-        let text = request.text(request.file).unwrap_or_default();
         // Counts towards the limit, since a hostile file could have itself searched for each variable.
-        self.bytes += text.len() / 40;
+        self.bytes += request.compose_texts().map(str::len).sum::<usize>() / 40;
         if self.bytes > siblings::MAX_BYTES
-            || text.matches(default).count() > text.matches(&format!("{name}:-{default}")).count()
+            || request.count(default) > request.count(&format!("{name}:-{default}"))
         {
             self.conversion
                 .report
@@ -227,6 +226,8 @@ impl Resolver<'_, '_> {
         if !usage.needs_value {
             None
         } else if usage.places.contains(&Place::VolumeSource) {
+            report
+                .change(name, format!("it has no value, so the path `/{}` is assumed", name.to_lowercase()));
             Some(format!("/{}", name.to_lowercase()))
         } else if usage.places.contains(&Place::ImageTag) {
             report.change(name, "it has no value, so the latest image is used");

@@ -4,6 +4,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
+use super::report::ImportReport;
 use super::variables::names::has_word;
 use super::{SOURCE_FOLDER, entries_of, items_of, text_of};
 use crate::compose::path;
@@ -93,6 +94,8 @@ pub(super) struct DataFolders {
     /// The services that mount each source.
     users: BTreeMap<String, BTreeSet<String>>,
     written: BTreeSet<String>,
+    /// The sources whose files are taken along.
+    filled: BTreeSet<String>,
 }
 
 impl DataFolders {
@@ -112,6 +115,24 @@ impl DataFolders {
 
     pub(super) fn is_written(&self, source: &str) -> bool {
         self.written.contains(source)
+    }
+
+    pub(super) fn mark_filled(&mut self, source: &str) {
+        self.filled.insert(source.to_owned());
+    }
+
+    /// Names the volumes and folders in which the project has its data if it ran before.
+    pub(super) fn report_empty(&self, report: &mut ImportReport) {
+        let is_named =
+            |source: &&String| self.users.contains_key(source.split('/').next().unwrap_or_default());
+        let sources =
+            self.by_source.keys().filter(|source| is_of_project(source) && !self.filled.contains(*source));
+        let sources = sources.filter(|source| source.starts_with('/') || is_named(source));
+        let names: Vec<String> = sources.map(|source| format!("`{source}`")).collect();
+        for names in names.chunks(4) {
+            let names = names.join(", ");
+            report.change("volumes", format!("data that Docker has in {names} is not taken along"));
+        }
     }
 
     /// A folder around the source through which another service would see its files.
@@ -145,6 +166,12 @@ fn folder_name(source: &str) -> String {
     let allowed = |c: char| if c.is_ascii_alphanumeric() || matches!(c, '.' | '_') { c } else { '-' };
     let name: String = text.chars().map(allowed).take(80).collect();
     Some(name.trim_matches(['.', '-'])).filter(|name| !name.is_empty()).unwrap_or("data").to_owned()
+}
+
+/// Whether a source is a volume, or a path that only the project or its catalogue uses.
+pub(super) fn is_of_project(source: &str) -> bool {
+    let folders = [SOURCE_FOLDER, CATALOGUE_ROOT, "/files", "/DATA/AppData"];
+    !source.starts_with('/') || folders.iter().any(|folder| is_under(source, folder))
 }
 
 pub(super) fn is_under(path: &str, folder: &str) -> bool {

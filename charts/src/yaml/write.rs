@@ -8,8 +8,13 @@ use serde_saphyr::{ser_options, to_string_with_options};
 #[must_use]
 pub fn to_string(value: &Value) -> String {
     // Without this limit, long single-line strings become folded blocks (`>`), which are hard to edit.
-    let options = ser_options! { folded_wrap_chars: usize::MAX };
-    to_string_with_options(value, options).expect("every JSON value can be written as YAML")
+    let write = |quote_all: bool| {
+        let options = ser_options! { folded_wrap_chars: usize::MAX, quote_all: quote_all };
+        to_string_with_options(value, options).expect("every JSON value can be written as YAML")
+    };
+    // Without straight quotes, a value such as “a” would be refused as pasted text.
+    let plain = write(false);
+    if plain.is_ascii() || crate::text::clean(&plain).is_ok() { plain } else { write(true) }
 }
 
 #[cfg(test)]
@@ -17,11 +22,11 @@ mod tests {
     use serde_json::{Value, json};
 
     use super::to_string;
-    use crate::yaml::parse_documents;
+    use crate::yaml::parse_manifests;
 
     fn assert_round_trip(value: &Value) {
         let text = to_string(value);
-        let documents = parse_documents("x", &text).unwrap_or_else(|error| panic!("{error:?}\n{text}"));
+        let documents = parse_manifests("x", &text).unwrap_or_else(|error| panic!("{error:?}\n{text}"));
         assert_eq!(&documents[0].value, value, "\n{text}");
     }
 
@@ -68,6 +73,9 @@ mod tests {
         for text in texts {
             assert_round_trip(&json!({ "text": text, "list": [text, { "k": text, "z": 1 }] }));
             assert_round_trip(&json!({ "a": 1, text: "key" }));
+        }
+        for text in ["“a”", "– it's\u{a0}", "a\u{200b}b"] {
+            assert_round_trip(&json!({ "text": text, "list": [text], "block": "a\nb\n" }));
         }
         assert_round_trip(
             &json!({ "empty": {}, "none": [], "null": null, "n": [1, 2.5, true, [1, "a"], {}] }),

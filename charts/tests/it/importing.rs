@@ -6,8 +6,10 @@ use hearth_charts::admit::{AdmittedApp, FileContent, Package, Service, Value, Va
 use hearth_charts::import::{ImportRequest, ImportResult, ImportedPackage, import};
 use hearth_charts::package::{FolderAccess, Need, PackageSpec};
 
+mod declarations;
 mod hostile;
 mod metadata;
+mod saved_files;
 
 fn files(compose: &str, siblings: &[(&str, &str)]) -> BTreeMap<String, Vec<u8>> {
     siblings

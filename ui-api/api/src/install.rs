@@ -80,6 +80,9 @@ pub struct InstallPlan {
     /// Their proposals are already part of `app`.
     pub conflicts: Vec<Conflict>,
     pub notes: Vec<String>,
+    /// Those of the notes that say what the app loses, or why it may not work.
+    #[serde(default)]
+    pub warnings: Vec<String>,
     /// With the password itself instead of its name.
     pub first_sign_in: Option<FirstSignIn>,
     /// Why the app cannot be installed like this.

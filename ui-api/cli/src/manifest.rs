@@ -6,7 +6,8 @@ use std::ffi::OsStr;
 use std::path::{Path, PathBuf};
 use std::sync::Arc;
 
-use hearth_charts::yaml::{self, Document, parse_documents};
+use hearth_charts::text;
+use hearth_charts::yaml::{self, Document, parse_documents, parse_manifests};
 use hearth_meta::Problem;
 use hearth_server::validation::{identify, validate};
 use serde_json::Value;
@@ -71,7 +72,7 @@ impl Manifests {
     fn parse(texts: BTreeMap<String, String>, namespace: &str, check_schema: bool) -> Result<Self, Failure> {
         let (mut items, mut problems) = (Vec::new(), Vec::new());
         for (file, text) in &texts {
-            match parse_documents(file, text) {
+            match parse_manifests(file, text) {
                 Ok(documents) => {
                     for object in documents.into_iter().flat_map(objects_of) {
                         match read_object(file, object, namespace, check_schema) {
@@ -129,7 +130,7 @@ fn read_into(texts: &mut BTreeMap<String, String>, path: &Path) -> Result<(), Fa
         Failure::new(exit, format!("cannot read {}: {error}", path.display()))
     };
     if path == Path::new("-") {
-        let text = prompt::read_stdin().map_err(|error| failed(path, &error))?;
+        let text = prompt::read_stdin_with(text::read).map_err(|error| failed(path, &error))?;
         texts.insert(STDIN.into(), text);
         return Ok(());
     }
@@ -145,7 +146,7 @@ fn read_into(texts: &mut BTreeMap<String, String>, path: &Path) -> Result<(), Fa
         ));
     }
     for file in files {
-        let text = std::fs::read_to_string(&file).map_err(|error| failed(&file, &error))?;
+        let text = text::read_file(&file).map_err(|error| failed(&file, &error))?;
         texts.insert(file.display().to_string(), text);
     }
     Ok(())

@@ -28,6 +28,12 @@ fn compose_input(app: &Value) -> Option<Value> {
     Some(spec.iter().filter(is_input).map(|(name, value)| (name.clone(), value.clone())).collect())
 }
 
+/// The problems of the compose file in an App, without a server. Other objects have none.
+pub fn check_compose(object: &Value) -> Vec<Problem> {
+    let input = compose_input(object).filter(|_| object["kind"] == "App");
+    input.as_ref().map(validate_compose).unwrap_or_default()
+}
+
 /// The UID and the address of the app are variables of the file. They are assigned when the app is stored, so examples take
 /// their place here; the controller uses the real ones.
 pub(crate) fn validate_compose(input: &Value) -> Vec<Problem> {

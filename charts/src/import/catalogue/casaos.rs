@@ -45,7 +45,8 @@ fn ask_for_blanks(conversion: &mut Conversion<'_>, root: &mut Node) {
         let Value::Text(text) = &mut value.value else { continue };
         let required =
             names::is_blank_to_fill_in(text) && !names::is_own_secret(name) && !names::is_own_url(name);
-        if text.is_empty() || required {
+        let is_generated = text.is_empty() && names::is_key_of_app(name) && !conversion.keeps_literals;
+        if (text.is_empty() || required) && !is_generated {
             let help = conversion.catalogue.descriptions.get(name).cloned();
             let r#type = if names::is_secret(name) { QuestionType::Password } else { QuestionType::Text };
             *text = conversion.values.ask(Question { help, r#type, required, ..values::question(name, "") });

@@ -62,7 +62,7 @@ impl ServiceConverter<'_, '_> {
             }
         }
         for name in hidden {
-            self.change(format!("the secret {name} is read from the environment"));
+            self.rewrite(format!("the secret {name} is read from the environment"));
             let value = render::text(secret::placeholder(&name));
             render::entries(&mut self.out, "environment", |all| {
                 drop(all.insert(format!("{PREFIX}{name}"), value))

@@ -7,7 +7,7 @@ use crate::import::mounted_files::{self, find_files};
 use crate::import::report::UnsupportedReason;
 use crate::import::variables::names;
 use crate::import::volumes::{self, HostPath, is_under};
-use crate::import::{SOURCE_FOLDER, items_of, render, text_of, values};
+use crate::import::{SOURCE_FOLDER, images, items_of, render, text_of, values};
 use crate::node::Node;
 use crate::package::{FolderAccess, Need, Question, QuestionType, RequestedFolder};
 
@@ -81,6 +81,10 @@ impl ServiceConverter<'_, '_> {
             HostPath::Dispensable => {
                 self.leave_out(format!("apps usually run without `{source}` of the machine"))
             }
+            HostPath::Engine if self.is_main() && images::manages_containers(self.node) => self.reject_as(
+                UnsupportedReason::ManagesHost,
+                "the app exists to manage Docker, which apps cannot use; run it with Docker itself",
+            ),
             HostPath::Engine => {
                 self.warn("apps cannot use Docker, so whatever lists or starts containers does not work")
             }
@@ -103,7 +107,7 @@ impl ServiceConverter<'_, '_> {
                 render::text(zone)
             }
             None => {
-                self.change("the variable TZ and the zone file have the time zone of the machine");
+                self.rewrite("the variable TZ and the zone file have the time zone of the machine");
                 let target = if source == LOCAL_TIME { target } else { LOCAL_TIME };
                 let mount = format!("{LOCAL_TIME}:{target}:ro");
                 if !self.out.get("volumes").is_some_and(|mounts| render::texts_of(mounts).contains(&mount)) {
@@ -118,11 +122,11 @@ impl ServiceConverter<'_, '_> {
     }
 
     fn request_folder(&mut self, folder: &str, Mount { source, target, read_only }: Mount<'_>) {
-        self.change(format!("`{source}` became the shared folder {folder}"));
+        self.rewrite(format!("`{source}` became the shared folder {folder}"));
         let replacement = format!(
             "it gets the shared folder {folder}. Move them there, or change the path of that Folder."
         );
-        self.conversion.report.replace_path(source, &replacement);
+        self.conversion.report.replace_path(&source.replace(SOURCE_FOLDER, "."), &replacement);
         let (access, verb) = if read_only {
             (FolderAccess::Read, "Reads")
         } else {
@@ -149,14 +153,14 @@ impl ServiceConverter<'_, '_> {
             if !read_only && (content.trim().len() <= 2 || volumes::is_written_file(target)) {
                 self.warn(format!("the app cannot write to `{target}`; mount the folder around it instead"));
             }
-            return self.mount_file(source, target, content);
+            return self.mount_file(source, target, content, read_only);
         }
         if files.is_empty() {
             return self.mount_without_files(mount);
         }
         if read_only || volumes::is_for_settings(target) {
             for (inner, content) in &files {
-                self.mount_file(&format!("{source}{inner}"), &format!("{target}{inner}"), content);
+                self.mount_file(&format!("{source}{inner}"), &format!("{target}{inner}"), content, read_only);
             }
             if !read_only {
                 self.mount_data(mount);
@@ -164,6 +168,7 @@ impl ServiceConverter<'_, '_> {
         } else {
             let folder = self.mount_data(mount);
             self.change(format!("a job copies the files of `{source}` there before the first start"));
+            self.conversion.folders.mark_filled(source);
             self.conversion.mounted_files.copy_once(self.service, &folder, &files);
         }
     }
@@ -194,8 +199,13 @@ impl ServiceConverter<'_, '_> {
         self.mount_data(mount);
     }
 
-    fn mount_file(&mut self, source: &str, target: &str, content: &str) {
-        self.change(format!("`{source}` became a config, which the app can only read"));
+    fn mount_file(&mut self, source: &str, target: &str, content: &str, read_only: bool) {
+        let reason = format!("`{source}` became a config, which the app can only read");
+        if read_only {
+            self.rewrite(reason)
+        } else {
+            self.change(reason)
+        }
         let mount = self.conversion.mounted_files.add(target, content);
         self.push("configs", mount);
     }
@@ -213,17 +223,35 @@ impl ServiceConverter<'_, '_> {
         }
         let folder = self.conversion.folders.assign(source);
         if source.starts_with('/') && source != format!("{SOURCE_FOLDER}/{folder}") {
-            self.change(format!("`{source}` became the new folder `{folder}` of the app's data"));
+            self.rewrite(format!("`{source}` became the new folder `{folder}` of the app's data"));
+        }
+        if !volumes::is_of_project(source) {
             let replacement = format!(
                 "it gets a data directory of its own, `{folder}`. Copy them there, or grant a Folder instead."
             );
             self.conversion.report.replace_path(source, &replacement);
         }
+        self.report_media(target);
         self.push(
             "volumes",
             render::text(format!("./{folder}:{target}{}", if read_only { ":ro" } else { "" })),
         );
         folder
+    }
+
+    /// People put their media there from outside the app, which a data directory does not allow.
+    fn report_media(&mut self, target: &str) {
+        let HostPath::Shared(folder) = volumes::classify(target) else { return };
+        let reason = format!(
+            "`{target}` is an empty folder that only the app can fill; to give it the shared folder `{folder}`, \
+             write `/{}:{target}` in the file",
+            volumes::file_name(folder)
+        );
+        // Apps also keep their own uploads under these names.
+        match folder {
+            "media" | "media/downloads" | "documents" => self.change(reason),
+            _ => self.warn(reason),
+        }
     }
 
     /// Secrets become configs too, since only their content can combine texts and values.
@@ -263,14 +291,19 @@ impl ServiceConverter<'_, '_> {
             return Ok(content.to_owned());
         }
         let file = text_of(entry, "file");
+        let found = find_files(self.conversion, file).pop().filter(|(inner, _)| inner.is_empty());
         if self.key == "configs" {
-            let found = find_files(self.conversion, file).pop().filter(|(inner, _)| inner.is_empty());
             return found
                 .map(|(_, content)| content)
                 .ok_or_else(|| format!("the file `{file}` is missing; put it next to the compose file"));
         }
         let variable = name.to_uppercase().replace(['-', '.'], "_");
-        self.change(format!("`{name}` became the secret value {variable}; its file is not read"));
+        if let Some((_, content)) = found.filter(|(_, content)| !content.is_empty()) {
+            self.change(format!("the content of `{file}` is kept in the app's Secret as {variable}"));
+            return Ok(self.conversion.ask_for_own_password(&variable, &content));
+        }
+        let unread = if file.is_empty() { "its value".to_owned() } else { format!("`{file}`") };
+        self.change(format!("{unread} was not read, so `{name}` gets a new value, {variable}"));
         if names::is_own_secret(&variable) && !file.ends_with(".pem") && !file.ends_with(".key") {
             return Ok(self.conversion.values.generate(&variable, 32));
         }

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::ServiceConverter;
 use crate::admit::is_host_name;
 use crate::import::report::one_line;
-use crate::import::{entries_of, images, items_of, main_service, port_of, render, text_of};
+use crate::import::{entries_of, images, items_of, main_service, pages, port_of, render, text_of};
 use crate::package::{Need, PortProtocol, RequestedHostNetwork, RequestedPort};
 
 /// Each port is a line of the plan that an admin has to read.
@@ -21,6 +21,10 @@ impl ServiceConverter<'_, '_> {
             let Some(port) = port_of(entry, "target") else { continue };
             let protocol =
                 if text_of(entry, "protocol") == "udp" { PortProtocol::Udp } else { PortProtocol::Tcp };
+            if !matches!(text_of(entry, "protocol"), "" | "tcp" | "udp") {
+                self.warn(format!("port {port} is left out, since only TCP and UDP can be granted"));
+                continue;
+            }
             let main = &self.conversion.main;
             let is_web = self.is_main() && protocol == PortProtocol::Tcp && main.port == Some(port);
             let published = port_of(entry, "published");
@@ -37,7 +41,7 @@ impl ServiceConverter<'_, '_> {
             let need = match published {
                 _ if is_web => continue,
                 None if is_endpoint => continue,
-                _ if is_local => Need::Optional,
+                _ if pages::bound_address(entry).is_some() => Need::Optional,
                 _ if self.is_main() && main.port.is_none() => Need::Required,
                 // The main service reaches the others through the machine.
                 Some(_) if main.uses_host_network => Need::Required,
@@ -50,6 +54,11 @@ impl ServiceConverter<'_, '_> {
                     "the main service needs port `{port}`, but granting it opens it to other devices too"
                 ));
             }
+            if let Some(address) = pages::bound_address(entry) {
+                self.change(format!(
+                    "port {port} was only open at {address}; granting it opens it to the home"
+                ));
+            }
             self.request_port(port, protocol, published.unwrap_or(port), need);
         }
     }
@@ -58,16 +67,60 @@ impl ServiceConverter<'_, '_> {
     pub(super) fn endpoints(&mut self) {
         self.key = "ports";
         let main = &self.conversion.main;
-        if let Some(port) =
-            main.port.filter(|_| self.is_main() && main.has_own_tls && !main.uses_host_network)
-        {
-            self.request_port(port, PortProtocol::Tcp, main.published.unwrap_or(port), Need::Required);
+        let needs_port = (main.has_own_tls || main.may_have_tls) && !main.uses_host_network;
+        if let Some(port) = main.port.filter(|_| self.is_main() && needs_port) {
+            // A granted port has no sign-in.
+            let need = if main.has_own_tls && !main.is_protected { Need::Required } else { Need::Optional };
+            self.request_port(port, PortProtocol::Tcp, main.published.unwrap_or(port), need);
         }
         let own =
             self.conversion.catalogue.endpoints.iter().filter(|endpoint| endpoint.service == self.service);
         for endpoint in own.cloned().collect::<Vec<_>>() {
             self.change(format!("a further address became port {} of the machine", endpoint.host_port));
             self.request_port(endpoint.port, PortProtocol::Tcp, endpoint.host_port, Need::Required);
+        }
+    }
+
+    /// An app has one address, so the other pages to which the file's proxy leads can only get ports.
+    pub(super) fn further_pages(&mut self) {
+        self.key = "labels";
+        let (requester, main) = (self.requester(), self.conversion.main.port.filter(|_| self.is_main()));
+        let mut ports = pages::labelled_ports(self.node);
+        if ports.is_empty() && !self.is_main() && pages::is_proxied(self.node) {
+            ports.extend(main_service::guess_port(self.node));
+            if ports.is_empty() {
+                self.warn("the page of this service gets no address");
+            }
+        }
+        for port in ports.into_iter().filter(|port| Some(*port) != main).take(MAX_PORTS) {
+            let mut requests = self.conversion.permissions.ports.iter();
+            let need =
+                requests.find(|it| it.service == requester && it.container_port == port).map(|it| it.need);
+            if need.is_none() {
+                self.request_port(port, PortProtocol::Tcp, port, Need::Optional);
+            }
+            if need.is_none_or(|need| need == Need::Optional) {
+                self.warn(format!("the page at port `{port}` gets no address; grant the port to open it"));
+            }
+        }
+    }
+
+    /// Apps do not keep the capability for these ports in the network of the machine.
+    fn warn_of_low_ports(&mut self) {
+        let exposed = self.node.get("expose").map(render::texts_of).unwrap_or_default();
+        let exposed = exposed.iter().filter_map(|text| text.split(['/', '-']).next()?.parse().ok());
+        let published = items_of(self.node, "ports").iter().filter_map(|port| port_of(port, "target"));
+        let known = images::is_dns_server(self.node).then_some(53);
+        let low: BTreeSet<u16> = exposed.chain(published).chain(known).filter(|port| *port < 1024).collect();
+        let added = self.node.get("cap_add").map(render::texts_of).unwrap_or_default();
+        let reason = "in the network of the machine, the app cannot open ports below 1024";
+        if !low.is_empty() {
+            let ports: Vec<String> = low.iter().map(u16::to_string).collect();
+            self.warn(format!("{reason} (here `{}`); list them under `ports` instead", ports.join(", ")));
+        } else if added.iter().any(|name| name.ends_with("NET_BIND_SERVICE")) {
+            self.warn(reason);
+        } else {
+            self.change(reason);
         }
     }
 
@@ -122,14 +175,14 @@ impl ServiceConverter<'_, '_> {
                 let reason = "Finds and reaches other devices in your network".to_owned();
                 self.conversion.permissions.host_network =
                     Some(RequestedHostNetwork { need: Need::Required, reason });
+                self.warn_of_low_ports();
             }
-            "none" => {
-                self.warn("the service is not cut off; set permissions.internet of the App to false for that")
-            }
+            "none" => self.change("the service joins the network of the app"),
             // Without the network of a VPN container, traffic would leave unprotected.
-            other if other.contains(':') => {
-                self.reject(format!("services cannot share the network `{other}`"))
-            }
+            other if other.contains(':') => self.reject(format!(
+                "services cannot share the network `{other}`. For a VPN, use an image that has it built in, or the \
+                 proxy of the VPN service; without this line, the traffic does not go through the VPN"
+            )),
             _ => self.change("all services share one network of the app"),
         }
     }
@@ -156,7 +209,7 @@ impl ServiceConverter<'_, '_> {
         let mut addresses =
             entries_of(self.node, "networks").map(|(_, network)| text_of(network, "ipv4_address"));
         if let Some(address) = addresses.find(|address| address.contains('.')) {
-            if request.text(request.file).unwrap_or_default().matches(address).nth(1).is_some() {
+            if request.count(address) > 1 {
                 self.warn(format!(
                     "the file relies on the fixed address `{address}`; use the name of the service"
                 ));

@@ -90,7 +90,13 @@ impl ServiceConverter<'_, '_> {
             let limit = entries_of(resources, "limits").find(|(name, _)| *name == key);
             self.out.extend(limit.map(|(_, limit)| (own.to_owned(), limit.clone())));
         }
-        self.change("only its limits apply on a single machine");
+        let keys = field.as_map().into_iter().flatten().chain(entries_of(field, "resources"));
+        let is_job = self.out.get("restart").and_then(Node::as_text) == Some("no");
+        let is_applied =
+            |key: &str| matches!(key, "resources" | "limits") || (is_job && key == "restart_policy");
+        for (key, _) in keys.filter(|(key, value)| !is_applied(key) && !value.is_empty_value()) {
+            self.leave_out(format!("`{key}` has no effect here"));
+        }
     }
 
     fn groups(&mut self, field: &Node) {

@@ -45,10 +45,8 @@ impl<'a> Resolver<'a, '_> {
         if usage.follows_base64 || has_word(name, "FERNET BASE64") {
             return values.generate_base64(name, 32);
         }
-        let is_short = names::is_password(name)
-            || has_word(name, "ENCRYPTION ACCESS MASTERKEY")
-            || usage.keys.contains("APP_KEY");
-        values.generate(name, length.unwrap_or(if is_short { 32 } else { 64 }))
+        let usual = if usage.keys.contains("APP_KEY") { 32 } else { names::secret_length(name) };
+        values.generate(name, length.unwrap_or(usual))
     }
 
     /// Whether a name such as `SEARCH_API_KEY` begins with one of several services, which then share the value.

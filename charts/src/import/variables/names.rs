@@ -51,6 +51,20 @@ pub(in crate::import) fn is_own_secret(name: &str) -> bool {
     is_secret(name) && !is_external(name) && !has_word(name, "PUBLIC PRIVATE HASHED SSH SSL TLS")
 }
 
+/// Whether the app signs or encrypts with the value, so that it does not work with an empty one.
+pub(in crate::import) fn is_key_of_app(name: &str) -> bool {
+    let is_general = matches!(name, "APP_KEY" | "APP_SECRET" | "SECRET" | "SECRET_KEY" | "SECRET_KEY_BASE");
+    let has_purpose = has_word(name, "ENCRYPTION SESSION JWT COOKIE NEXTAUTH DJANGO");
+    let is_key = is_general || (has_purpose && ends_with_word(name, "KEY SECRET"));
+    is_key && is_own_secret(name) && !is_of_database(name) && !has_word(name, "OLD PREVIOUS")
+}
+
+/// The number of characters that common frameworks expect of a secret with this name.
+pub(in crate::import) fn secret_length(name: &str) -> usize {
+    let is_short = is_password(name) || has_word(name, "ENCRYPTION ACCESS MASTERKEY") || name == "APP_KEY";
+    if is_short { 32 } else { 64 }
+}
+
 /// Whether the value belongs to a service outside the app.
 pub(in crate::import) fn is_external(name: &str) -> bool {
     let upper = name.to_uppercase();
@@ -87,7 +101,7 @@ pub(in crate::import) fn is_own_url(name: &str) -> bool {
     ends_with_word(name, "URL BASEURL ORIGIN ORIGINS") && is_own_address(name)
 }
 
-pub(super) fn is_own_host(name: &str) -> bool {
+pub(in crate::import) fn is_own_host(name: &str) -> bool {
     let is_domain = (name == "DOMAIN_NAME" || ends_with_word(name, "DOMAIN FQDN"))
         && !is_external(name)
         && !has_word(name, "API");

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::Args;
+use hearth_charts::admit::OVERRIDE_NAMES;
 use hearth_charts::import::{ImportReport, ImportRequest, LocalFiles, ReportEntry, import, read_from_disk};
 use hearth_meta::former_names::add_to_import_report;
 use serde_json::json;
@@ -32,7 +33,9 @@ pub(super) struct Import {
 
 pub(super) fn run(args: &Import, out: &Output) -> Outcome {
     let LocalFiles { file, files, folder } = read_from_disk(&args.file).map_err(Failure::usage)?;
-    note_ignored_override(&args.file, out);
+    if !files.keys().any(|name| OVERRIDE_NAMES.contains(&name.as_str())) {
+        note_ignored_override(&args.file, out);
+    }
     let outcome = import(&ImportRequest {
         file: &file,
         files: &files,
@@ -41,12 +44,16 @@ pub(super) fn run(args: &Import, out: &Output) -> Outcome {
     });
     let folder = args.output.clone().unwrap_or_else(|| outcome.report.name.clone().into());
     print_report(&outcome.report, out);
-    let Some(package) = outcome.package else {
+    let Some(mut package) = outcome.package else {
         return Err(Failure::new(
             Exit::Rejected,
             format!("cannot convert {file}; change the rejected fields"),
         ));
     };
+    package.remove_passwords(&outcome.report.own_passwords);
+    if !outcome.report.own_passwords.is_empty() {
+        out.note("your passwords are not written to the package; its installation asks for them");
+    }
     for question in package.file.spec.questions.iter().filter(|question| question.required) {
         out.note(&format!("question {}: {}", question.name, question.title));
     }

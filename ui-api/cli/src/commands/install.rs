@@ -6,7 +6,7 @@ use std::path::{Path, PathBuf};
 use std::time::Duration;
 
 use clap::{ArgGroup, Args};
-use hearth_charts::yaml;
+use hearth_charts::{text, yaml};
 use hearth_meta::name::check_dns_label;
 use serde_json::{Value, json};
 
@@ -118,7 +118,9 @@ impl AppSource {
         let source = match (&self.compose, &self.package) {
             (Some(file), _) => {
                 note_ignored_override(file, out);
-                Some(("compose", "package", read_compose(file)?.into()))
+                let cleaned = text::clean(&read_compose(file)?)
+                    .map_err(|error| Failure::new(Exit::Rejected, format!("{}: {error}", file.display())))?;
+                Some(("compose", "package", cleaned.into()))
             }
             (None, Some(folder)) => Some(("package", "compose", json!({ "path": absolute_path(folder)? }))),
             (None, None) => None,
@@ -161,8 +163,8 @@ pub(super) fn parse_value(word: &str) -> Result<(&str, &str), Failure> {
 
 pub(super) fn read_compose(file: &Path) -> Result<String, Failure> {
     let text = match file == Path::new("-") {
-        true => prompt::read_stdin(),
-        false => std::fs::read_to_string(file),
+        true => prompt::read_stdin_with(text::read),
+        false => text::read_file(file),
     };
     text.map_err(|error| {
         let is_missing = error.kind() == std::io::ErrorKind::NotFound;

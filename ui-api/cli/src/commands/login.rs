@@ -151,7 +151,7 @@ async fn read_secret(label: &str, file: &Path, out: &Output) -> Result<String, F
             return Err(Failure::usage(format!("the {noun} must be typed, but --no-input is set"))
                 .hint(format!("use a pipe, or a file with --{noun}-file FILE")));
         }
-        true => prompt::read_stdin(),
+        true => prompt::read_stdin_with(std::io::read_to_string),
         false => std::fs::read_to_string(file),
     };
     text.map_err(|error| Failure::usage(format!("cannot read a {noun} from {}: {error}", file.display())))

@@ -3,9 +3,10 @@
 use std::path::PathBuf;
 
 use clap::Args;
+use hearth_server::admission::check_compose;
 
 use crate::exit::{Exit, Outcome};
-use crate::manifest::Manifests;
+use crate::manifest::{Manifest, Manifests};
 use crate::output::Output;
 
 /// The kubeconfig file, which has another default, is not read.
@@ -22,6 +23,13 @@ pub(super) struct Validate {
 
 pub(super) fn run(args: &Validate, namespace: Option<&str>, out: &Output) -> Outcome {
     let manifests = Manifests::read(&args.file, namespace.unwrap_or(DEFAULT_NAMESPACE), true)?;
+    let problems_of = |manifest: &Manifest| {
+        check_compose(&manifest.value).into_iter().map(|problem| manifest.locate(problem)).collect::<Vec<_>>()
+    };
+    let problems: Vec<_> = manifests.items.iter().flat_map(problems_of).collect();
+    if !problems.is_empty() {
+        return Err(manifests.rejection(problems, "nothing was changed"));
+    }
     manifests.items.iter().for_each(|manifest| out.line(&format!("{} is valid", manifest.target)));
     Ok(Exit::Done)
 }

@@ -1,6 +1,6 @@
 //! Prompts on the terminal, and reading standard input, both of which Ctrl+C can interrupt.
 
-use std::io::{BufRead, IsTerminal, Read};
+use std::io::{BufRead, IsTerminal};
 use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Mutex, PoisonError};
 
@@ -89,13 +89,14 @@ pub(crate) async fn read_hidden(question: &str, out: &Output) -> Result<String, 
 }
 
 /// Reads standard input to its end. This blocks the async runtime, so another thread handles Ctrl+C.
-pub(crate) fn read_stdin() -> std::io::Result<String> {
+pub(crate) fn read_stdin_with(
+    read: fn(std::io::Stdin) -> std::io::Result<String>,
+) -> std::io::Result<String> {
     IS_READING.store(true, Ordering::SeqCst);
     std::thread::spawn(exit_on_interrupt);
-    let mut text = String::new();
-    let read = std::io::stdin().read_to_string(&mut text);
+    let text = read(std::io::stdin());
     IS_READING.store(false, Ordering::SeqCst);
-    read.map(|_| text)
+    text
 }
 
 fn exit_on_interrupt() {

@@ -196,6 +196,70 @@ async fn reinstalls_from_url_with_data_and_passwords() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn plan_names_what_becomes_of_a_project() {
+    let server = FullServer::start().await;
+    let folder = server.folder.path().join("wiki");
+    fs::create_dir(&folder).unwrap();
+    let compose = "services: { web: { image: 'example/wiki:1', ports: ['127.0.0.1:81:80'], privileged: true, \
+        volumes: ['pages:/pages'], environment: { ADMIN_PASSWORD: changeme, DB_PASSWORD: $DB_PASSWORD } } }";
+    fs::write(folder.join("compose.yaml"), compose).unwrap();
+    fs::write(folder.join("compose.override.yaml"), "services: { web: { image: 'example/wiki:${TAG}' } }")
+        .unwrap();
+    fs::write(folder.join(".env"), b"# F\xfcr\rTAG=2\rDB_PASSWORD=my-own\r").unwrap();
+    let plan = run(&server, &format!("install {}", folder.display()), Exit::Done).await;
+    assert_contains(
+        &plan,
+        &["Everyone who signs in", "`pages` is not taken along", "Warnings:", "privileged"],
+    );
+    let spec = get(&server, "app/wiki").await["spec"].to_string();
+    assert!(spec.contains("wiki:2") && !spec.contains("changeme") && !spec.contains("my-own"), "{spec}");
+
+    let package = server.folder.path().join("package");
+    run(&server, &format!("import {} -o {}", folder.display(), package.display()), Exit::Done).await;
+    for file in fs::read_dir(package).unwrap() {
+        assert!(!fs::read_to_string(file.unwrap().path()).unwrap().contains("my-own"));
+    }
+    server.running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn validate_checks_the_compose_file_of_an_app() {
+    let server = FullServer::start().await;
+    let file = server.folder.path().join("app.yaml");
+    for (source, exit, words) in
+        [("./data", Exit::Done, "is valid"), ("/etc", Exit::Rejected, "spec.compose")]
+    {
+        let compose = format!("services: {{ web: {{ image: a, volumes: ['{source}:/data'] }} }}");
+        let app = json!({
+            "apiVersion": "hearth.dev/v1", "kind": "App", "metadata": { "name": "a" }, "spec": { "compose": compose },
+        });
+        let utf16 = format!("\u{feff}{app}").encode_utf16().flat_map(u16::to_le_bytes).collect::<Vec<_>>();
+        fs::write(&file, utf16).unwrap();
+        assert_contains(&run(&server, &format!("validate -f {}", file.display()), exit).await, &[words]);
+    }
+    server.running.stop().await;
+}
+
+// Its data may be encrypted with the key that its file has.
+#[tokio::test(flavor = "multi_thread")]
+async fn upgrade_keeps_the_key_that_an_app_runs_with() {
+    let server = FullServer::start().await;
+    let file = server.folder.path().join("wiki.yaml");
+    let write = |tag: u8, key: &str| {
+        let service = format!("{{ image: 'example/wiki:{tag}', expose: [80], environment: {{ {key} }} }}");
+        fs::write(&file, format!("services: {{ web: {service} }}")).unwrap();
+    };
+    // A command that repeats the key makes it stay in the spec.
+    write(1, "APP_KEY: changeme, RUN: 'serve changeme'");
+    run(&server, &format!("install {} --yes", file.display()), Exit::Done).await;
+    write(2, "APP_KEY: changeme");
+    run(&server, &format!("upgrade wiki --compose {} --yes", file.display()), Exit::Done).await;
+    let app = get(&server, "app/wiki").await;
+    assert_contains(app["spec"]["compose"].as_str().unwrap(), &["wiki:2", "APP_KEY: \"changeme\""]);
+    server.running.stop().await;
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn source_survives_bad_entries_and_outage() {
     let server = FullServer::start().await;
     let folder = server.folder.path().join("packages");

@@ -2,7 +2,7 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 
-use hearth_charts::yaml::{Document, parse_documents};
+use hearth_charts::yaml::{Document, parse_manifests};
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::HOUSEHOLD;
 use hearth_meta::name::{check_dns_label, check_dns_subdomain};
@@ -91,7 +91,7 @@ pub(super) fn parse_files(contents: FolderContents, store: &Store) -> Declaratio
     };
     for (file, text) in contents.files {
         let documents = match text {
-            Ok(text) => parse_documents(&file, &text),
+            Ok(text) => parse_manifests(&file, &text),
             Err(reason) => Err(vec![Problem { file: Some(file.clone()), ..Problem::new("", reason) }]),
         };
         match documents {

@@ -82,7 +82,7 @@ fn text_of(path: &Path, existing: &fs::Metadata) -> Result<String, String> {
     match read {
         Err(error) => Err(format!("cannot be read: {error}")),
         Ok(_) if bytes.len() as u64 > MAX_FILE_BYTES => Err("is larger than 1 MiB; split it".into()),
-        Ok(_) => String::from_utf8(bytes).map_err(|_| "is not UTF-8".into()),
+        Ok(_) => hearth_charts::text::decode(&bytes).map_err(|error| error.to_string()),
     }
 }
 

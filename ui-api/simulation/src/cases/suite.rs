@@ -192,8 +192,8 @@ impl Sources {
     /// The documents of a file; `None` if it is invalid, which is reported.
     pub(super) fn documents(&mut self, file: &Path) -> Result<Option<Vec<Document>>, SuiteError> {
         let name = file.display().to_string();
-        let text =
-            std::fs::read_to_string(file).map_err(|error| SuiteError::Unreadable(file.to_owned(), error))?;
+        let text = hearth_charts::text::read_file(file)
+            .map_err(|error| SuiteError::Unreadable(file.to_owned(), error))?;
         let parsed = parse_documents(&name, &text);
         self.texts.insert(name, text);
         Ok(match parsed {

@@ -41,7 +41,9 @@ pub(super) fn print_plan(plan: &InstallPlan, request: &PlanRequest, out: &Output
     let unknown = plan.effects_unknown.iter().map(|reason| format!("unknown: {reason}"));
     section("Effects:", plan.effects.iter().cloned().chain(unknown).collect());
     section("Free on the server:", capacity_lines(plan));
-    section("Notes:", plan.notes.iter().cloned().chain(files_note(request)).collect());
+    let notes = plan.notes.iter().filter(|note| !plan.warnings.contains(note));
+    section("Notes:", notes.cloned().chain(files_note(request)).collect());
+    section("Warnings:", plan.warnings.clone());
 }
 
 fn access_line(access: &Access) -> String {

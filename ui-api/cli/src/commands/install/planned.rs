@@ -5,7 +5,7 @@ use std::time::Duration;
 
 use hearth_api::install::{ConflictKind, InstallPlan, PlanRequest};
 use hearth_charts::import::read_from_disk;
-use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
+use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE, Question, QuestionType};
 use hearth_charts::yaml;
 use hearth_kinds::access::{Access, Audience};
 use hearth_meta::{Problem, Summary};
@@ -157,7 +157,10 @@ async fn ask(
 }
 
 fn has_open_decisions(plan: &InstallPlan, request: &PlanRequest) -> bool {
-    plan.questions.iter().any(|question| !request.answers.contains_key(&question.name))
+    // A password with a default comes from the person's own files.
+    let is_open =
+        |question: &&Question| question.r#type != QuestionType::Password || question.default.is_empty();
+    plan.questions.iter().filter(is_open).any(|question| !request.answers.contains_key(&question.name))
         || plan.grants.iter().any(|grant| grant.is_granted && !request.grants.contains_key(&grant.id))
 }
 

@@ -1,9 +1,12 @@
 import { type DragEvent, useRef, useState } from 'react';
 import type { PlanRequest } from '../../api/plan';
+import { decodeText } from '../../lib/decode-text';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 
 const texts = t.add.own;
+
+const textOf = async (file: File) => decodeText(new Uint8Array(await file.arrayBuffer()));
 
 interface ComposeInputProps {
   action: string;
@@ -20,8 +23,8 @@ export function ComposeInput({ action, onPlan }: ComposeInputProps) {
     const chosen = Array.from(list ?? []);
     const file = chosen.find(({ name }) => /compose(\.ya?ml|\.json)$/.test(name)) ?? chosen[0];
     if (!file) return;
-    const others = chosen.filter((other) => other !== file).map(async (other) => [other.name, await other.text()]);
-    const compose = await file.text();
+    const others = chosen.filter((other) => other !== file).map(async (other) => [other.name, await textOf(other)]);
+    const compose = await textOf(file);
     setText(compose);
     onPlan({ compose, file: file.name, files: Object.fromEntries(await Promise.all(others)) });
   };

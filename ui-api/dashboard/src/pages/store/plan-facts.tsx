@@ -21,6 +21,17 @@ interface PlanFactsProps {
   onAccess: (access: Access) => void;
 }
 
+function Lines({ label, lines }: { label: string; lines: string[] }) {
+  if (lines.length === 0) return null;
+  return (
+    <Fact label={label}>
+      {[...new Set(lines)].map((line) => (
+        <p key={line}>{line}</p>
+      ))}
+    </Fact>
+  );
+}
+
 export function PlanFacts({ plan, onRename, onGrant, onAccess }: PlanFactsProps) {
   const { spec } = plan.app;
   const kinds = [...new Set(plan.grants.map(kindOf))];
@@ -28,13 +39,8 @@ export function PlanFacts({ plan, onRename, onGrant, onAccess }: PlanFactsProps)
   return (
     <Facts>
       <Address plan={plan} onRename={onRename} />
-      {plan.notes.length > 0 && (
-        <Fact label={texts.notes}>
-          {plan.notes.map((note) => (
-            <p key={note}>{note}</p>
-          ))}
-        </Fact>
-      )}
+      <Lines label={texts.warnings} lines={plan.warnings} />
+      <Lines label={texts.notes} lines={plan.notes.filter((note) => !plan.warnings.includes(note))} />
       {hasPages(plan.app) && <Audience app={plan.app} onAccess={onAccess} />}
       {kinds.map((kind) => (
         <Fact

@@ -120,6 +120,7 @@ function summaryOf(plan: InstallPlan): string {
   if (problems.length > 0) return otherProblems(plan).length > 0 ? texts.cannot : texts.needsAnswers;
   const shortage = shortageOf(plan);
   if (shortage) return shortage;
+  if (plan.warnings.length > 0) return texts.warns(plan.warnings.length);
   if (conflicts.length > 0) return texts.solved(conflicts.length);
   return questions.length > 0 ? texts.asks(questions.length) : texts.fits;
 }

@@ -92,6 +92,8 @@ export const add = {
       count === 1 ? 'Everything fits. It has one question.' : `Everything fits. It has ${count} questions.`,
     solved: (count: number) =>
       count === 1 ? 'Everything fits. One conflict was solved.' : `Everything fits. ${count} conflicts were solved.`,
+    warns: (count: number) =>
+      count === 1 ? 'Not everything fits. Read the warning.' : `Not everything fits. Read the ${count} warnings.`,
     cannot: 'It cannot be installed like this.',
     needsAdmin: 'Ask an admin to install it. It needs a permission that you cannot give.',
     address: 'Address',
@@ -127,6 +129,7 @@ export const add = {
     undo: 'You can remove it again at any time.',
     line: (line: number) => `Line ${line}`,
     notes: 'Good to know',
+    warnings: 'Warnings',
     failed: 'It was not installed',
   },
 };

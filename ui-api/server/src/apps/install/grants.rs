@@ -30,6 +30,7 @@ pub(super) struct Grants<'a> {
     pub(super) list: Vec<Grant>,
     pub(super) conflicts: Vec<Conflict>,
     pub(super) notes: Vec<String>,
+    pub(super) warnings: Vec<String>,
     pub(super) problems: Vec<Problem>,
 }
 
@@ -46,6 +47,7 @@ pub(super) fn decide<'a>(
         list: Vec::new(),
         conflicts: Vec::new(),
         notes: Vec::new(),
+        warnings: Vec::new(),
         problems: Vec::new(),
     };
     grants.add_host_network(package);
@@ -81,7 +83,7 @@ impl Grants<'_> {
             let message = "only an admin can allow it; ask one to install the app";
             self.problems.push(Problem::new(format!("grants.{id}"), message));
         } else if !is_chosen && need == Need::Required {
-            self.notes.push(format!("It will probably not work without {id}."));
+            self.warnings.push(format!("It will probably not work without {id}."));
         }
         let is_granted = is_chosen && can_grant;
         if is_granted {

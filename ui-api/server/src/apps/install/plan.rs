@@ -16,6 +16,7 @@ use super::source::Source;
 use super::{OWN_FILE, first_visit, grants, oidc, origin, values};
 
 pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) -> InstallPlan {
+    let source = source.for_app(observed.earlier_spec());
     let package = &source.package.file.spec;
     let values = values::decide(package, &request.answers, observed);
     let grants = grants::decide(package, &request.grants, observed);
@@ -58,6 +59,8 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         string_data: Some(values.secret),
         ..Secret::default()
     });
+    let warnings = [grants.warnings, source.warnings.clone()].concat();
+    let own_notes = notes(source, &spec, observed, kept_data.is_empty());
     InstallPlan {
         title: package.title.clone(),
         digest,
@@ -66,8 +69,8 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         disk_capacity: observed.disk,
         effects: Vec::new(),
         effects_unknown: None,
-        notes: [notes(source, &spec, observed, kept_data.is_empty()), grants.notes, source.notes.clone()]
-            .concat(),
+        notes: [own_notes, warnings.clone(), grants.notes, values.notes, source.notes.clone()].concat(),
+        warnings,
         app: App {
             metadata: ObjectMeta { annotations: origin, ..metadata(&observed.name) },
             spec,

@@ -4,9 +4,12 @@ use std::collections::BTreeSet;
 
 use futures::future::try_join_all;
 use hearth_api::install::PlanRequest;
-use hearth_charts::import::{ImportRequest, ReportEntry, import, sibling_files};
+use hearth_charts::import::{
+    ImportRequest, ImportResult, ReportEntry, import, import_keeping_literals, sibling_files,
+};
 use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE};
 use hearth_engine::Store;
+use hearth_kinds::AppSpec;
 use hearth_meta::Problem;
 use hearth_meta::problem::nearest;
 use url::Url;
@@ -26,8 +29,12 @@ pub(crate) struct Source {
     pub(crate) catalog_name: Option<String>,
     /// Name of its CatalogSource, if it has one.
     pub(crate) catalog_source: Option<String>,
-    /// What the import has left out, or knows against the app.
+    /// What the import has guessed, changed or left out.
     pub(crate) notes: Vec<String>,
+    /// What the import knows against the app.
+    pub(crate) warnings: Vec<String>,
+    /// The same files with the passwords that they spell out, if the import has replaced any.
+    pub(crate) with_literals: Option<Box<Source>>,
 }
 
 pub(crate) enum SourceError {
@@ -43,11 +50,32 @@ impl Source {
             ..entry.package.clone().into()
         }
     }
+
+    /// An app that runs with the passwords of its compose file keeps them, because its data may depend on them.
+    pub(super) fn for_app(&self, earlier: Option<&AppSpec>) -> &Self {
+        let (Some(earlier), Some(literal)) = (earlier, self.with_literals.as_deref()) else { return self };
+        let added = &self.value_names() - &literal.value_names();
+        let has_none = !added.is_empty() && earlier.values.iter().all(|value| !added.contains(&value.name));
+        if has_none || earlier.compose.as_ref() == Some(&literal.package.compose) { literal } else { self }
+    }
+
+    fn value_names(&self) -> BTreeSet<&String> {
+        let spec = &self.package.file.spec;
+        let questions = spec.questions.iter().map(|question| &question.name);
+        questions.chain(spec.secrets.iter().map(|secret| &secret.name)).collect()
+    }
 }
 
 impl From<Package> for Source {
     fn from(package: Package) -> Self {
-        Self { package, catalog_name: None, catalog_source: None, notes: Vec::new() }
+        Self {
+            package,
+            catalog_name: None,
+            catalog_source: None,
+            notes: Vec::new(),
+            warnings: Vec::new(),
+            with_literals: None,
+        }
     }
 }
 
@@ -95,16 +123,19 @@ fn convert(ComposeFiles { file, files, folder }: &ComposeFiles) -> Result<Source
     if Package::is_in(files) {
         return Package::parse(files).map(Source::from);
     }
-    let imported = import(&ImportRequest { file, files, name: None, folder: folder.as_deref() });
+    let request = ImportRequest { file, files, name: None, folder: folder.as_deref() };
+    let imported = import(&request);
+    let literal = imported.report.has_replaced_literals.then(|| import_keeping_literals(&request));
+    let with_literals = literal.and_then(|literal| source_of(literal).ok()).map(Box::new);
+    Ok(Source { with_literals, ..source_of(imported)? })
+}
+
+fn source_of(ImportResult { package, report }: ImportResult) -> Result<Source, Vec<Problem>> {
     let problem = |entry: &ReportEntry| Problem::new(&entry.field, &entry.reason);
-    let report = imported.report;
-    let Some(package) = imported.package else { return Err(report.rejected.iter().map(problem).collect()) };
-    let warnings = report.warnings.iter().map(|entry| problem(entry).to_string());
-    let dropped = report.dropped.iter().map(|entry| format!("Left out {}", problem(entry)));
-    let paths =
-        report.replaced_paths.iter().map(|entry| format!("It does not see the files in {}", problem(entry)));
+    let Some(package) = package else { return Err(report.rejected.iter().map(problem).collect()) };
+    let warnings = report.warnings.iter().map(ToString::to_string).collect();
     let package = Package { file: package.file, compose: package.compose };
-    Ok(Source { notes: paths.chain(warnings).chain(dropped).collect(), ..package.into() })
+    Ok(Source { notes: report.notes(), warnings, ..package.into() })
 }
 
 async fn download(url: &str) -> Result<ComposeFiles, String> {

@@ -16,6 +16,7 @@ pub(super) struct Values {
     pub(super) questions: Vec<Question>,
     pub(super) plain: BTreeMap<String, String>,
     pub(super) secret: BTreeMap<String, String>,
+    pub(super) notes: Vec<String>,
     pub(super) problems: Vec<Problem>,
 }
 
@@ -64,6 +65,10 @@ impl Values {
         let kept = observed.kept_secrets.get(&name).filter(|kept| is_password && !kept.is_empty());
         question.required &= kept.is_none();
         let answer = answer.filter(|answer| kept.is_none() || !answer.is_empty());
+        if answer.is_none() && !question.default.is_empty() && kept.is_some_and(|it| *it != question.default)
+        {
+            self.notes.push(format!("{name} keeps the value in the app's Secret, not that of the file."));
+        }
         let value = answer.or(kept).unwrap_or(&question.default).clone();
         if let Some(message) = problem_of(&question, &value) {
             self.reject(&name, message);

@@ -1,0 +1,232 @@
+//! Values that the file spells out in `environment`: passwords, and examples for people to replace.
+//!
+//! A published password is replaced by a generated one where any value will do. A person's own password keeps its value
+//! and moves to the app's Secret. One that the file repeats in a URL or command stays, since both must be equal.
+
+use std::collections::BTreeMap;
+
+use super::report::ImportReport;
+use super::values::Values;
+use super::variables::names::{self, ends_with_word, has_word};
+use super::{Conversion, address, entries_of, images, render, values};
+use crate::compose::secret;
+use crate::node::{Map, Node};
+use crate::package::{Question, QuestionType};
+
+mod examples;
+
+/// Each password costs a search of the file.
+const MAX_PASSWORDS: usize = 100;
+
+/// A variable of a service.
+#[derive(Clone)]
+struct Variable {
+    service: String,
+    name: String,
+    /// Whether only the app's own services use its value, as for a database.
+    is_internal: bool,
+}
+
+impl Variable {
+    fn field(&self) -> String {
+        format!("services.{}.environment.{}", self.service, self.name)
+    }
+}
+
+pub(super) fn replace(conversion: &mut Conversion<'_>, services: &mut Map) {
+    let mut passwords: BTreeMap<(String, bool), Vec<Variable>> = BTreeMap::new();
+    let mut replacements = Vec::new();
+    for (service, node) in services.iter() {
+        let is_backing = *service != conversion.main.service && images::is_backing_service(node);
+        for (name, value) in entries_of(node, "environment") {
+            let Some(value) = value.as_text().filter(|text| !secret::has_placeholder(text)) else { continue };
+            let is_internal = services.len() > 1 && (is_backing || names::is_of_database(name));
+            let variable = Variable { service: service.clone(), name: name.clone(), is_internal };
+            if is_credential(name, value) {
+                // Authors reuse the password of the database for these, but they need not stay equal.
+                let is_apart = !is_internal && (has_word(name, "ADMIN") || names::is_key_of_app(name));
+                passwords.entry((value.to_owned(), is_apart)).or_default().push(variable);
+            } else if let Some(new) = replace_example(conversion, &variable, value) {
+                replacements.push((variable, new));
+            }
+        }
+    }
+    if passwords.len() > MAX_PASSWORDS {
+        conversion
+            .report
+            .warn("", format!("passwords after the first {MAX_PASSWORDS} stay readable in the App"));
+    }
+    for ((value, _), variables) in passwords.into_iter().take(MAX_PASSWORDS) {
+        let is_repeated = is_repeated(conversion, services, &value);
+        // Only different services have to agree on a value.
+        let is_shared = variables.iter().any(|variable| variable.service != variables[0].service);
+        for group in variables.chunks(if is_shared { variables.len() } else { 1 }) {
+            let treatment = decide(conversion, group, &value, is_repeated);
+            group.iter().for_each(|variable| report(&mut conversion.report, variable.field(), treatment));
+            if let Some(new) = apply(conversion, &group[0].name, &value, treatment) {
+                replacements.extend(group.iter().map(|variable| (variable.clone(), new.clone())));
+            }
+        }
+    }
+    conversion.report.has_replaced_literals |= !replacements.is_empty();
+    for (Variable { service, name, .. }, new) in replacements {
+        if let Some(fields) = services.get_mut(&service).and_then(Node::as_map_mut) {
+            render::entries(fields, "environment", |all| drop(all.insert(name, render::text(new))));
+        }
+    }
+}
+
+/// Whether a value is a password or key itself, and not a switch, the path of one, or the name of a field.
+fn is_credential(name: &str, value: &str) -> bool {
+    let is_setting =
+        matches!(&*value.to_lowercase(), "true" | "false" | "yes" | "no" | "none" | "null" | "off")
+            || value.starts_with(['/', '.'])
+            || value.contains("://");
+    let is_plain_key = ends_with_word(name, "KEY KEYS SEED")
+        && !has_word(name, "API MASTER SECRET APP")
+        && !names::is_key_of_app(name);
+    let is_random = value.len() >= 16 && value.contains(|c: char| c.is_ascii_digit());
+    match value {
+        "" => names::is_key_of_app(name),
+        _ if !names::is_secret(name) || is_setting || value.len() < 3 || has_word(name, "PUBLIC") => false,
+        _ => !is_plain_key || is_random || examples::is_password(value),
+    }
+}
+
+/// What becomes of a password.
+#[derive(Clone, Copy)]
+enum Treatment {
+    Stays,
+    StaysPublished,
+    MovesToSecret,
+    MovesPublished,
+    Generated,
+    Asked,
+}
+
+fn decide(conversion: &Conversion<'_>, variables: &[Variable], value: &str, is_repeated: bool) -> Treatment {
+    let is_example = value.is_empty() || examples::is_password(value);
+    let is_published = is_example || conversion.catalogue.is_complete;
+    let is_internal = variables.iter().any(|variable| variable.is_internal);
+    let is_external = variables.iter().all(|variable| names::is_external(&variable.name));
+    let is_own = variables.iter().all(|variable| names::is_own_secret(&variable.name));
+    // A generated value has only digits and small letters, which the app may not accept.
+    let has_form = names::is_password(&variables[0].name)
+        && !is_example
+        && (value.starts_with('$') || value.contains(char::is_uppercase) && value.contains(char::is_numeric));
+    let must_stay = is_repeated || conversion.keeps_literals;
+    // The clients of a database may have its published password built in.
+    if must_stay || (is_internal && is_published) {
+        let is_exposed = is_published && !is_internal && !is_external && !value.is_empty();
+        if is_exposed { Treatment::StaysPublished } else { Treatment::Stays }
+    } else if is_published && is_own && !has_form {
+        Treatment::Generated
+    } else if is_example {
+        Treatment::Asked
+    } else if is_published && !is_external {
+        Treatment::MovesPublished
+    } else {
+        Treatment::MovesToSecret
+    }
+}
+
+fn report(report: &mut ImportReport, field: String, treatment: Treatment) {
+    match treatment {
+        Treatment::Stays => report.change(field, "its value stays as it is, and is readable in the App"),
+        Treatment::StaysPublished => report.warn(field, "the published password or key stays; change it"),
+        Treatment::MovesToSecret => {
+            report.change(field, "its value is kept in the app's Secret; choose another if it is published")
+        }
+        Treatment::MovesPublished => {
+            report.warn(field, "its default is published; answer with your own value")
+        }
+        Treatment::Generated => report.change(field, "a generated secret replaces the value of the file"),
+        Treatment::Asked => report.change(field, "the file has only an example, so it is asked"),
+    }
+}
+
+/// The text that replaces a password; `None` if it stays.
+fn apply(conversion: &mut Conversion<'_>, name: &str, value: &str, treatment: Treatment) -> Option<String> {
+    let password = |default| Question { r#type: QuestionType::Password, ..values::question(name, default) };
+    let values = &mut conversion.values;
+    Some(match treatment {
+        Treatment::Stays | Treatment::StaysPublished => return None,
+        Treatment::MovesToSecret if !conversion.catalogue.is_complete => {
+            conversion.ask_for_own_password(name, value)
+        }
+        Treatment::MovesToSecret | Treatment::MovesPublished => values.ask(password(value)),
+        // The app may not start with an empty password, but it does without the token of another service.
+        Treatment::Asked if names::is_password(name) && names::is_external(name) => {
+            values.ask(password(value))
+        }
+        Treatment::Asked => values.ask(Question { required: !names::is_external(name), ..password("") }),
+        Treatment::Generated => generate(values, name, value),
+    })
+}
+
+/// A secret in the form of the published one.
+fn generate(values: &mut Values, name: &str, value: &str) -> String {
+    if value.starts_with("base64:") {
+        format!("base64:{}", values.generate_base64(name, 32))
+    } else if has_word(name, "FERNET BASE64") || value.ends_with('=') {
+        values.generate_base64(name, 32)
+    } else if [16, 32, 64, 128].contains(&value.len()) && !examples::is_password(value) {
+        values.generate(name, value.len())
+    } else {
+        values.generate(name, names::secret_length(name))
+    }
+}
+
+/// Whether the value is also a word of a URL, a command or a mounted file.
+fn is_repeated(conversion: &Conversion<'_>, services: &Map, value: &str) -> bool {
+    let has_value = |text: &str| {
+        text.match_indices(value).any(|(start, _)| {
+            let (before, after) = (&text[..start], &text[start + value.len()..]);
+            let is_word = |c: char| c.is_alphanumeric() || c == '_';
+            (!before.ends_with(is_word) || before.ends_with("-p")) && !after.starts_with(is_word)
+        })
+    };
+    let in_service = |service: &Node| {
+        let test = service.get("healthcheck").and_then(|check| check.get("test"));
+        let commands = [service.get("command"), service.get("entrypoint"), test].into_iter().flatten();
+        let in_variable = |(name, node): (&String, &Node)| {
+            let text = node.as_text().unwrap_or_default();
+            let is_other = ends_with_word(name, "USER USERNAME NAME LOGIN EMAIL MAIL DB DATABASE HOST ID");
+            !is_other && !is_credential(name, text) && has_value(text)
+        };
+        commands.flat_map(render::texts_of).any(|text| has_value(&text))
+            || entries_of(service, "environment").any(in_variable)
+    };
+    let configs =
+        conversion.mounted_files.sections.get("configs").and_then(Node::as_map).into_iter().flatten();
+    let mut contents = configs.map(|(_, config)| super::text_of(config, "content"));
+    !value.is_empty() && (services.values().any(in_service) || contents.any(has_value))
+}
+
+/// The text that replaces an example such as `app.example.com` or `<your name>`; `None` if the value stays.
+fn replace_example(conversion: &mut Conversion<'_>, variable: &Variable, value: &str) -> Option<String> {
+    let Conversion { report, values, keeps_literals, .. } = conversion;
+    let name = &variable.name;
+    let is_blank = examples::is_blank(value);
+    if !is_blank && !examples::has_host(value) && !examples::has_request(value) {
+        return None;
+    }
+    let is_optional = names::is_external(name) || value.contains('@') || variable.is_internal;
+    let is_one_host = is_blank || examples::has_host(value) && !value.contains(['/', ',', ' ', '@', ':']);
+    if !*keeps_literals && names::is_own_host(name) && is_one_host {
+        report.change(variable.field(), format!("`{value}` became the app's own name"));
+        return Some(address::host());
+    }
+    // Any name of a database works, as long as all services have the same one.
+    if !*keeps_literals && is_blank && !variable.is_internal {
+        report.change(variable.field(), format!("`{value}` is only an example, so it is asked"));
+        return Some(values.ask(Question { required: !is_optional, ..values::question(name, "") }));
+    }
+    let reason = "its value is only an example; put your own in the file";
+    if is_optional {
+        report.change(variable.field(), reason);
+    } else {
+        report.warn(variable.field(), reason);
+    }
+    None
+}

@@ -1,0 +1,45 @@
+//! Recognises the values that authors write for people to replace.
+
+/// Whether a value is nothing but a request, such as `<your name>` or `YOUR_ID`.
+pub(super) fn is_blank(value: &str) -> bool {
+    let lower = value.to_lowercase();
+    let inner = lower.strip_prefix('<').and_then(|rest| rest.strip_suffix('>'));
+    let first = lower.trim_start_matches('[').split(['_', '-', ' ']).next().unwrap_or_default();
+    inner.is_some_and(|inner| !inner.contains(['<', '>', '@', '/']))
+        || (first == "your" && !lower.contains('@'))
+        || matches!(&*lower.replace(['_', '-'], ""), "changeme" | "replaceme")
+}
+
+/// Whether a value has a request such as `CHANGE_ME` in it.
+pub(super) fn has_request(value: &str) -> bool {
+    let squeezed = value.to_lowercase().replace(['_', '-'], "");
+    squeezed.contains("changeme") || squeezed.contains("replaceme")
+}
+
+/// Whether a value names a host that stands for a person's own.
+pub(super) fn has_host(value: &str) -> bool {
+    let is_example = |host: &str| {
+        let mut labels = host.rsplit('.');
+        let (top, domain) = (labels.next().unwrap_or_default(), labels.next().unwrap_or_default());
+        let is_domain = matches!(domain, "example" | "domain" | "yourdomain" | "your-domain" | "mydomain");
+        !domain.is_empty() && (top == "tld" || is_domain && matches!(top, "com" | "org" | "net"))
+    };
+    value.to_lowercase().split(|c: char| !c.is_ascii_alphanumeric() && c != '.' && c != '-').any(is_example)
+}
+
+/// Whether a password asks to be changed, or consists only of words such as `secret` and `admin`.
+pub(super) fn is_password(value: &str) -> bool {
+    const REQUESTS: &str = "changeme changethis changeit pleasechange replace example insert placeholder xxxx random generate insecure";
+    // A word comes before those that are its beginning.
+    const WORDS: &str = "password passwd pass secret secure super strong very long some my top admin root test \
+        default token key jwt here string login database choose own 123456789 12345678 123456 12345 1234 123";
+    let squeezed: String = value.to_lowercase().chars().filter(|c| !matches!(c, '-' | '_' | ' ')).collect();
+    let mut rest = squeezed.as_str();
+    while let Some(shorter) = WORDS.split(' ').find_map(|word| rest.strip_prefix(word)) {
+        rest = shorter;
+    }
+    matches!(rest, "" | "1" | "2" | "!")
+        || is_blank(value)
+        || squeezed.starts_with("your")
+        || REQUESTS.split(' ').any(|word| squeezed.contains(word))
+}

@@ -1,0 +1,72 @@
+//! Compares the networks of the file with the one network that an app has, and reports each difference.
+
+use std::collections::BTreeSet;
+
+use super::variables::names::has_word;
+use super::{Conversion, entries_of, render, text_of};
+use crate::compose::merge::as_printed;
+use crate::compose::template;
+use crate::node::Node;
+
+/// Words in the names of networks that only lead to a reverse proxy, whose work Hearth does.
+const OF_PROXY: &str = "proxy traefik caddy nginx npm swag dokploy coolify tipi runtipi";
+
+/// Bounds the pairs of services that are compared.
+const MAX_COMPARED: usize = 100;
+
+/// `declared` is the section `networks`, whose variables are not replaced.
+pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, declared: &Node) {
+    let Conversion { catalogue, report, permissions, .. } = conversion;
+    let setting = |network: &str, key: &str| {
+        let node = declared.get(network)?.get(key).filter(|node| !node.is_empty_value())?;
+        let text = template::substitute(&as_printed(node), &|name| catalogue.variables.get(name).cloned());
+        Some(text.unwrap_or_default().to_lowercase()).filter(|text| text != "false")
+    };
+    let services: Vec<_> = entries_of(root, "services").map(|(name, node)| (name, joined(node))).collect();
+    for network in services.iter().flat_map(|(_, networks)| networks).collect::<BTreeSet<_>>() {
+        let field = format!("networks.{network}");
+        if matches!(setting(network, "driver").as_deref(), Some("macvlan" | "ipvlan")) {
+            report.warn(field, "the app has no address of its own in your network; it uses the machine's");
+        } else if setting(network, "external").is_some() {
+            let name = setting(network, "name").unwrap_or_default();
+            match has_word(network, OF_PROXY) || has_word(&name, OF_PROXY) {
+                true => report
+                    .leave_out(field, "Hearth has its own proxy; other containers there are out of reach"),
+                false => report.warn(field, "the containers of this external network are out of reach"),
+            }
+        } else if ["ipam", "driver_opts", "enable_ipv6"].iter().any(|key| setting(network, key).is_some()) {
+            report.leave_out(field, "Hearth chooses the addresses and options of the app's network");
+        }
+    }
+    let is_closed = |networks: &BTreeSet<String>| networks.iter().all(|it| setting(it, "internal").is_some());
+    let closed: Vec<_> = services.iter().filter(|(_, networks)| is_closed(networks)).collect();
+    if closed.len() == services.len() {
+        permissions.internet = false;
+        report.change("networks", "no service has the internet, so the app has none");
+    } else {
+        for (name, _) in closed {
+            let reason = "the service had no internet, but gets it like the app's other services; \
+                          set permissions.internet of the App to false to cut off all";
+            report.warn(format!("services.{name}.networks"), reason);
+        }
+    }
+    let compared = || services.iter().take(MAX_COMPARED);
+    let apart = compared().find_map(|(name, own)| {
+        Some((name, compared().find(|(other, networks)| other != name && own.is_disjoint(networks))?.0))
+    });
+    if let Some((one, other)) = apart {
+        let reason =
+            format!("all services share one network, although the file keeps `{one}` from `{other}`");
+        report.change("networks", reason);
+    }
+}
+
+/// The networks of a service; none for `network_mode: none`.
+fn joined(service: &Node) -> BTreeSet<String> {
+    let named = service.get("networks").map(render::pairs_of).unwrap_or_default();
+    match text_of(service, "network_mode") {
+        "none" => BTreeSet::new(),
+        _ if named.is_empty() => BTreeSet::from(["default".to_owned()]),
+        _ => named.into_iter().map(|(name, _)| name).collect(),
+    }
+}

@@ -1,0 +1,89 @@
+//! What a file says about the pages of a service: who may open them, and whether they speak https.
+
+use std::collections::BTreeSet;
+
+use super::{items_of, port_of, render, text_of};
+use crate::node::Node;
+
+/// The labels of a service in lower case.
+fn labels(service: &Node) -> Vec<(String, String)> {
+    let labels = [service.get("labels"), service.get("deploy").and_then(|deploy| deploy.get("labels"))];
+    let pairs = labels.into_iter().flatten().flat_map(render::pairs_of);
+    pairs.map(|(name, value)| (name.to_lowercase(), value.unwrap_or_default().to_lowercase())).collect()
+}
+
+fn variable<'a>(service: &'a Node, name: &str) -> &'a str {
+    service.get("environment").map(|all| text_of(all, name)).unwrap_or_default()
+}
+
+/// The address to which a published port is limited.
+pub(super) fn bound_address(port: &Node) -> Option<&str> {
+    Some(text_of(port, "host_ip")).filter(|address| !matches!(*address, "" | "0.0.0.0" | "::"))
+}
+
+/// How the file keeps people from the page at this port, or at any port if it is unknown.
+pub(super) fn find_protection(service: &Node, port: Option<u16>) -> Option<String> {
+    let ports = items_of(service, "ports").iter();
+    let ports: Vec<_> = ports.filter(|entry| port.is_none() || port_of(entry, "target") == port).collect();
+    let addresses: Option<Vec<_>> = ports.into_iter().map(bound_address).collect();
+    if let Some(address) = addresses.unwrap_or_default().first() {
+        return Some(format!("the file opens the page only at {address}"));
+    }
+    has_proxy_guard(service).then(|| "the file has its proxy check who opens the page".to_owned())
+}
+
+/// A middleware is often defined elsewhere, so each one counts unless its name shows another purpose.
+fn has_proxy_guard(service: &Node) -> bool {
+    const GUARDS: [&str; 7] = ["auth", "allowlist", "whitelist", "remote_ip", "client_ip", "sso", "oidc"];
+    const OTHERS: [&str; 9] =
+        ["redirect", "https", "header", "compress", "gzip", "strip", "prefix", "cors", "limit"];
+    let is_guard = |text: &str| GUARDS.iter().any(|word| text.contains(word));
+    let may_guard = |name: &str| is_guard(name) || !OTHERS.iter().any(|word| name.contains(word));
+    let is_labelled = labels(service).iter().any(|(name, value)| match name.split(['.', '_']).next() {
+        Some("traefik") if name.ends_with(".middlewares") => value.split(',').any(may_guard),
+        Some("traefik") => name.contains(".middlewares.") && is_guard(name) || name.contains("frontend.auth"),
+        Some("caddy" | "swag") => is_guard(name) || name.ends_with(".import") || value.contains("remote_ip"),
+        _ => false,
+    });
+    is_labelled || variable(service, "NETWORK_ACCESS") == "internal"
+}
+
+/// Whether a port speaks https; `None` if the file does not say.
+pub(super) fn speaks_https(service: &Node, port: u16) -> Option<bool> {
+    let labels = labels(service);
+    let label = |wanted: String| labels.iter().find(|(name, _)| *name == wanted).map(|(_, value)| value);
+    let own = labels.iter().filter(|(_, value)| *value == port.to_string());
+    if let Some(server) = own.filter_map(|(name, _)| name.strip_suffix(".server.port")).next() {
+        return Some(label(format!("{server}.server.scheme")).is_some_and(|scheme| scheme == "https"));
+    }
+    let has_only_scheme = labelled_ports(service).is_empty()
+        && labels.iter().any(|(name, value)| name.ends_with(".server.scheme") && value == "https");
+    let upstream = format!("upstreams https {port}");
+    if has_only_scheme
+        || variable(service, "VIRTUAL_PROTO") == "https"
+        || labels.iter().any(|(_, value)| value.contains(&upstream))
+    {
+        return Some(true);
+    }
+    let test = render::texts_of(service.get("healthcheck")?.get("test")?).join(" ");
+    let url = test.split([' ', '"', '\'']).find(|word| {
+        word.contains("://") && word.split('/').any(|part| part.ends_with(&format!(":{port}")))
+    })?;
+    Some(url.contains("https://"))
+}
+
+/// The ports to which a proxy of the file leads.
+pub(super) fn labelled_ports(service: &Node) -> BTreeSet<u16> {
+    let of_label = |(name, value): (String, String)| match name.starts_with("traefik.http.") {
+        true => value.parse().ok().filter(|_| name.ends_with(".server.port")),
+        false => value.split_once("{{upstreams")?.1.split([' ', '}']).find_map(|word| word.parse().ok()),
+    };
+    let ports = labels(service).into_iter().filter_map(of_label);
+    ports.chain(variable(service, "VIRTUAL_PORT").parse().ok()).filter(|port| *port > 0).collect()
+}
+
+/// Whether a proxy of the file gives the service an address.
+pub(super) fn is_proxied(service: &Node) -> bool {
+    let is_route = |name: &str| name.starts_with("traefik.http.routers.") || name == "caddy";
+    labels(service).iter().any(|(name, _)| is_route(name)) || !variable(service, "VIRTUAL_HOST").is_empty()
+}

@@ -1,0 +1,187 @@
+//! Text as people save and paste it: compose files, env files and manifests.
+//!
+//! [`decode`] turns bytes into text, and [`clean`] removes what surrounds pasted text. Where the meaning is certain, the
+//! result is that of a clean file. Otherwise the error names the cause and the line.
+//!
+//! The compose text of an App is not checked here, so an app that was admitted stays admitted.
+
+use std::borrow::Cow;
+use std::fmt;
+use std::fs::File;
+use std::io::{self, Read};
+use std::path::Path;
+
+use hearth_meta::{Position, Problem};
+
+use crate::yaml::limits::MAX_BYTES;
+
+mod lookalikes;
+#[cfg(test)]
+mod tests;
+
+/// Why a file cannot be read, and what to do.
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub struct TextError {
+    /// Counted from 1.
+    pub line: usize,
+    pub message: String,
+}
+
+impl TextError {
+    pub(crate) fn new(line: usize, message: impl Into<String>) -> Self {
+        Self { line, message: message.into() }
+    }
+
+    #[must_use]
+    pub fn into_problem(self, file: &str) -> Problem {
+        Problem::new("", self.message).at(file, Position { line: self.line, column: 1 })
+    }
+}
+
+impl fmt::Display for TextError {
+    fn fmt(&self, out: &mut fmt::Formatter<'_>) -> fmt::Result {
+        write!(out, "{} (line {})", self.message, self.line)
+    }
+}
+
+impl std::error::Error for TextError {}
+
+/// Reads and decodes a file. One that is too large is not read.
+///
+/// # Errors
+/// If it cannot be read, is larger than 1 MiB, or is not text.
+pub fn read_file(path: &Path) -> io::Result<String> {
+    let file = File::open(path)?;
+    match file.metadata()?.len() {
+        length if length > MAX_BYTES as u64 => {
+            Err(io::Error::other(format!("the file has {length} bytes; at most 1 MiB is read")))
+        }
+        _ => read(file),
+    }
+}
+
+/// Reads and decodes a stream, such as standard input.
+///
+/// # Errors
+/// If it cannot be read, is longer than 1 MiB, or is not text.
+pub fn read(stream: impl Read) -> io::Result<String> {
+    let mut bytes = Vec::new();
+    if stream.take(MAX_BYTES as u64 + 1).read_to_end(&mut bytes)? > MAX_BYTES {
+        return Err(io::Error::other("the text is too long; at most 1 MiB is read"));
+    }
+    decode(&bytes).map_err(io::Error::other)
+}
+
+/// Decodes UTF-8 and UTF-16, and ends all lines with a line feed. Comments may have any encoding.
+///
+/// # Errors
+/// For a document of an office program, and for a value in another encoding, whose characters would be a guess.
+pub fn decode(bytes: &[u8]) -> Result<String, TextError> {
+    let is_document = [&b"PK\x03\x04"[..], b"\xd0\xcf\x11\xe0", b"%PDF-", b"{\\rtf"];
+    if is_document.iter().any(|start| bytes.starts_with(start)) {
+        return Err(TextError::new(1, "this is a document or an archive; save its text as plain text"));
+    }
+    let (text, is_exact) = match bytes {
+        [0xff, 0xfe, ..] | [1..=0x7f, 0, ..] => from_utf16(bytes, u16::from_le_bytes),
+        [0xfe, 0xff, ..] | [0, 1..=0x7f, ..] => from_utf16(bytes, u16::from_be_bytes),
+        _ => (String::from_utf8_lossy(bytes).into_owned(), str::from_utf8(bytes).is_ok()),
+    };
+    // DOS ends a file with Ctrl+Z.
+    let text = text.trim_start_matches('\u{feff}').trim_end_matches('\u{1a}');
+    let text = text.replace("\r\n", "\n").replace('\r', "\n");
+    for (line, number) in text.lines().zip(1..) {
+        if line.contains('\0') || (!is_exact && without_comment(line).contains(char::REPLACEMENT_CHARACTER)) {
+            return Err(TextError::new(number, "the file is neither UTF-8 nor UTF-16; save it as UTF-8"));
+        }
+    }
+    Ok(text)
+}
+
+/// Also returns whether all bytes were valid.
+fn from_utf16(bytes: &[u8], unit: fn([u8; 2]) -> u16) -> (String, bool) {
+    let units: Vec<u16> = bytes.chunks(2).map(|pair| pair.try_into().map_or(0, unit)).collect();
+    (String::from_utf16_lossy(&units), String::from_utf16(&units).is_ok())
+}
+
+/// The part of a line before its comment. A `#` inside quotes starts none.
+fn without_comment(line: &str) -> &str {
+    let (mut quote, mut previous) = (None, ' ');
+    for (index, character) in line.char_indices() {
+        match (quote, character) {
+            (None, '#') if matches!(previous, ' ' | '\t') => return &line[..index],
+            (None, '"' | '\'') => quote = Some(character),
+            (Some(open), _) if open == character && previous != '\\' => quote = None,
+            _ => {}
+        }
+        previous = character;
+    }
+    line
+}
+
+/// Whether a line is neither empty nor a comment.
+pub(crate) fn has_content(line: &str) -> bool {
+    !line.trim().is_empty() && !line.trim_start().starts_with('#')
+}
+
+/// Whether a text is HTML, as a browser saves it.
+#[must_use]
+pub fn is_web_page(text: &str) -> bool {
+    let start: String = text.trim_start().chars().take(20).collect();
+    ["<!doctype", "<html", "<!--", "<head", "<?xml", "<pre", "<meta"]
+        .iter()
+        .any(|tag| start.to_ascii_lowercase().starts_with(tag))
+}
+
+/// Removes a Markdown fence, and the escapes of JSON that YAML lacks. Lines keep their numbers.
+///
+/// # Errors
+/// For a web page, and for characters that only look like those of the format.
+pub fn clean(text: &str) -> Result<String, TextError> {
+    if is_web_page(text) {
+        let message = "this is a saved web page; save the file itself, whose link is often called Raw";
+        return Err(TextError::new(1, message));
+    }
+    let text = without_fence(text)?;
+    if text.trim_start().starts_with('{') && serde_json::from_str::<serde::de::IgnoredAny>(&text).is_ok() {
+        return Ok(join_surrogates(&text));
+    }
+    lookalikes::check(&text)?;
+    Ok(text.into_owned())
+}
+
+fn without_fence(text: &str) -> Result<Cow<'_, str>, TextError> {
+    let is_fence = |line: &str| line.starts_with("```") || line.starts_with("~~~");
+    let count = text.lines().filter(|line| is_fence(line)).count();
+    if count == 0 {
+        return Ok(text.into());
+    }
+    let (mut inner, mut passed) = (String::new(), 0);
+    for (line, number) in text.lines().zip(1..) {
+        if is_fence(line) {
+            passed += 1;
+        } else if count > 1 && passed != 1 && has_content(line) {
+            let message = "this is Markdown with further text; keep only the lines between one pair of ```";
+            return Err(TextError::new(number, message));
+        } else {
+            inner.push_str(line);
+        }
+        inner.push('\n');
+    }
+    Ok(inner.into())
+}
+
+/// JSON writers escape a character beyond U+FFFF as two halves, such as `\ud83d\ude00`.
+fn join_surrogates(json: &str) -> String {
+    let (mut out, mut rest) = (String::new(), json);
+    while let Some(start) = rest.find('\\') {
+        out.push_str(&rest[..start]);
+        rest = &rest[start..];
+        let pair = rest.get(..12).and_then(|pair| serde_json::from_str::<char>(&format!("\"{pair}\"")).ok());
+        match pair {
+            Some(character) => out.push(character),
+            None => out.push_str(&rest[..2]),
+        }
+        rest = &rest[if pair.is_some() { 12 } else { 2 }..];
+    }
+    out + rest
+}
