@@ -409,6 +409,11 @@ export interface components {
             /** @description Created before the app. Each plan generates other values, unless the Secret exists. */
             secrets: Stored.Secret[];
             title: string;
+            /**
+             * @description Those of the notes that say what the app loses, or why it may not work.
+             * @default []
+             */
+            warnings: string[];
         };
         /** @description `POST /hearth/v1/users/NAME/invite`. It holds the only copy of the link, so it is never logged. */
         InviteLink: {
