@@ -122,7 +122,7 @@ mod tests {
         symlink("/nowhere/at/all", at("lost-folder")).unwrap();
         symlink(".", at("round")).unwrap();
         std::fs::write(at("large.yaml"), vec![b' '; 1024 * 1024 + 1]).unwrap();
-        std::fs::write(at("binary.yaml"), [0xff, 0xfe]).unwrap();
+        std::fs::write(at("binary.yaml"), [0xff, 0xff]).unwrap();
         std::fs::write(at("real.txt"), "said: yes").unwrap();
         symlink(at("real.txt"), at("linked.yaml")).unwrap();
         let contents = read(folder.path()).unwrap();
