@@ -29,7 +29,7 @@ test(
         await friend.run('HEARTH_PROFILE=hosted apt-get install --yes --no-install-recommends /var/tmp/hearth.deb');
         const address = await friend.run("ip -4 -o address show eth0 | grep -oE '[0-9.]+/' | tr -d /");
 
-        const key = await timed('one offers space, and the other pastes its code', async () => {
+        const { key, password } = await timed('one offers space, and the other pastes its code', async () => {
           await expect(friend.run(`hearth backup offer anna --quota 200M --address ${address}`)).rejects.toThrow(
             'must approve',
           );
@@ -45,7 +45,7 @@ test(
           await eventually(async () => expect(await read(friend, 'backupspace/anna', 'lastBackupAt')).not.toBe(''));
           await friend.run(`! grep -rlaE '${LETTER}|letter.txt' ${SPACE}`);
           expect(await friend.run("ps -o user= -p $(pgrep -f '[a]gent receive')")).toBe('nobody');
-          return server.run('hearth backup key 2>/dev/null');
+          return { key: await server.run('hearth backup key 2>/dev/null'), password: code.split(',')[2] };
         });
 
         await timed('the next backup arrives after the friend has rebooted, and a full space is named', async () => {
@@ -59,10 +59,9 @@ test(
 
         const code = await timed('an intruder deletes all, and the friend undoes it', async () => {
           const before = await friend.run('sleep 2; date -u +%FT%TZ; sleep 1');
-          const secret = "hearth get secret/backup-parents -n system -o 'jsonpath={.data.password}' | base64 -d";
           await server.run(`set -- /var/lib/hearth/agent/backups/*/server.pem
           export RESTIC_CACERT=$1 RESTIC_REPOSITORY=rest:https://${address}:8430 RESTIC_PASSWORD=${key}
-          export RESTIC_REST_USERNAME=friend RESTIC_REST_PASSWORD=$(${secret})
+          export RESTIC_REST_USERNAME=friend RESTIC_REST_PASSWORD=${password}
           restic=/usr/lib/hearth/restic; $restic unlock --remove-all
           $restic forget --prune $($restic list snapshots); test -z "$($restic list snapshots)"`);
           await friend.run(`hearth set backupspace/anna returnTo=${before}`);
