@@ -49,7 +49,7 @@ mod describe;
 
 pub use main_service::most_likely_port;
 pub use report::{ImportReport, ReportEntry, UnsupportedReason};
-pub use siblings::{LocalFiles, read_from_disk, sibling_files};
+pub use siblings::{LocalFiles, ReadError, read_from_disk, sibling_files};
 
 #[derive(Clone, Copy, Debug)]
 pub struct ImportRequest<'a> {

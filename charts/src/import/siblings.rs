@@ -101,12 +101,28 @@ pub struct LocalFiles {
     pub folder: Option<String>,
 }
 
+/// Why the files of a project were not read. Commands have different exit codes for the two.
+#[derive(Debug, PartialEq, Eq)]
+pub enum ReadError {
+    /// A file is missing, or cannot or must not be opened.
+    Unreadable(String),
+    /// A file is too large, or is not text.
+    InvalidText(String),
+}
+
 /// Reads a compose file, or that of a folder, with its siblings. Links that lead out of the folder are not followed.
 ///
 /// # Errors
 /// If there is no compose file, if it cannot be read, or if it names hidden files.
-pub fn read_from_disk(path: &Path) -> Result<LocalFiles, String> {
-    let unreadable = |error: std::io::Error| format!("cannot read {}: {error}", path.display());
+pub fn read_from_disk(path: &Path) -> Result<LocalFiles, ReadError> {
+    let unreadable = |error: std::io::Error| {
+        let message = format!("cannot read {}: {error}", path.display());
+        if error.raw_os_error().is_some() {
+            ReadError::Unreadable(message)
+        } else {
+            ReadError::InvalidText(message)
+        }
+    };
     let mut compose = std::path::absolute(path).map_err(unreadable)?;
     if compose.is_dir() {
         let found = COMPOSE_NAMES
@@ -114,7 +130,9 @@ pub fn read_from_disk(path: &Path) -> Result<LocalFiles, String> {
             .chain(&[SERVICES_FILE])
             .map(|name| compose.join(name))
             .find(|file| file.is_file());
-        compose = found.ok_or_else(|| format!("{} has no compose.yaml; name the file", path.display()))?;
+        compose = found.ok_or_else(|| {
+            ReadError::Unreadable(format!("{} has no compose.yaml; name the file", path.display()))
+        })?;
     }
     let name_of = |path: &Path| path.file_name().map(|name| name.to_string_lossy().into_owned());
     let file = name_of(&compose).unwrap_or_default();
@@ -122,18 +140,18 @@ pub fn read_from_disk(path: &Path) -> Result<LocalFiles, String> {
     let folder = Folder::open(compose.parent().unwrap_or(&compose)).map_err(unreadable)?;
     let mut reader = Reader { folder: &folder, files, free: MAX_BYTES };
     for name in documents::override_names(&file) {
-        if !reader.add_text(name)? {
-            return Err(format!("{name} {UNREADABLE}; merge it into {file}"));
+        if !reader.add_text(name).map_err(ReadError::InvalidText)? {
+            return Err(ReadError::Unreadable(format!("{name} {UNREADABLE}; merge it into {file}")));
         }
     }
-    reader.add_siblings(&file)?;
+    reader.add_siblings(&file).map_err(ReadError::InvalidText)?;
     let files = reader.files;
     let mut siblings = files.iter().filter(|(name, content)| **name != file && !content.is_empty());
     if let Some((name, _)) = siblings.find(|(name, _)| is_hidden(&folder, name)) {
-        return Err(format!(
+        return Err(ReadError::Unreadable(format!(
             "{file} asks for the hidden file {name:?}, which may be private; if the app should have it, copy it to a \
              path without a leading dot and use that in {file}"
-        ));
+        )));
     }
     Ok(LocalFiles { file, files, folder: name_of(folder.path()) })
 }

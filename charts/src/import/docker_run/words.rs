@@ -2,7 +2,7 @@
 
 use crate::text::TextError;
 
-/// What a shell would compute, and what stands for it. Apps run as user 1000.
+/// What a shell would compute, and its replacement. Apps run as user 1000.
 const SUBSTITUTIONS: [(&str, &str); 5] = [
     ("$(pwd)", "${PWD}"),
     ("`pwd`", "${PWD}"),

@@ -2,7 +2,7 @@
 
 use std::fs;
 
-use hearth_charts::import::{ImportRequest, ImportResult, LocalFiles, import, read_from_disk};
+use hearth_charts::import::{ImportRequest, ImportResult, LocalFiles, ReadError, import, read_from_disk};
 use hearth_charts::yaml::parse_manifests;
 
 use super::{admitted, environment, imported};
@@ -10,7 +10,8 @@ use super::{admitted, environment, imported};
 fn from_disk(files: &[(&str, &[u8])]) -> Result<ImportResult, String> {
     let folder = tempfile::tempdir().unwrap();
     files.iter().for_each(|(name, bytes)| fs::write(folder.path().join(name), bytes).unwrap());
-    let LocalFiles { file, files, .. } = read_from_disk(folder.path())?;
+    let LocalFiles { file, files, .. } = read_from_disk(folder.path())
+        .map_err(|(ReadError::Unreadable(text) | ReadError::InvalidText(text))| text)?;
     Ok(import(&ImportRequest { file: &file, files: &files, name: Some("shop"), folder: None }))
 }
 
@@ -79,7 +80,10 @@ fn own_passwords_keep_their_value_outside_the_package() {
 fn refuses_large_file_unread() {
     let folder = tempfile::tempdir().unwrap();
     fs::File::create(folder.path().join("compose.yaml")).unwrap().set_len(3 << 30).unwrap();
-    assert!(read_from_disk(folder.path()).unwrap_err().contains("3221225472 bytes; at most 1 MiB"));
+    let error = read_from_disk(folder.path()).unwrap_err();
+    assert!(
+        matches!(error, ReadError::InvalidText(text) if text.contains("3221225472 bytes; at most 1 MiB"))
+    );
 }
 
 #[test]

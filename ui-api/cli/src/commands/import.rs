@@ -4,7 +4,9 @@ use std::path::{Path, PathBuf};
 
 use clap::Args;
 use hearth_charts::admit::OVERRIDE_NAMES;
-use hearth_charts::import::{ImportReport, ImportRequest, LocalFiles, ReportEntry, import, read_from_disk};
+use hearth_charts::import::{
+    ImportReport, ImportRequest, LocalFiles, ReadError, ReportEntry, import, read_from_disk,
+};
 use hearth_meta::former_names::add_to_import_report;
 use serde_json::json;
 
@@ -31,8 +33,16 @@ pub(super) struct Import {
     name: Option<String>,
 }
 
+/// `exit` is for files that cannot be opened. Text that is too large or invalid is rejected.
+pub(super) fn read_project(path: &Path, exit: Exit) -> Result<LocalFiles, Failure> {
+    read_from_disk(path).map_err(|error| match error {
+        ReadError::Unreadable(message) => Failure::new(exit, message),
+        ReadError::InvalidText(message) => Failure::new(Exit::Rejected, message),
+    })
+}
+
 pub(super) fn run(args: &Import, out: &Output) -> Outcome {
-    let LocalFiles { file, files, folder } = read_from_disk(&args.file).map_err(Failure::usage)?;
+    let LocalFiles { file, files, folder } = read_project(&args.file, Exit::Usage)?;
     if !files.keys().any(|name| OVERRIDE_NAMES.contains(&name.as_str())) {
         note_ignored_override(&args.file, out);
     }

@@ -4,7 +4,6 @@ use std::path::Path;
 use std::time::Duration;
 
 use hearth_api::install::{ConflictKind, InstallPlan, PlanRequest};
-use hearth_charts::import::read_from_disk;
 use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE, Question, QuestionType};
 use hearth_charts::yaml;
 use hearth_kinds::access::{Access, Audience};
@@ -125,7 +124,7 @@ pub(crate) fn add_files(request: &mut PlanRequest, path: &Path) -> Result<(), Fa
         Some(files) => (COMPOSE_FILE.to_owned(), files),
         None => {
             let exit = if path.exists() { Exit::Rejected } else { Exit::NotFound };
-            let local = read_from_disk(path).map_err(|message| Failure::new(exit, message))?;
+            let local = crate::commands::import::read_project(path, exit)?;
             request.folder = local.folder;
             (local.file, local.files)
         }
