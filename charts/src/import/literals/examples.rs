@@ -16,7 +16,7 @@ pub(super) fn has_request(value: &str) -> bool {
     squeezed.contains("changeme") || squeezed.contains("replaceme")
 }
 
-/// Whether a value names a host that stands for a person's own.
+/// Whether a value has an example host, which a person should replace with their own.
 pub(super) fn has_host(value: &str) -> bool {
     let is_example = |host: &str| {
         let mut labels = host.rsplit('.');

@@ -7,7 +7,7 @@ use serde_json::{Value, json};
 use super::{admitted, app, environment, files, imported};
 use crate::fuzz::random::Random;
 
-/// A field, its value, and a word that the package or the plan must have. `%` stands for a number that occurs once.
+/// A field, its value, and a word that the package or the plan must have. `%` is replaced by a unique number.
 const DECLARATIONS: &[(&str, &str, &str)] = &[
     ("ports", r#"["%:%"]"#, "%"),
     ("ports", r#"["%:%/udp"]"#, "%"),

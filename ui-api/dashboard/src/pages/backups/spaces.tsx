@@ -35,6 +35,8 @@ function SpaceCard({ space }: { space: BackupSpace }) {
   const heading = useId();
   const { address, port, quota, passwordSha256 } = space.spec;
   const { certificate, usedBytes, deletedBytes, lastBackupAt, returnedTo, advice } = space.status ?? {};
+  // A new space may have the files of an earlier one with its name.
+  const isCounted = typeof usedBytes === 'number';
   const change = (
     <SheetButton look="link" sheet={(onClose) => <SpaceSheet {...{ space, onClose }} />}>
       {t.shell.change}
@@ -67,14 +69,14 @@ function SpaceCard({ space }: { space: BackupSpace }) {
       </header>
       <Facts>
         <Fact label={texts.space} note={deletedBytes ? texts.deleted(bytes(deletedBytes)) : undefined} action={change}>
-          {texts.used(bytes(usedBytes ?? 0), bytes(parseBytes(quota)))}
+          {texts.used(isCounted ? bytes(usedBytes) : texts.unknownSize, bytes(parseBytes(quota)))}
         </Fact>
         <Fact
           label={texts.lastBackup}
           note={returnedTo && texts.undo.done(fullDate(new Date(returnedTo)))}
           action={undo}
         >
-          {lastBackupAt ? dayAndTime(new Date(lastBackupAt)) : texts.noBackup}
+          {lastBackupAt ? dayAndTime(new Date(lastBackupAt)) : isCounted ? texts.noBackup : texts.unknown}
         </Fact>
         <Fact label={texts.reachedAt} note={advice?.map((line) => `${line.replaceAll('`', '"')}.`).join(' ')}>
           {address}:{port}

@@ -14,6 +14,8 @@ export const friends = {
   deleted: (size: string) => `${size} of that was deleted, and is kept for 30 days.`,
   space: 'Space',
   lastBackup: 'Last backup',
+  unknown: 'Not known yet',
+  unknownSize: 'An unknown part',
   noBackup: 'None has arrived yet',
   reachedAt: 'Reached at',
   starting: 'Getting ready',
@@ -28,7 +30,7 @@ export const friends = {
   },
   undo: {
     open: 'Undo deletions',
-    lead: 'Use this if your friend’s backups were destroyed. What was deleted since that day comes back, and newer backups count as deleted. Then make a new code.',
+    lead: 'Use this if your friend’s backups were destroyed, after you have made a new code. What was deleted since that day comes back, and newer backups count as deleted.',
     day: 'Return to the start of this day',
     submit: 'Return to that day',
     done: (time: string) => `It was returned to ${time}.`,
