@@ -23,6 +23,7 @@ mod health;
 mod model;
 mod mounted_files;
 mod mounts;
+mod networks;
 mod optional_variables;
 mod policies;
 mod postgres;
@@ -140,6 +141,7 @@ fn admit_package(
     let services =
         service::assign_restart_policies(&mut review, services, main_service.as_deref(), &loaded.model);
     mounts::reject_nested_mounts(&mut review, &services);
+    networks::reject_stacks_of_jobs(&mut review, &services, &loaded.model);
     review.errors.into_result()?;
     let warnings = review.warnings.into_problems(file_names);
     Ok(AdmittedApp { services, main_service, warnings })

@@ -22,7 +22,7 @@
 //!
 //! [`running`] uses all that for an app that has data already.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use crate::admit::{self, Value as AdmitValue};
 use crate::errors::ValidationErrors;
@@ -129,6 +129,8 @@ struct Conversion<'a> {
     folders: volumes::DataFolders,
     mounted_files: mounted_files::MountedFiles,
     permissions: RequestedPermissions,
+    /// The services without the internet, if others have it.
+    offline: BTreeSet<String>,
     report: ImportReport,
     /// Whether the passwords and examples that the file spells out stay in it.
     keeps_literals: bool,
@@ -169,6 +171,7 @@ fn run(request: &ImportRequest<'_>, keeps_literals: bool) -> ImportResult {
         folders: Default::default(),
         mounted_files: Default::default(),
         permissions: Default::default(),
+        offline: Default::default(),
         report,
         keeps_literals,
     };
@@ -198,6 +201,7 @@ fn read(conversion: &mut Conversion<'_>) -> Result<Node, ValidationErrors> {
     prepare::add_env_files(conversion, &mut root)?;
     variables::replace(conversion, &mut root)?;
     prepare::normalise(conversion, &mut root)?;
+    networks::resolve_stacks(&mut root);
     networks::review(conversion, &root, &declared_networks);
     Ok(root)
 }
@@ -212,7 +216,12 @@ fn convert(conversion: &mut Conversion<'_>, root: &Node) -> Option<ImportedPacka
     }
     let requires_https = address::fill_in(conversion, &mut services);
     literals::replace(conversion, &mut services);
-    let compose = render::compose(&services, &conversion.mounted_files.sections);
+    let mut sections = conversion.mounted_files.sections.clone();
+    if !conversion.offline.is_empty() {
+        let internal = render::map([("internal", Node::bool(true, Default::default()))]);
+        sections.insert("networks".to_owned(), render::map([(networks::OFFLINE, internal)]));
+    }
+    let compose = render::compose(&services, &sections);
     let mut file = describe::package(conversion, &services, &compose);
     file.spec.requires_https = requires_https;
     let package = ImportedPackage { file, compose };

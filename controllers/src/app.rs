@@ -38,6 +38,7 @@ mod settings;
 mod children;
 pub(crate) mod data_folders;
 pub(crate) mod databases;
+mod networks;
 mod observe;
 mod record;
 mod render;

@@ -6,7 +6,7 @@
 //! - **Owns** the container, its mounted files and its connections to networks.
 //! - **Triggered by** changes of the Container and of the objects it refers to, and by Docker events.
 //! - **Restarts** a container whose data directory was replaced, once a person says that the copy is complete,
-//!   and runs an interrupted job again.
+//!   and one whose network stack has ended with its owner. It runs an interrupted job again.
 //! - **Stops** a container while one of its folders or devices is missing.
 //! - **Accepts** what Docker makes of a request, unless the sandbox is weaker than declared.
 //! - **Never** restarts a container that Docker itself restarts, starts one whose data is missing, runs a
@@ -40,6 +40,7 @@ mod known_images;
 mod mounted_files;
 mod mounts;
 mod grants;
+mod stack;
 mod user;
 mod limits;
 mod crashes;

@@ -114,9 +114,12 @@ impl RouteController {
     fn find_address(&self, namespace: &str, upstream: &Upstream) -> Result<Option<Ipv4Addr>, Unavailable> {
         let find = |kind: &str, name: &str| self.store.get(&Key::new(kind, namespace, name));
         let Some(container) = find("Container", &upstream.container) else { return Ok(None) };
-        let container = self.typed.read::<Container>(&container)?;
+        let mut container = self.typed.read::<Container>(&container)?;
         if container.spec.host_network {
             return Ok(Some(Ipv4Addr::LOCALHOST));
+        }
+        if let Some(owner) = container.spec.network_of.as_ref().and_then(|name| find("Container", name)) {
+            container = self.typed.read::<Container>(&owner)?;
         }
         let current = container.status.iter().flat_map(|status| &status.addresses);
         for link in &container.spec.networks {

@@ -68,6 +68,8 @@ impl Declarations for StoredDeclarations {
         for link in &mut spec.networks {
             link.name = self.naming.network_name(&object.key().namespace, link);
         }
+        spec.network_of =
+            spec.network_of.map(|name| self.naming.backend_name(&object.key().namespace, &name));
         Ok(DeclaredContainer { uid: object.uid().to_owned(), spec, binds, device_groups })
     }
 

@@ -22,6 +22,8 @@ pub(crate) const TEMPORARY_LABEL: &str = "hearth.dev/read-only-copy";
 const TEMPORARY_COMMAND: [&str; 1] = ["true"];
 const HOST_NETWORK: &str = "host";
 const NO_NETWORK: &str = "none";
+/// The beginning of the network mode of a container that uses the network stack of another.
+const NETWORK_OF: &str = "container:";
 
 /// What a new or an existing container can reach outside of itself.
 struct Access<'a> {
@@ -97,14 +99,35 @@ impl Exchange<'_> {
         self.require_managed_name(name)?;
         limits::check_access(&access, self.settings).await?;
         access.networks.dedup();
+        let stack_owner = access.networks.iter().find_map(|mode| mode.strip_prefix(NETWORK_OF));
+        let stack_owner = match stack_owner {
+            Some(id) => Some((id, self.check_stack_owner(id).await?)),
+            None => None,
+        };
+        if let Some((id, _)) = stack_owner {
+            access.networks.retain(|mode| mode.strip_prefix(NETWORK_OF) != Some(id));
+        }
         for network in access.networks.iter().filter(|name| ![HOST_NETWORK, NO_NETWORK].contains(name)) {
             self.require_managed_name(network)?;
             if_exists(self.own_network_id(network).await)?;
         }
         let declared = self.declarations.container(name).await?;
         agreement::check_access(name, &access, &declared)?;
+        let has_stack = stack_owner.is_none_or(|(_, owner)| declared.spec.network_of == Some(owner));
+        require_declared(name, &[("HostConfig.NetworkMode", has_stack)])?;
         let is_pinned = self.load_image(access.image).await?.has_pin(&declared.spec.image.digest);
         require_declared(name, &[("Image", is_pinned)])?;
         Ok(declared)
+    }
+
+    /// Returns the name of the container. Its ID is required, because a name may pass to another container before the start.
+    async fn check_stack_owner(&self, id: &str) -> Result<String, GateError> {
+        let (container, owner, _) = self.load_container(id).await?;
+        container.require_owner(owner == Owner::Server && container.id == id)?;
+        // The approval of the host's network is for that container alone.
+        Rule::Forbidden.require(container.has_own_stack(), || {
+            format!("HostConfig.NetworkMode: container {} has no network stack of its own", container.name())
+        })?;
+        Ok(container.name().to_owned())
     }
 }

@@ -39,7 +39,7 @@ pub trait Declarations: Send + Sync {
 #[derive(Clone, Debug, Default)]
 pub struct DeclaredContainer {
     pub uid: String,
-    /// With the names that its networks have in Docker.
+    /// With the names that its networks and the owner of its network stack have in Docker.
     pub spec: ContainerSpec,
     /// Its data directories, folders and mounted files.
     pub binds: Vec<DeclaredBind>,

@@ -3,7 +3,7 @@
 use std::collections::BTreeMap;
 
 use super::AdmissionReview;
-use crate::node::{Map, Node, Value};
+use crate::node::{Node, Value};
 
 pub(super) fn texts(node: Option<&Node>) -> Vec<String> {
     let items = node.and_then(Node::as_list).unwrap_or_default();
@@ -28,7 +28,6 @@ pub(super) fn check_restricted_fields(review: &mut AdmissionReview<'_>, name: &s
     }
     check_security_options(review, name, service);
     check_replicas(review, name, service);
-    check_network_mode(review, name, service);
 }
 
 /// Fields, their allowed values, and the reason for rejecting others.
@@ -78,43 +77,6 @@ fn check_replicas(review: &mut AdmissionReview<'_>, name: &str, service: &Node) 
             let path = format!("services.{name}.{field}");
             review.reject(node, path, "each service runs as one container; set it to 1 or remove it");
         }
-    }
-}
-
-fn check_network_mode(review: &mut AdmissionReview<'_>, name: &str, service: &Node) {
-    let Some(node) = service.get("network_mode") else { return };
-    let path = format!("services.{name}.network_mode");
-    match node.as_text().unwrap_or_default() {
-        "" => {}
-        "bridge" | "default" => {
-            review.warn(node, path, "has no effect here: every app has a network of its own")
-        }
-        other => {
-            let message = format!("`{other}` is not allowed: every app has a network of its own; remove it");
-            review.reject(node, path, message);
-        }
-    }
-}
-
-pub(super) fn check_networks(review: &mut AdmissionReview<'_>, model: &Node) {
-    for (name, network) in model.get("networks").and_then(Node::as_map).into_iter().flatten() {
-        if network.get("external").and_then(Node::as_bool) == Some(true) {
-            let message = "is not allowed: an app can only use its own network; remove `external`";
-            review.reject(network, format!("networks.{name}.external"), message);
-        }
-        if let Some(driver) = network.get("driver")
-            && let Some(text) = driver.as_text().filter(|text| !matches!(*text, "bridge" | "default"))
-        {
-            let message = format!("`{text}` is not allowed: an app's network is a bridge; remove it");
-            review.reject(driver, format!("networks.{name}.driver"), message);
-        }
-    }
-    let network_count = model.get("networks").and_then(Node::as_map).map_or(0, Map::len);
-    if network_count > 1
-        && let Some(network) = model.get("networks")
-    {
-        let message = "all services of an app share one network; the other networks are not created";
-        review.warn(network, "networks", message);
     }
 }
 

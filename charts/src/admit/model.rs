@@ -50,6 +50,10 @@ pub struct Service {
     pub labels: BTreeMap<String, String>,
     /// Further DNS names on the app's network, sorted.
     pub aliases: Vec<String>,
+    /// The service whose network stack it uses. That service has a stack of its own.
+    pub network_of: Option<String>,
+    /// Whether all its networks are internal.
+    pub is_offline: bool,
     pub stop_grace: Option<Duration>,
     pub stop_signal: Option<String>,
     /// TCP ports of the container: those of `ports`, then those of `expose`, without duplicates.

@@ -5,24 +5,28 @@ use std::time::Duration;
 
 use super::{
     AdmissionReview, Dependency, EnvVar, Health, MAX_STOP_GRACE, RestartPolicy, Service, ServiceCondition,
-    ValuePart, capabilities, fields, health, mounts, runtime_options,
+    ValuePart, capabilities, fields, health, mounts, networks, runtime_options,
 };
 use crate::compose::secret;
 use crate::node::{Map, Node, Value};
 
 /// Converts all services. [`assign_restart_policies`] completes them, since it needs all of them.
 pub(super) fn admit_services(review: &mut AdmissionReview<'_>, model: &Node) -> Vec<Service> {
-    fields::check_networks(review, model);
+    networks::check_declared(review, model);
     let empty = Map::new();
     let services = model.get("services").and_then(Node::as_map).unwrap_or(&empty);
-    let mut out: Vec<Service> =
-        services.iter().map(|(name, node)| admit_service(review, services, name, node)).collect();
+    let admit = |(name, node): (&String, &Node)| Service {
+        is_offline: networks::is_offline(model, node),
+        ..admit_service(review, services, name, node)
+    };
+    let mut out: Vec<Service> = services.iter().map(admit).collect();
     add_link_aliases(model, &mut out);
     out
 }
 
 fn admit_service(review: &mut AdmissionReview<'_>, services: &Map, name: &str, node: &Node) -> Service {
     fields::check_restricted_fields(review, name, node);
+    networks::check_mode(review, name, node);
     let text = |key: &str| node.get(key).and_then(Node::as_text).map(str::to_owned);
     let flag = |key: &str| node.get(key).and_then(Node::as_bool);
     let limits = node
@@ -53,6 +57,8 @@ fn admit_service(review: &mut AdmissionReview<'_>, services: &Map, name: &str, n
         read_only: flag("read_only") == Some(true),
         labels: fields::labels(review, name, node),
         aliases: aliases(name, node),
+        network_of: networks::stack_owner(services, node),
+        is_offline: false,
         stop_grace: stop_grace(review, name, node),
         stop_signal: text("stop_signal"),
         ports: ports(review, name, node),
@@ -250,6 +256,7 @@ pub(super) fn assign_restart_policies(
     model: &Node,
 ) -> Vec<Service> {
     let dependents = dependents(&services);
+    let stack_owners: BTreeSet<String> = services.iter().filter_map(|it| it.network_of.clone()).collect();
     for service in &mut services {
         let node = model.get("services").and_then(|services| services.get(&service.name));
         let (restart, field) = requested_restart(node);
@@ -264,8 +271,11 @@ pub(super) fn assign_restart_policies(
             );
             review.reject(&location, format!("services.{waiting}.depends_on.{}", service.name), message);
         }
-        let evidence =
-            if is_main { Some("it is the main service") } else { server_evidence(service, node, dependents) };
+        let evidence = match (is_main, stack_owners.contains(&service.name)) {
+            (true, _) => Some("it is the main service"),
+            (_, true) => Some("another service uses its network"),
+            _ => server_evidence(service, node, dependents),
+        };
         service.job =
             !is_main && (waiting.is_some() || (restart == Some(RestartPolicy::Never) && evidence.is_none()));
         service.restart = match (service.job, restart) {

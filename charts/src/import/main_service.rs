@@ -6,7 +6,7 @@
 use std::collections::BTreeSet;
 
 use super::variables::names::{ends_with_word, has_word};
-use super::{Conversion, entries_of, images, items_of, pages, port_of, render, text_of};
+use super::{Conversion, entries_of, images, items_of, networks, pages, port_of, render, text_of};
 use crate::node::Node;
 use crate::package::Access;
 
@@ -23,6 +23,8 @@ pub(super) struct MainService {
     /// Whether the file keeps people from the pages.
     pub is_protected: bool,
     pub uses_host_network: bool,
+    /// The service whose network stack it uses, and on which the file publishes its ports.
+    pub stack_owner: Option<String>,
 }
 
 /// Ports of well-known protocols other than HTTP.
@@ -46,6 +48,7 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
         report.reject("services", "no service runs; remove a profile");
         return MainService::default();
     };
+    let (name, stack_owner, node) = behind_stack_owner(root, name, node, &report.name);
     let uses_host_network = text_of(node, "network_mode") == "host";
     let declared = catalogue
         .main_port
@@ -82,7 +85,45 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
     let published = tcp_ports(node).find(|entry| port_of(entry, "target") == port);
     let published = catalogue.published_port.or_else(|| port_of(published?, "published"));
     let (service, is_protected) = (name.clone(), protection.is_some());
-    MainService { service, port, published, has_own_tls, may_have_tls, is_protected, uses_host_network }
+    MainService {
+        service,
+        port,
+        published,
+        has_own_tls,
+        may_have_tls,
+        is_protected,
+        uses_host_network,
+        stack_owner,
+    }
+}
+
+/// A VPN publishes the ports of the services that use its network stack, and the pages are theirs. Returns the main service,
+/// the owner of its stack, and the service that has its ports in the file.
+fn behind_stack_owner<'a>(
+    root: &'a Node,
+    name: &'a String,
+    node: &'a Node,
+    app: &str,
+) -> (&'a String, Option<String>, &'a Node) {
+    let services = || entries_of(root, "services");
+    if let Some((owner, owner_node)) =
+        services().find(|(other, _)| networks::stack_owner(node) == Some(other))
+    {
+        return (name, Some(owner.clone()), if guess_port(node).is_some() { node } else { owner_node });
+    }
+    let users = services().filter(|(_, other)| networks::stack_owner(other) == Some(name));
+    match users.min_by_key(|(user, other)| (-score(user, other, app), other.location.line)) {
+        Some((user, _)) if is_tunnel(node) => (user, Some(name.clone()), node),
+        _ => (name, None, node),
+    }
+}
+
+fn is_tunnel(node: &Node) -> bool {
+    node.get("cap_add")
+        .map(render::texts_of)
+        .unwrap_or_default()
+        .iter()
+        .any(|name| name.ends_with("NET_ADMIN"))
 }
 
 fn describe_page(service: &str, node: &Node, port: u16, is_guess: bool) -> String {

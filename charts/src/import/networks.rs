@@ -1,9 +1,10 @@
-//! Compares the networks of the file with the one network that an app has, and reports each difference.
+//! Compares the networks of the file with the one network that an app has, and reports each difference. Services without
+//! the internet stay without it, and those that use the network stack of another service keep doing so.
 
 use std::collections::BTreeSet;
 
 use super::variables::names::has_word;
-use super::{Conversion, entries_of, render, text_of};
+use super::{Conversion, entries_of, render, services_mut, text_of};
 use crate::compose::merge::as_printed;
 use crate::compose::template;
 use crate::node::Node;
@@ -14,15 +15,49 @@ const OF_PROXY: &str = "proxy traefik caddy nginx npm swag dokploy coolify tipi 
 /// Bounds the pairs of services that are compared.
 const MAX_COMPARED: usize = 100;
 
+/// The internal network of the package, for the services without the internet.
+pub(super) const OFFLINE: &str = "offline";
+
+/// Makes `network_mode` name the service that owns the stack, also if the file names its container or a service in between.
+/// A service that joins one in the network of the machine is there itself.
+pub(super) fn resolve_stacks(root: &mut Node) {
+    let next = |mode: &String| {
+        let mut services = entries_of(root, "services");
+        let (name, node) = match mode.split_once(':')? {
+            ("service", wanted) => services.find(|(name, _)| *name == wanted)?,
+            ("container", wanted) => services.find(|(_, node)| text_of(node, "container_name") == wanted)?,
+            _ => return None,
+        };
+        let own = text_of(node, "network_mode");
+        let is_inherited = own == "host" || own.contains(':');
+        Some(if is_inherited { own.to_owned() } else { format!("service:{name}") })
+            .filter(|next| next != mode)
+    };
+    let resolve = |(_, node): (&String, &Node)| {
+        let mode = Some(text_of(node, "network_mode").to_owned());
+        std::iter::successors(mode, next).take(MAX_COMPARED).last().unwrap_or_default()
+    };
+    let modes: Vec<String> = entries_of(root, "services").map(resolve).collect();
+    for ((_, fields), mode) in services_mut(root).zip(modes).filter(|(_, mode)| !mode.is_empty()) {
+        fields.insert("network_mode".to_owned(), render::text(mode));
+    }
+}
+
+/// The service whose network stack this one uses.
+pub(super) fn stack_owner(service: &Node) -> Option<&str> {
+    text_of(service, "network_mode").strip_prefix("service:")
+}
+
 /// `declared` is the section `networks`, whose variables are not replaced.
 pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, declared: &Node) {
-    let Conversion { catalogue, report, permissions, .. } = conversion;
+    let Conversion { catalogue, report, permissions, offline, .. } = conversion;
     let setting = |network: &str, key: &str| {
         let node = declared.get(network)?.get(key).filter(|node| !node.is_empty_value())?;
         let text = template::substitute(&as_printed(node), &|name| catalogue.variables.get(name).cloned());
         Some(text.unwrap_or_default().to_lowercase()).filter(|text| text != "false")
     };
-    let services: Vec<_> = entries_of(root, "services").map(|(name, node)| (name, joined(node))).collect();
+    let own_stacks = entries_of(root, "services").filter(|(_, node)| stack_owner(node).is_none());
+    let services: Vec<_> = own_stacks.map(|(name, node)| (name, joined(node))).collect();
     for network in services.iter().flat_map(|(_, networks)| networks).collect::<BTreeSet<_>>() {
         let field = format!("networks.{network}");
         if matches!(setting(network, "driver").as_deref(), Some("macvlan" | "ipvlan")) {
@@ -45,9 +80,8 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, declared: &No
         report.change("networks", "no service has the internet, so the app has none");
     } else {
         for (name, _) in closed {
-            let reason = "the service had no internet, but gets it like the app's other services; \
-                          set permissions.internet of the App to false to cut off all";
-            report.warn(format!("services.{name}.networks"), reason);
+            report.rewrite(format!("services.{name}.networks"), "the service stays without the internet");
+            offline.insert((*name).clone());
         }
     }
     let compared = || services.iter().take(MAX_COMPARED);

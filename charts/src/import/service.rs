@@ -50,6 +50,9 @@ impl ServiceConverter<'_, '_> {
                 "environment" => self.environment(field),
                 "ports" => self.ports(),
                 "network_mode" => self.network_mode(),
+                "hostname" | "extra_hosts" if super::networks::stack_owner(self.node).is_some() => {
+                    self.leave_out("the service has the names of the one whose network it uses")
+                }
                 "devices" => self.devices(),
                 "cap_add" => self.capabilities(field),
                 "sysctls" => self.sysctls(field),

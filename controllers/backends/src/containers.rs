@@ -91,6 +91,8 @@ pub struct NewContainer {
     pub network: Option<NetworkAttachment>,
     /// Whether it uses the host's network instead.
     pub host_network: bool,
+    /// The ID of the container whose network stack it uses instead.
+    pub network_of: Option<String>,
     pub health: Option<HealthCheck>,
     pub restart: Restart,
     pub stop_grace: Duration,
@@ -132,6 +134,7 @@ impl NewContainer {
             read_only_root: false,
             network: None,
             host_network: false,
+            network_of: None,
             health: None,
             restart: Restart::UnlessStopped,
             stop_grace: Duration::from_secs(10),
@@ -215,6 +218,8 @@ pub struct ObservedContainer {
     pub networks: Vec<NetworkEndpoint>,
     /// Whether it uses the host's network instead.
     pub host_network: bool,
+    /// The ID of the container whose network stack it uses instead.
+    pub network_of: Option<String>,
     pub health_check: Option<HealthCheck>,
     /// `None` means a policy that Hearth never sets.
     pub restart: Option<Restart>,

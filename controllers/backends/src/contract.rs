@@ -112,6 +112,7 @@ macro_rules! container_contract_tests {
                 observed_health_check_matches_requested
                 published_ports_are_sorted
                 host_network_is_reported
+                shared_network_stack_needs_its_owner
                 observed_aliases_match_requested
                 entrypoint_without_command_is_kept
                 debug_output_contains_no_secrets

@@ -11,7 +11,6 @@ const WEAKENING: &[&str] = &[
     "user namespace ",
     "ipc namespace host",
     "ipc namespace container:",
-    "network namespace ",
     "link ",
     "volumes from ",
     "publish all ports",

@@ -9,6 +9,7 @@ use hearth_kinds::permissions::{DeviceGrant, FolderAccess, HostPort, PortGrant, 
 use hearth_kinds::{AppSpec, ContainerSpec};
 use hearth_meta::Problem;
 
+use super::networks::is_for_stack;
 use super::render::Rendering;
 
 /// Lower ports need NET_BIND_SERVICE, with which an app on the host's network could take the place of SSH or the proxy.
@@ -31,17 +32,16 @@ fn has_device(admitted: &AdmittedApp, grant: &DeviceGrant, service: &Service) ->
 pub(super) fn apply(rendering: &Rendering<'_>, service: &Service, spec: &mut ContainerSpec) {
     let (granted, admitted) = (&rendering.app().spec.permissions, rendering.admitted);
     let is_own = |named: &Option<String>| is_for(admitted, named, service);
-    spec.ports.extend(granted.ports.iter().filter(|grant| is_own(&grant.service)).map(|grant| {
-        PublishedPort {
-            host_ip: grant.is_lan_only().then(|| PublishedPort::LAN.to_owned()),
-            host_port: grant.host_port.into(),
-            container_port: grant.container_port.into(),
-            protocol: grant.protocol,
-        }
+    let own_ports = || granted.ports.iter().filter(|grant| is_for_stack(admitted, &grant.service, service));
+    spec.ports.extend(own_ports().map(|grant| PublishedPort {
+        host_ip: grant.is_lan_only().then(|| PublishedPort::LAN.to_owned()),
+        host_port: grant.host_port.into(),
+        container_port: grant.container_port.into(),
+        protocol: grant.protocol,
     }));
-    let for_home = |grant: &&PortGrant| is_own(&grant.service) && grant.reach == Some(PortReach::Home);
+    let for_home = |grant: &&PortGrant| grant.reach == Some(PortReach::Home);
     let host_port = |grant: &PortGrant| HostPort { port: grant.host_port, protocol: grant.protocol };
-    spec.home_ports.extend(granted.ports.iter().filter(for_home).map(host_port));
+    spec.home_ports.extend(own_ports().filter(for_home).map(host_port));
     spec.folders.extend(granted.folders.iter().filter(|grant| is_own(&grant.service)).map(|grant| {
         FolderMount {
             folder: grant.folder.clone(),
@@ -64,7 +64,8 @@ pub(super) fn apply(rendering: &Rendering<'_>, service: &Service, spec: &mut Con
         connect_across_networks(rendering, service, spec);
     }
     let publishes_ports = !spec.ports.is_empty() && !spec.host_network;
-    spec.ports_closed = publishes_ports && rendering.closed_services.contains(&service.name);
+    let mut users = super::networks::stack_users(admitted, service);
+    spec.ports_closed = publishes_ports && users.any(|user| rendering.closed_services.contains(&user.name));
 }
 
 fn use_host_network(spec: &mut ContainerSpec, main_port: Option<i32>) {
@@ -140,6 +141,10 @@ pub(super) fn check(spec: &AppSpec, admitted: &AdmittedApp) -> Vec<Problem> {
                     format!("{path} was granted to another service; grant it to this one, or remove it");
                 problems.push(Problem::new(format!("services.{}.devices", service.name), message));
             }
+        }
+        if granted.host_network && service.network_of.is_some() {
+            let message = "cannot be combined with the permission hostNetwork; remove one of them";
+            problems.push(Problem::new(format!("services.{}.network_mode", service.name), message));
         }
         if granted.host_network && is_for(admitted, &None, service) {
             problems.extend(check_host_network(spec, admitted, service));

@@ -92,6 +92,7 @@ fn job_spec(service: &Container, hook: &Hook, occasion: &str) -> ContainerSpec {
         tmpfs: service.tmpfs,
         files: service.files,
         networks: service.networks.into_iter().map(link).collect(),
+        network_of: service.network_of,
         capabilities: service
             .capabilities
             .into_iter()

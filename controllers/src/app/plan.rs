@@ -78,7 +78,7 @@ pub(super) fn desired_hash(desired: &Desired<App>, observed: &AppObservation) ->
 fn declared_children(rendering: &Rendering<'_>, pins: &ImagePins) -> Vec<Object> {
     let mut children = rendering.containers(pins);
     children.extend(rendering.volumes());
-    children.push(rendering.network());
+    children.extend(super::networks::declared(rendering));
     children
 }
 
@@ -270,7 +270,8 @@ fn prepare(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<AppStep>
         !image.is_terminating() && !is_needed
     });
     let mut steps: Vec<AppStep> = unused.map(|image| delete("Image", &image.metadata)).collect();
-    steps.extend(apply_changed(&[rendering.network()], children));
+    steps.extend(apply_changed(&super::networks::declared(rendering), children));
+    steps.extend(super::networks::delete_unused(rendering, children));
     // Early, because it takes a second to find out whether another device has the name.
     steps.extend(apply_changed(rendering.mdns_name().as_slice(), children));
     if children.routes.is_empty() {

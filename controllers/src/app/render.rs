@@ -9,8 +9,8 @@ use hearth_kinds::network::Subnet;
 use hearth_kinds::revision::{RevisionChild, RevisionImage};
 use hearth_kinds::route::{ANY_PORT, RouteMode, Splash, Upstream};
 use hearth_kinds::{
-    App, DataPolicy, Image, ImageSpec, MdnsName, MdnsNameSpec, Network, NetworkSpec, Revision, RevisionSpec,
-    Route, RouteSpec, Volume, VolumeSpec,
+    App, DataPolicy, Image, ImageSpec, MdnsName, MdnsNameSpec, Revision, RevisionSpec, Route, RouteSpec,
+    Volume, VolumeSpec,
 };
 use hearth_meta::{ObjectMeta, labels};
 use kube::Resource;
@@ -91,7 +91,9 @@ impl<'a> Rendering<'a> {
             "Image" => services.any(|service| self.image_name(service) == name),
             "Volume" => self.volumes().iter().any(|volume| volume.name() == name),
             "Database" => super::databases::declared(self).iter().any(|database| database.name() == name),
-            "Network" => self.desired.name() == name,
+            "Network" => {
+                self.desired.name() == name || super::networks::uplink_name(self).as_deref() == Some(name)
+            }
             "MdnsName" if self.settings.is_hosted => false,
             "Route" | "MdnsName" => self.has_route() && self.desired.name() == name,
             _ => false,
@@ -110,7 +112,17 @@ impl<'a> Rendering<'a> {
 
     pub(super) fn main_port(&self) -> MainPort {
         let may_be_web = |port: &i32| !is_other_protocol(&self.app().spec, *port);
-        let in_compose = || self.main()?.ports.iter().map(|port| i32::from(*port)).find(may_be_web);
+        let in_compose = || {
+            // A file publishes the ports of a service on the one whose network stack it uses.
+            let main = self.main()?;
+            let owner = self.services().iter().filter(|other| Some(&other.name) == main.network_of.as_ref());
+            [main]
+                .into_iter()
+                .chain(owner)
+                .flat_map(|it| &it.ports)
+                .map(|port| i32::from(*port))
+                .find(may_be_web)
+        };
         let declared = self.app().spec.main_port.or_else(in_compose);
         declared.map_or_else(|| MainPort::of_image(self.main_image, may_be_web), MainPort::Known)
     }
@@ -131,15 +143,6 @@ impl<'a> Rendering<'a> {
         image.metadata.owner_references = None;
         image.metadata.namespace = None;
         image
-    }
-
-    pub(super) fn network(&self) -> Object {
-        let spec = NetworkSpec {
-            internal: !self.app().spec.permissions.internet,
-            subnet: None,
-            drift_policy: self.app().spec.drift_policy,
-        };
-        self.child(Network::new(self.desired.name(), spec), None)
     }
 
     /// The paths of its Volumes.

@@ -12,11 +12,9 @@ use hearth_charts::admit::{
 };
 use hearth_kinds::container::{
     AppFile, ContainerType, Dependency, DependencyCondition, EnvPart, EnvSource, EnvVar, ExtraHost,
-    FolderMount, HealthCheck, ImagePin, Mount, MountedFile, NetworkLink, Restart, RuntimeOptions, Stop,
-    Tmpfs, Ulimit,
+    FolderMount, HealthCheck, ImagePin, Mount, MountedFile, Restart, RuntimeOptions, Stop, Tmpfs, Ulimit,
 };
 use hearth_kinds::fields::{Label, Limits, SecretKeyRef};
-use hearth_kinds::network::Subnet;
 use hearth_kinds::{App, Container, ContainerSpec};
 
 use super::address::MainPort;
@@ -47,7 +45,8 @@ pub(super) fn container(rendering: &Rendering<'_>, service: &Service, pin: Strin
         files: service.files.iter().map(|file| mounted_file(rendering, file)).collect(),
         runtime_options: runtime_options(rendering, service),
         read_only_root: service.read_only,
-        networks: vec![network_link(rendering, service)],
+        networks: super::networks::links(rendering, service),
+        network_of: service.network_of.as_ref().map(|owner| rendering.container_name(owner)),
         health: service.health.as_ref().and_then(health),
         depends_on: depends_on(rendering, service),
         r#type: if service.job { ContainerType::Job } else { ContainerType::Service },
@@ -99,22 +98,6 @@ pub(super) fn ignored_settings(service: &Service) -> Vec<String> {
 fn readiness_port(rendering: &Rendering<'_>, service: &Service) -> Option<i32> {
     let MainPort::Known(port) = rendering.main_port() else { return None };
     (rendering.has_web_page() && !service.job && rendering.main()?.name == service.name).then_some(port)
-}
-
-/// The proxy calls the main service at an address that no other container can get.
-fn network_link(rendering: &Rendering<'_>, service: &Service) -> NetworkLink {
-    let is_main = rendering.main().is_some_and(|main| main.name == service.name);
-    NetworkLink {
-        name: rendering.desired.name().to_owned(),
-        aliases: aliases(service),
-        address: rendering.subnet.filter(|_| is_main).map(Subnet::main_service),
-    }
-}
-
-fn aliases(service: &Service) -> Vec<String> {
-    let mut aliases = vec![service.name.clone()];
-    aliases.extend(service.aliases.iter().filter(|alias| **alias != service.name).cloned());
-    aliases
 }
 
 fn add_data_mounts(rendering: &Rendering<'_>, service: &Service, spec: &mut ContainerSpec) {
@@ -250,7 +233,8 @@ fn mounted_file(rendering: &Rendering<'_>, file: &ServiceFile) -> MountedFile {
 /// The hosts of granted apps lead to the proxy, which every network reaches at its gateway. Jobs do not know them: a
 /// completed job would run again when the network gets another subnet.
 fn granted_hosts(rendering: &Rendering<'_>, service: &Service) -> Vec<ExtraHost> {
-    let Some(subnet) = rendering.subnet.filter(|_| !service.job) else { return Vec::new() };
+    let has_hosts_file = !service.job && service.network_of.is_none();
+    let Some(subnet) = rendering.subnet.filter(|_| has_hosts_file) else { return Vec::new() };
     let is_declared = |host: &&String| service.extra_hosts.iter().any(|(name, _)| name == *host);
     let granted = rendering.granted_hosts.iter().filter(|host| !is_declared(host));
     granted.map(|host| ExtraHost { name: host.clone(), address: subnet.gateway().to_string() }).collect()

@@ -104,6 +104,7 @@ fn warnings(rendering: &Rendering<'_>, children: &Children) -> Vec<String> {
     warnings.extend(rendering.app().spec.sign_in_bypass());
     warnings.extend(super::exposure::warning(rendering.app(), children));
     warnings.extend(super::grants::unstable_devices(&rendering.app().spec));
+    warnings.extend(super::networks::opened_services(rendering));
     warnings.extend(rendering.services().iter().filter_map(|service| {
         let container = children.container(&rendering.container_name(&service.name))?;
         completed_service(service, container)

@@ -103,6 +103,9 @@ impl ContainerController {
         if let Some(problem) = grants.problems.first() {
             return Err(StepError::new(problem.reason, problem.message.clone()));
         }
+        if let Some(wait) = super::stack::wait_for_owner(desired, observed) {
+            return Err(StepError::new(wait.reason, wait.message));
+        }
         let mut labels = self.labels(desired);
         labels.extend(grants.device_label().map(|numbers| (DEVICE_NUMBERS.to_owned(), numbers)));
         let mut mounts = data_mounts(desired, observed)?;
@@ -126,6 +129,7 @@ impl ContainerController {
             read_only_root: spec.read_only_root,
             network: spec.networks.first().map(|link| self.attachment(desired, link)),
             host_network: spec.host_network,
+            network_of: observed.stack_owner.as_ref().map(|owner| owner.id.clone()),
             health: spec.health.clone(),
             restart: spec.restart,
             stop_grace: grace(desired),

@@ -18,6 +18,7 @@ use super::limits::compare_limits;
 use super::mounts::{compare_mounts, replaced_mounts};
 use super::observe::{ContainerObservation, EnvValue};
 use super::runs::{RunResult, may_complete, run_result};
+use super::stack;
 use super::user::UserProblem;
 use crate::naming::Ownership;
 
@@ -72,6 +73,10 @@ pub(super) fn desired_hash(desired: &Desired<Container>, observed: &ContainerObs
     // An upgrade of Hearth adds this field, which must not undo a manual change that waits for a decision.
     let spec = &ContainerSpec { readiness_port: None, ..desired.object.spec.clone() };
     let files_hash = observed.files.as_ref().map(|files| files.hash.as_str()).unwrap_or_default();
+    if spec.network_of.is_some() {
+        // Following the owner of the network stack is no drift.
+        return spec_hash(&(spec, secrets, files_hash, observed.grants.fingerprint(), &observed.stack_owner));
+    }
     if let Some(grants) = observed.grants.fingerprint() {
         // A device that is plugged in again, or another address of the machine, is no drift either.
         return spec_hash(&(spec, secrets, files_hash, grants));
@@ -145,6 +150,7 @@ pub(super) fn compare(desired: &Desired<Container>, observed: &ContainerObservat
     }
     differences.extend(creation_differences(desired, observed, container));
     differences.extend(replaced_mounts(observed, container));
+    differences.extend(stack::restart_difference(observed, container));
     if observed.grants.is_lost {
         // Otherwise this state would count as applied, and the stop that follows as drift.
         differences.push(FieldDiff::new(
@@ -195,6 +201,7 @@ pub(super) fn setting_differences(
     compare_limits(spec, &observed.host, container, &mut differences);
     compare_lifecycle(spec, container, &mut differences);
     compare_labels(spec, container, &mut differences);
+    differences.extend(stack::creation_difference(desired, observed, container));
     if container.labels.get(labels::OWNER_UID).map(String::as_str) != Some(desired.owner_uid()) {
         differences.push(FieldDiff::new(
             "metadata.labels",

@@ -22,6 +22,7 @@ use super::known_images::FoundImage;
 use super::mounted_files::{Blocker, MountedFilesState};
 use super::readiness::Readiness;
 use super::runs::may_complete;
+use super::stack::StackOwner;
 use super::user::UserProblem;
 use crate::app::Journal;
 use crate::completed_jobs::{self, CompletedJob};
@@ -58,6 +59,7 @@ pub struct ContainerObservation {
     pub(super) grants: ResolvedGrants,
     /// Networks by the name of their Network object.
     pub(super) networks: BTreeMap<String, NetworkRef>,
+    pub(super) stack_owner: Option<StackOwner>,
     pub(super) unmet_dependencies: Vec<UnmetDependency>,
     /// Variables of the container whose values are hashed.
     pub(super) hidden_variables: BTreeSet<String>,
@@ -156,6 +158,7 @@ impl ContainerController {
             has_leftover_files: !exists && self.has_mounted_files(desired).await?,
             grants: self.resolve_grants(desired, container.as_ref().filter(|_| exists)).await?,
             networks: self.networks(desired)?,
+            stack_owner: self.find_stack_owner(desired).await?,
             unmet_dependencies: unmet_dependencies(&self.store, desired)?,
             hidden_variables,
             renamed_containers,

@@ -16,6 +16,7 @@ use super::diff;
 use super::mounts::replaced_mounts;
 use super::observe::{ContainerObservation, UnmetDependency};
 use super::runs::{RunResult, plan_interrupted_job, requested_at, run_result};
+use super::stack;
 use super::user::UserProblem;
 use crate::app::databases::{describe_exit, is_job};
 use crate::baseline;
@@ -170,6 +171,9 @@ fn plan_running(
     }
     if !replaced_mounts(observed, container).is_empty() {
         return plan_replaced_mounts(desired, observed, container);
+    }
+    if stack::restart_difference(observed, container).is_some() {
+        return wait_for_requirements(desired, observed).unwrap_or_else(|| restart(desired, container));
     }
     if let Some(plan) = plan_networks(desired, observed, container) {
         return plan;
@@ -344,6 +348,7 @@ fn wait_for_requirements(
         return Some(Plan::wait(problem.clone()));
     }
     wait_for_dependencies(namespace, &observed.unmet_dependencies)
+        .or_else(|| stack::wait_for_owner(desired, observed).map(Plan::wait))
 }
 
 fn wait_for_dependencies(namespace: &str, unmet: &[UnmetDependency]) -> Option<Plan<ContainerAction>> {

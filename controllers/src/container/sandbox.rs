@@ -19,6 +19,8 @@ pub(super) fn is_weaker(
         "sandbox" => difference.observed.as_deref().is_some_and(weakens_sandbox),
         "sandbox.dropsAllCapabilities" | "sandbox.noNewPrivileges" => true,
         "spec.hostNetwork" => container.host_network,
+        // Either it reaches what another container does, or its traffic passes the VPN by.
+        "spec.networkOf" => true,
         "spec.readOnlyRoot" => !container.read_only_root,
         "spec.user" => {
             !is_root(difference.desired.as_deref().unwrap_or_default()) && is_root(&container.user)

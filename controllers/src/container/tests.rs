@@ -50,15 +50,14 @@ pub(super) fn desired(spec: ContainerSpec) -> Desired<Container> {
     Desired { object: Arc::new(container), deleting: false, now: Timestamp::UNIX_EPOCH, is_held: false }
 }
 
-/// The observation of a healthy container that is in sync.
-pub(super) fn observed() -> ContainerObservation {
+fn running_container() -> ObservedContainer {
     let env = BTreeMap::from([("PATH".to_owned(), "/bin".to_owned())]);
     let image = ImageDefaults { command: vec!["serve".into()], env: env.clone(), ..ImageDefaults::default() };
     let labels = BTreeMap::from([
         (labels::OWNER_UID.to_owned(), UID.to_owned()),
         (labels::UID.to_owned(), UID.to_owned()),
     ]);
-    let container = ObservedContainer {
+    ObservedContainer {
         id: "c1".into(),
         name: "hearth_household_photos-web".into(),
         image_id: "sha256:i".into(),
@@ -78,6 +77,7 @@ pub(super) fn observed() -> ContainerObservation {
             ip: "10.0.0.2".into(),
         }],
         host_network: false,
+        network_of: None,
         health_check: None,
         restart: Some(Restart::UnlessStopped),
         stop_grace: Some(Duration::from_secs(10)),
@@ -96,10 +96,17 @@ pub(super) fn observed() -> ContainerObservation {
         unmanaged_settings: Vec::new(),
         health_output: String::new(),
         state: ContainerState { status: "running".into(), running: true, ..ContainerState::default() },
-        image: image.clone(),
-    };
+        image,
+    }
+}
+
+/// The observation of a healthy container that is in sync.
+pub(super) fn observed() -> ContainerObservation {
+    let container = running_container();
+    let image = container.image.clone();
     ContainerObservation {
         grants: Default::default(),
+        stack_owner: None,
         container: Some(container),
         ownership: Ownership::Current,
         baseline: None,

@@ -48,6 +48,7 @@ pub(super) fn watches() -> Watches {
         Watch::of::<Container>(|dependency, store| {
             containers_where(store, namespace(dependency), |spec| {
                 has_item(spec, "dependsOn", "container", dependency.name())
+                    || spec["networkOf"] == dependency.name()
             })
         }),
     ];

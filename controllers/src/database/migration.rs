@@ -30,7 +30,7 @@ pub(crate) fn jobs(update: &DatabaseUpdate) -> Option<[(&'static str, ContainerS
 
 pub(crate) fn is_migration(spec: &ContainerSpec) -> bool {
     // The service of a compose file always has a network, so it cannot pose as one.
-    let is_isolated = spec.networks.is_empty() && !spec.host_network;
+    let is_isolated = spec.networks.is_empty() && !spec.host_network && spec.network_of.is_none();
     is_isolated && spec.entrypoint.iter().flatten().any(|word| word == SCRIPT_NAME)
 }
 

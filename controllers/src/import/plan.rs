@@ -31,9 +31,10 @@ pub(super) fn plan(desired: &Desired<Import>, observed: &ImportObservation) -> P
         (ImportPhase::Preparing, planned) => prepare(desired, observed, planned.map(|(app, _)| app)),
         (ImportPhase::Returning, _) => stop_app(observed).unwrap_or_else(|| step(ImportStep::Resume)),
         (ImportPhase::Returned, _) => match &observed.status.failure {
-            Some(failure) => {
-                Plan::blocked(Reason::ImportFailed, format!("The original runs as before, because {failure}"))
-            }
+            Some(failure) => Plan::blocked(
+                Reason::ImportFailed,
+                format!("Hearth went back to the original, because {failure}"),
+            ),
             None => Plan::nothing(),
         },
         _ if spec.undo || desired.deleting => give_up(None),

@@ -87,6 +87,9 @@ pub struct ContainerSpec {
     /// Whether it uses the network of the host instead.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub host_network: bool,
+    /// Name of a Container in the same namespace whose network stack it uses instead. It restarts when that one does.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub network_of: Option<String>,
     /// Health check. Defaults to the image's health check, if it has one.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub health: Option<HealthCheck>,

@@ -105,7 +105,7 @@ pub enum ImportPhase {
     Done,
     /// The App is stopped, and the original is started again.
     Returning,
-    /// The original runs as before.
+    /// The containers of the original that ran were started again.
     Returned,
 }
 

@@ -33,6 +33,7 @@ mod bulk_deletion;
 mod drift;
 mod changed_requests;
 mod daemon_settings;
+mod shared_network;
 mod spellings;
 mod time_zone;
 mod compose_projects;

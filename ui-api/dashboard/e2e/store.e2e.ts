@@ -100,6 +100,7 @@ test('an app moves in, and back', async ({ ownHome }) => {
   await page.getByRole('button', { name: 'Stop the original and move in' }).click();
   await expect(page.getByText('It has moved in.')).toBeVisible();
   await page.getByRole('button', { name: 'Go back to the original' }).click();
+  await page.getByRole('button', { name: 'Stop films in Hearth' }).click();
   await expect(page.getByText('The app in Hearth is stopped.')).toBeVisible();
   await page.getByRole('button', { name: 'Forget this attempt' }).click();
   await expect(page.getByText('This is the container films.')).toBeVisible();

@@ -87,7 +87,8 @@ impl Probes for Docker {
         if container.host_network {
             return Ok(container.state.running && accepts(Ipv4Addr::LOCALHOST, port).await);
         }
-        let response = self.find_container(&container.id).await?.unwrap_or_default();
+        let stack_owner = container.network_of.as_ref().unwrap_or(&container.id);
+        let response = self.find_container(stack_owner).await?.unwrap_or_default();
         let address = endpoints(&response).into_iter().find_map(|(_, endpoint)| {
             Some((endpoint.ip_address?.parse().ok()?, u32::try_from(endpoint.ip_prefix_len?).ok()?))
         });

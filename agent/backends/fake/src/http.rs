@@ -154,8 +154,15 @@ fn forward(state: &State, address: &str) -> HttpResponse {
         is_on_host && host == LOOPBACK.to_string()
             || container.endpoints.values().any(|endpoint| endpoint.ip == host)
     };
-    let mut running = state.containers.values().filter(|container| container.run.is_running());
-    match running.find(has_address).filter(|container| !is_unresponsive(state, container)) {
+    let running = || state.containers.values().filter(|container| container.run.is_running());
+    // Of the containers that share a network stack, one that joined it responds. A restart of the owner makes a new stack.
+    let responder = running().find(has_address).and_then(|owner| {
+        match running().find(|other| other.settings.network_of.as_ref() == Some(&owner.id)) {
+            Some(user) => Some(user).filter(|user| user.run.running_since >= owner.run.running_since),
+            None => Some(owner),
+        }
+    });
+    match responder.filter(|container| !is_unresponsive(state, container)) {
         Some(container) => HttpResponse {
             status: 200,
             body: container.name.clone(),

@@ -160,7 +160,7 @@ impl OtherFiles for LinuxOriginals {
 
     async fn read(&self, source: &str) -> Result<Installation, BackendError> {
         let (top, source) = (self.top.clone(), source.to_owned());
-        run_blocking(move || Ok(installations::find(&top, &source)?.read())).await
+        run_blocking(move || installations::find(&top, &source)?.read()).await
     }
 
     async fn inspect(&self, source: &str, path: &str) -> Result<OtherPath, BackendError> {

@@ -160,12 +160,16 @@ impl ExistingContainer {
             && host.device_cgroup_rules.as_ref().is_none_or(Vec::is_empty)
     }
 
+    pub(super) fn has_own_stack(&self) -> bool {
+        let mode = &self.host_config.network_mode;
+        mode != HOST_NETWORK && !mode.contains(':')
+    }
+
     pub(super) fn access(&self) -> Access<'_> {
         let host = &self.host_config;
         let connected = self.network_settings.iter().flat_map(|settings| settings.networks.iter().flatten());
         // Any other mode is the name of its first network, which it may have left since.
-        let mode =
-            Some(host.network_mode.as_str()).filter(|mode| *mode == HOST_NETWORK || mode.contains(':'));
+        let mode = Some(host.network_mode.as_str()).filter(|_| !self.has_own_stack());
         Access {
             labels: &self.config.labels,
             image: &self.image,

@@ -220,6 +220,7 @@ impl Fixture {
                 address: link.address,
             }),
             host_network: false,
+            network_of: None,
             health: spec.health,
             restart: spec.restart,
             stop_grace: Duration::from_secs(3),

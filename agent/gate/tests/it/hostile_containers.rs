@@ -28,7 +28,7 @@ pub(crate) const UNSUPPORTED: &str = r#"
     HostConfig.Mounts.2.TmpfsOptions.Options [["dev"]] | Image "web:1" | Image "sha256:a" | Image "../containers/x"
     NetworkingConfig.EndpointsConfig.own_net.NetworkID "id-host" | NetworkingConfig.EndpointsConfig.own_net.Links ["x"]
     NetworkingConfig.EndpointsConfig.own_net.DriverOpts {"com.docker.network.endpoint.sysctls":"x"}
-    HostConfig.NetworkMode "container:hearth-server" | HostConfig.NetworkMode "" | HostConfig.NetworkMode "own_/../host"
+    HostConfig.NetworkMode "container:../x" | HostConfig.NetworkMode "" | HostConfig.NetworkMode "own_/../host"
 "#;
 
 pub(crate) const FORBIDDEN: &str = r#"
@@ -201,5 +201,26 @@ async fn temporary_container_only_reads_declared_image() {
     }
     for line in ["POST /containers/temporary/start", "GET /containers/own_web/archive?path=/data"] {
         gate.assert_refused(&request(line, ""), Rule::Foreign).await;
+    }
+}
+
+#[tokio::test]
+async fn shares_only_the_declared_network_stack() {
+    let gate = Fixture::recording();
+    let (body, _) = gate.valid_bodies().await;
+    let joining = |owner: &str| {
+        request(CREATE, changed(&body, &format!(r#"HostConfig.NetworkMode "container:{owner}""#)))
+    };
+    gate.assert_refused(&joining("id-own_web"), Rule::Undeclared).await;
+    for (owner, declared) in [("id-hearth-server", "hearth-server"), ("own_web", "own_web")] {
+        gate.state().container.spec.network_of = Some(declared.into());
+        gate.assert_refused(&joining(owner), Rule::Foreign).await;
+    }
+    let response = gate.send(joining("id-own_web")).await;
+    assert_eq!(gate.take_requests().len(), 1, "{response}");
+    for mode in ["host", "container:id-hearth-server"] {
+        gate.recorder.objects.lock().unwrap().get_mut("/containers/id-own_web/json").unwrap()["HostConfig"]
+            ["NetworkMode"] = mode.into();
+        gate.assert_refused(&joining("id-own_web"), Rule::Forbidden).await;
     }
 }

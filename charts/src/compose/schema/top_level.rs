@@ -103,7 +103,7 @@ pub(crate) const NETWORK: Section = section(&[
     field("enable_ipv4", BOOL_TEXT, Decode::OptionalBool, Ignored(ONE_NETWORK)),
     field("enable_ipv6", BOOL_TEXT, Decode::OptionalBool, Ignored(ONE_NETWORK)),
     field("external", EXTERNAL, Decode::Bool, Checked),
-    field("internal", BOOL_TEXT, Decode::Bool, Ignored("internet access is set in the App's permissions")),
+    field("internal", BOOL_TEXT, Decode::Bool, Checked),
     field("ipam", Shape::Section(&IPAM), Decode::DefaultSection(&IPAM), Ignored("Hearth assigns addresses")),
     field("labels", PAIRS, Decode::Labels, Ignored(ONE_NETWORK)),
     field("name", TEXT, Decode::Text, Allowed),

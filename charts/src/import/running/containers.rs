@@ -53,9 +53,7 @@ pub fn model(containers: &[Inspected<'_>]) -> (Value, Vec<String>) {
     let (mut services, mut networks, mut warnings) = (Map::new(), Map::new(), Vec::new());
     let is_any_running = containers.iter().any(|it| it.container["State"]["Running"] == true);
     for inspected in containers.iter().filter(|it| label(it, "oneoff") != "True") {
-        let name = Some(label(inspected, "service"))
-            .filter(|it| !it.is_empty() && !label(inspected, "oneoff").is_empty());
-        let name = name.unwrap_or_else(|| container_name(inspected));
+        let name = service_name(inspected);
         if services.contains_key(name) {
             warnings.push(format!(
                 "{} is a further replica of {name}, of which Hearth runs one.",
@@ -69,6 +67,11 @@ pub fn model(containers: &[Inspected<'_>]) -> (Value, Vec<String>) {
             ));
         }
         let mut service = service(inspected, is_any_running);
+        if let Some(owner) = stack_owner(containers, inspected) {
+            service["network_mode"] = format!("service:{}", service_name(owner)).into();
+            // Docker copies it from the owner.
+            service["hostname"] = Value::Null;
+        }
         if name == UMBREL_PROXY {
             service = json!({ "environment": service["environment"], "ports": service["ports"] });
         }
@@ -89,6 +92,18 @@ pub fn model(containers: &[Inspected<'_>]) -> (Value, Vec<String>) {
 
 fn label<'a>(inspected: &Inspected<'a>, name: &str) -> &'a str {
     text(&inspected.container["Config"]["Labels"][format!("com.docker.compose.{name}")])
+}
+
+fn service_name<'a>(inspected: &Inspected<'a>) -> &'a str {
+    let name = Some(label(inspected, "service"));
+    name.filter(|it| !it.is_empty() && !label(inspected, "oneoff").is_empty())
+        .unwrap_or_else(|| container_name(inspected))
+}
+
+/// The container whose network stack this one uses.
+fn stack_owner<'a, 'b>(all: &'b [Inspected<'a>], inspected: &Inspected<'_>) -> Option<&'b Inspected<'a>> {
+    let owner = text(&inspected.container["HostConfig"]["NetworkMode"]).strip_prefix("container:")?;
+    all.iter().find(|other| text(&other.container["Id"]) == owner || container_name(other) == owner)
 }
 
 fn container_name<'a>(inspected: &Inspected<'a>) -> &'a str {

@@ -5,7 +5,7 @@ use std::collections::BTreeSet;
 use super::ServiceConverter;
 use crate::admit::is_host_name;
 use crate::import::report::one_line;
-use crate::import::{entries_of, images, items_of, main_service, pages, port_of, render, text_of};
+use crate::import::{entries_of, images, items_of, main_service, networks, pages, port_of, render, text_of};
 use crate::package::{Need, PortProtocol, RequestedHostNetwork, RequestedPort};
 
 /// Each port is a line of the plan that an admin has to read.
@@ -17,6 +17,7 @@ impl ServiceConverter<'_, '_> {
         if self.is_main() && self.conversion.permissions.host_network.is_some() {
             return self.leave_out("in the network of the machine, all ports are reachable");
         }
+        let is_offline = self.conversion.offline.contains(self.service);
         for entry in items_of(self.node, "ports") {
             let Some(port) = port_of(entry, "target") else { continue };
             let protocol =
@@ -26,7 +27,8 @@ impl ServiceConverter<'_, '_> {
                 continue;
             }
             let main = &self.conversion.main;
-            let is_web = self.is_main() && protocol == PortProtocol::Tcp && main.port == Some(port);
+            let has_main_stack = self.is_main() || main.stack_owner.as_deref() == Some(self.service);
+            let is_web = has_main_stack && protocol == PortProtocol::Tcp && main.port == Some(port);
             let published = port_of(entry, "published");
             let is_local =
                 text_of(entry, "host_ip").starts_with("127.") || text_of(entry, "host_ip") == "::1";
@@ -41,8 +43,12 @@ impl ServiceConverter<'_, '_> {
             let need = match published {
                 _ if is_web => continue,
                 None if is_endpoint => continue,
+                _ if is_offline => {
+                    self.leave_out(format!("port {port} was not open, since the service has no internet"));
+                    continue;
+                }
                 _ if pages::bound_address(entry).is_some() => Need::Optional,
-                _ if self.is_main() && main.port.is_none() => Need::Required,
+                _ if has_main_stack && main.port.is_none() => Need::Required,
                 // The main service reaches the others through the machine.
                 Some(_) if main.uses_host_network => Need::Required,
                 None | Some(80 | 443) => Need::Optional,
@@ -177,11 +183,15 @@ impl ServiceConverter<'_, '_> {
                     Some(RequestedHostNetwork { need: Need::Required, reason });
                 self.warn_of_low_ports();
             }
-            "none" => self.change("the service joins the network of the app"),
+            "none" => self.change("the service joins the network of the app, without the internet"),
+            other if other.starts_with("service:") && self.conversion.main.uses_host_network => {
+                self.reject("cannot be combined with a main service in the network of the machine");
+            }
+            other if other.starts_with("service:") => self.keep(render::text(other)),
             // Without the network of a VPN container, traffic would leave unprotected.
             other if other.contains(':') => self.reject(format!(
-                "services cannot share the network `{other}`. For a VPN, use an image that has it built in, or the \
-                 proxy of the VPN service; without this line, the traffic does not go through the VPN"
+                "`{other}` is not a service of this file; add the service of that container to the file, and write \
+                 `service:NAME`"
             )),
             _ => self.change("all services share one network of the app"),
         }
@@ -200,6 +210,9 @@ impl ServiceConverter<'_, '_> {
     /// Keeps every name at which Docker Compose would have made the service reachable.
     pub(super) fn aliases(&mut self) {
         self.key = "networks";
+        if networks::stack_owner(self.node).is_some() {
+            return;
+        }
         let mut aliases =
             BTreeSet::from(["container_name", "hostname"].map(|key| text_of(self.node, key).to_owned()));
         let request = self.conversion.request;
@@ -223,8 +236,12 @@ impl ServiceConverter<'_, '_> {
         aliases.retain(|alias| {
             is_host_name(alias) && self.root.get("services").and_then(|all| all.get(alias)).is_none()
         });
+        let is_offline = self.conversion.offline.contains(self.service);
+        let network = if is_offline { networks::OFFLINE } else { "default" };
         if !aliases.is_empty() {
-            self.keep(render::map([("default", render::map([("aliases", render::list(aliases))]))]));
+            self.keep(render::map([(network, render::map([("aliases", render::list(aliases))]))]));
+        } else if is_offline {
+            self.keep(render::list([network]));
         }
     }
 }

@@ -29,7 +29,7 @@ const DECLARATIONS: &[(&str, &str, &str)] = &[
     ("sysctls", r#"["net.s%=1"]"#, "net.s%"),
     ("labels", r#"["traefik.http.services.s%.loadbalancer.server.port=%"]"#, "%"),
     ("labels", r#"["traefik.http.routers.r.middlewares=login@file"]"#, "labels"),
-    ("networks", r#"["closed"]"#, "internet"),
+    ("networks", r#"["closed"]"#, "intern"),
     ("networks", r#"["outer"]"#, "networks.outer"),
     ("networks", r#"["lan"]"#, "networks.lan"),
     ("cap_drop", r#"["ALL"]"#, "cap_drop"),
@@ -93,7 +93,7 @@ fn declarations_take_effect_or_are_named_and_stay_closed() {
         let package = package.unwrap_or_else(|| panic!("{context}"));
         let spec = &package.file.spec;
         let warnings: Vec<String> = report.warnings.iter().map(ToString::to_string).collect();
-        let said = [report.notes(), warnings.clone()].concat().join("\n");
+        let said = [report.notes(), warnings].concat().join("\n");
         let all = format!("{said}\n{}\n{:?}", package.compose, spec.permissions.devices);
         for word in &project.words {
             let is_port = spec.permissions.ports.iter().any(|port| port.container_port.to_string() == *word);
@@ -113,11 +113,9 @@ fn declarations_take_effect_or_are_named_and_stay_closed() {
         let is_guarded = main("ports").iter().any(|entry| entry.ends_with(&page))
             || main("labels").concat().contains("login@file");
         assert!(!is_guarded || spec.access == Access::Household, "{context}");
-        for service in ["one", "two", "three"] {
-            let is_named =
-                warnings.concat().contains(&format!("{service}.networks: the service had no internet"));
-            let is_closed = project.items(service, "networks") == ["closed"];
-            assert!(!is_closed || is_named || !spec.permissions.internet, "{context}");
+        for service in admitted(&package).services {
+            let is_closed = project.items(&service.name, "networks") == ["closed"];
+            assert!(!is_closed || service.is_offline || !spec.permissions.internet, "{context}");
         }
     }
 }
@@ -188,4 +186,23 @@ fn protected_page_with_own_https_gets_no_open_port() {
     let spec =
         imported("services: {a: {image: a, ports: ['127.0.0.1:443:443']}}", &[]).package.unwrap().file.spec;
     assert_eq!((spec.access, spec.permissions.ports[0].need), (Access::Household, Need::Optional));
+}
+
+#[test]
+fn downloader_stays_behind_its_vpn() {
+    for mode in ["service:vpn", "container:tunnel"] {
+        let compose = format!(
+            "services: {{ vpn: {{ image: v, container_name: tunnel, cap_add: [NET_ADMIN], ports: ['8080:8080', '6881:6881'] }}, \
+             loader: {{ image: l, network_mode: '{mode}' }}, search: {{ image: s, network_mode: 'service:loader' }} }}"
+        );
+        let (spec, services) = app(&compose, &[]);
+        assert_eq!((spec.main_service.as_str(), spec.main_port), ("loader", Some(8080)));
+        let ports =
+            Vec::from_iter(spec.permissions.ports.iter().map(|it| (it.service.as_deref(), it.host_port)));
+        assert_eq!(ports, [(Some("vpn"), 6881)]);
+        let owners = ["loader", "search", "vpn"].map(|name| services[name].network_of.as_deref());
+        assert_eq!(owners, [Some("vpn"), Some("vpn"), None]);
+    }
+    let report = imported("services: {a: {image: a, network_mode: 'container:vpn'}}", &[]).report;
+    assert!(report.rejected[0].reason.contains("add the service of that container"), "{report:#?}");
 }

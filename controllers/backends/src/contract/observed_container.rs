@@ -216,6 +216,25 @@ pub(super) async fn host_network_is_reported(context: &TestContext<'_>) {
     assert_eq!((observed.networks, observed.unmanaged_settings), (Vec::new(), Vec::new()));
 }
 
+pub(super) async fn shared_network_stack_needs_its_owner(context: &TestContext<'_>) {
+    let mut owner = context.container_config("one", TestCommand::Serve).await;
+    owner.network = Some(context.create_network("net", &[]).await);
+    owner.hostname = Some("owner".into());
+    context.create_container(&owner).await;
+    let owner_id = context.inspect(&owner.name).await.id;
+    let mut requested = context.container_config("two", TestCommand::Serve).await;
+    requested.network_of = Some(owner_id.clone());
+    context.create_container(&requested).await;
+    let id = context.inspect(&requested.name).await.id;
+    let containers = context.containers();
+    containers.start(&id).await.expect_err("the owner does not run");
+    containers.start(&owner_id).await.expect("the owner starts");
+    containers.start(&id).await.expect("it starts once the owner runs");
+    let observed = context.inspect(&requested.name).await;
+    assert_eq!((observed.network_of, observed.hostname), (Some(owner_id), None));
+    assert_eq!((observed.networks, observed.unmanaged_settings), (Vec::new(), Vec::new()));
+}
+
 pub(super) async fn observed_aliases_match_requested(context: &TestContext<'_>) {
     let mut requested = context.container_config("one", TestCommand::Serve).await;
     requested.network = Some(context.create_network("net", &["web", "api"]).await);

@@ -97,3 +97,23 @@ fn new_access_reaches_route_before_new_image_is_pulled() {
     let [crate::app::AppStep::Apply(routes)] = steps.as_slice() else { panic!("{steps:?}") };
     assert_eq!(routes[0].spec()["access"]["who"], "Household");
 }
+
+#[test]
+fn service_on_internal_network_has_no_way_out() {
+    let closed = |permissions: Value| {
+        let mut app = granted(&permissions, "networks: [back]");
+        let mut object = App::clone(&app.object);
+        object.spec.compose =
+            object.spec.compose.map(|text| text + "\nnetworks: { back: { internal: true } }");
+        app.object = object.into();
+        let children = converge(&app, Vec::new(), ready).0;
+        let networks = children.iter().filter(|child| child.kind == "Network");
+        let mut is_internal = Vec::from_iter(networks.map(|network| network.spec()["internal"] == true));
+        is_internal.sort_unstable();
+        (is_internal, containers(&app).map(|spec| spec["networks"].as_array().unwrap().len()))
+    };
+    assert_eq!(closed(json!({})), (vec![false, true], [2, 1]));
+    assert_eq!(closed(json!({ "internet": false })), (vec![true], [1, 1]));
+    let port = json!({"name": "sql", "service": "db", "containerPort": 5432, "hostPort": 5432});
+    assert_eq!(closed(json!({ "ports": [port] })), (vec![false], [1, 1]));
+}

@@ -32,10 +32,7 @@ pub(crate) fn validate(new: &Container, _old: Option<&Container>) -> Vec<Problem
     for (index, mount) in spec.folders.iter().enumerate() {
         problems.extend(check_mount(&format!("spec.folders[{index}]"), &mount.folder, &mount.path));
     }
-    if spec.host_network && !spec.networks.is_empty() {
-        let message = "cannot be combined with networks; remove them";
-        problems.push(Problem::new("spec.hostNetwork", message));
-    }
+    problems.extend(check_network_mode(new));
     if spec.r#type == ContainerType::Service && spec.restart == Restart::Never {
         problems.push(Problem::new(
             "spec.restart",
@@ -61,6 +58,27 @@ pub(crate) fn validate(new: &Container, _old: Option<&Container>) -> Vec<Problem
         problems.extend(check_env(env, &format!("spec.env[{index}]")));
     }
     problems
+}
+
+fn check_network_mode(new: &Container) -> Option<Problem> {
+    let spec = &new.spec;
+    let Some(owner) = &spec.network_of else {
+        let is_both = spec.host_network && !spec.networks.is_empty();
+        return is_both
+            .then(|| Problem::new("spec.hostNetwork", "cannot be combined with networks; remove them"));
+    };
+    if owner.is_empty() || new.metadata.name.as_ref() == Some(owner) {
+        return Some(Problem::new("spec.networkOf", "must name another Container"));
+    }
+    let of_stack = [
+        ("networks", !spec.networks.is_empty()),
+        ("hostNetwork", spec.host_network),
+        ("ports", !spec.ports.is_empty()),
+        ("hostname", spec.hostname.is_some()),
+        ("runtimeOptions.extraHosts", !spec.runtime_options.extra_hosts.is_empty()),
+    ];
+    let (field, _) = of_stack.into_iter().find(|(_, is_set)| *is_set)?;
+    Some(Problem::new("spec.networkOf", format!("cannot be combined with {field}; set that on {owner}")))
 }
 
 /// Docker replaces an empty string, and a number 0 in a health check, by the default of the image.

@@ -1,8 +1,9 @@
-//! An app without the grant `internet` reaches no other machine, and changing the grant replaces its network.
+//! An app without the grant `internet` reaches no other machine, and changing the grant replaces its network. Nor does a
+//! service whose networks are internal.
 
 use serde_json::json;
 
-use crate::test_server::{on_separate_docker, web_app};
+use crate::test_server::{app, on_separate_docker, web_app};
 
 /// A machine of its own behind the daemon's default route, which answers at 192.0.2.2:80. It ends with the daemon.
 const OTHER_MACHINE: &str = r#"
@@ -30,6 +31,37 @@ fn long_real_app_without_internet_reaches_no_machine() {
             let (_, answer) = real.exec(&name, &["timeout", "5", "nc", "192.0.2.2", "80"]).await;
             assert_eq!(answer == "outside\n", internet, "{answer}");
             assert_eq!(server.count_events("Network", "page", "Created", "").await, networks);
+        }
+    });
+}
+
+#[test]
+fn long_real_service_on_internal_network_stays_inside() {
+    on_separate_docker(async |server, dockerd| {
+        dockerd.run(OTHER_MACHINE);
+        let (real, image) = (server.machine.real().unwrap(), server.machine.image("web:1").await);
+        for (inside, has_internet) in [(json!(["back"]), false), (json!(["back", "default"]), true)] {
+            let services = json!({
+                "web": { "image": image, "expose": ["8080"], "networks": ["back", "default"] },
+                "worker": { "image": image, "expose": ["8080"], "networks": inside },
+            });
+            let mut shop = app("shop", &services);
+            shop["spec"]["compose"] =
+                json!({ "services": services, "networks": { "back": { "internal": true } } })
+                    .to_string()
+                    .into();
+            server.apply(&shop).await;
+            server.wait_until_idle().await;
+            server.wait_until_ready("shop").await;
+            server.wait_until_served("shop").await;
+            let run =
+                async |service: &str, words: &[&str]| real.exec(&server.docker_name(service), words).await;
+            let call = ["timeout", "5", "nc", "192.0.2.2", "80"];
+            assert_eq!(run("shop-web", &call).await.1, "outside\n");
+            assert_eq!(run("shop-worker", &call).await.1 == "outside\n", has_internet);
+            assert_eq!(run("shop-web", &["wget", "-qO-", "http://worker:8080/"]).await.0, 0);
+            let networks = server.container("shop-web").await.unwrap().networks;
+            assert_eq!(networks.len(), if has_internet { 1 } else { 2 });
         }
     });
 }

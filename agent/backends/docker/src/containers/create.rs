@@ -28,6 +28,8 @@ pub(super) const NO_NEW_PRIVILEGES: &str = "no-new-privileges:true";
 pub(super) const NO_NETWORK: &str = "none";
 /// The network mode of a container that uses the host's network.
 pub(super) const HOST_NETWORK: &str = "host";
+/// The beginning of the network mode of a container that uses the network stack of another.
+pub(super) const NETWORK_OF: &str = "container:";
 
 /// Docker's default size of `/dev/shm` in bytes.
 pub(super) const SHM_SIZE: i64 = 64 * 1024 * 1024;
@@ -44,7 +46,7 @@ pub(super) fn body_for(config: &NewContainer) -> Result<ContainerCreateBody, Bac
     check::check(config)?;
     let options = &config.runtime_options;
     let host = HostConfig {
-        network_mode: Some(network_mode(config).to_owned()),
+        network_mode: Some(network_mode(config)),
         restart_policy: Some(restart_for(config.restart)),
         cap_drop: Some(vec!["ALL".to_owned()]),
         cap_add: Some(config.capabilities.clone()),
@@ -80,11 +82,12 @@ pub(super) fn body_for(config: &NewContainer) -> Result<ContainerCreateBody, Bac
     })
 }
 
-fn network_mode(config: &NewContainer) -> &str {
-    match &config.network {
-        _ if config.host_network => HOST_NETWORK,
-        Some(network) => &network.name,
-        None => NO_NETWORK,
+fn network_mode(config: &NewContainer) -> String {
+    match (&config.network, &config.network_of) {
+        _ if config.host_network => HOST_NETWORK.to_owned(),
+        (_, Some(owner)) => format!("{NETWORK_OF}{owner}"),
+        (Some(network), None) => network.name.clone(),
+        (None, None) => NO_NETWORK.to_owned(),
     }
 }
 

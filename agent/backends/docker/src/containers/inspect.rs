@@ -24,7 +24,7 @@ use hearth_kinds::permissions::Protocol;
 use hearth_meta::Timestamp;
 use hearth_meta::path::clean;
 
-use super::create::{HOST_NETWORK, NO_NETWORK, NO_NEW_PRIVILEGES, SHM_SIZE};
+use super::create::{HOST_NETWORK, NETWORK_OF, NO_NETWORK, NO_NEW_PRIVILEGES, SHM_SIZE};
 use super::unmanaged_settings;
 use crate::images::Image;
 
@@ -47,6 +47,7 @@ pub(super) fn observed_from(
     let name = response.name.as_deref().unwrap_or_default().trim_start_matches('/').to_owned();
     let labels = config.labels.clone().unwrap_or_default().into_iter();
     let host_network = host.network_mode.as_deref() == Some(HOST_NETWORK);
+    let network_of = host.network_mode.as_ref().and_then(|mode| mode.strip_prefix(NETWORK_OF));
     ObservedContainer {
         image_id: response.image.clone().unwrap_or_default(),
         image: image.defaults.clone(),
@@ -60,6 +61,7 @@ pub(super) fn observed_from(
         read_only_root: host.readonly_rootfs.unwrap_or_default(),
         networks: networks_from(response, &id),
         host_network,
+        network_of: network_of.map(str::to_owned),
         health_check: config.healthcheck.as_ref().and_then(health_check_from),
         restart: restart_from(host.restart_policy.as_ref()),
         stop_grace: config
@@ -77,7 +79,7 @@ pub(super) fn observed_from(
         ports: ports_from(host.port_bindings.as_ref()),
         labels: labels.filter(|(name, value)| image.defaults.labels.get(name) != Some(value)).collect(),
         init: host.init.unwrap_or_default(),
-        hostname: hostname_from(&config, &id).filter(|_| !host_network),
+        hostname: hostname_from(&config, &id).filter(|_| !host_network && network_of.is_none()),
         unmanaged_settings: unmanaged_settings::unmanaged(response, &config, &host, image, default_runtime),
         health_output: response.state.as_ref().and_then(health_output).unwrap_or_default(),
         state: response

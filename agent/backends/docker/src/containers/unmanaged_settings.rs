@@ -109,8 +109,6 @@ fn namespaces(unmanaged: &mut UnmanagedSettings, host: &HostConfig) {
     unmanaged.add_text("user namespace", host.userns_mode.as_ref());
     let ipc = host.ipc_mode.as_ref().filter(|mode| !matches!(mode.as_str(), "private" | "shareable"));
     unmanaged.add_text("ipc namespace", ipc);
-    let network = host.network_mode.as_ref().filter(|mode| mode.starts_with("container:"));
-    unmanaged.add_text("network namespace", network);
     unmanaged.add_text("cgroup", host.cgroup.as_ref());
     unmanaged.add_text("cgroup parent", host.cgroup_parent.as_ref());
 }

@@ -99,7 +99,9 @@ pub(crate) fn start(state: &mut State, name: &str) -> Result<(), BackendError> {
         return Err(BackendError::NotFound(format!("no such container: {name}")));
     };
     let (behaviour, program) = (behaviour_of(state, container), parse_program(&container.settings));
-    if let Err(error) = assign_ip_addresses(state, name).and_then(|()| check_mounts(state, name)) {
+    let has_stack = check_stack_owner(state, container);
+    let has_network = has_stack.and_then(|()| assign_ip_addresses(state, name));
+    if let Err(error) = has_network.and_then(|()| check_mounts(state, name)) {
         return fail_start(state, name, START_FAILED, error);
     }
     let refusal = match (&behaviour, &program) {
@@ -420,5 +422,14 @@ fn append_log_line(state: &mut State, name: &str, text: &str, is_error: bool) {
         container.log.push(Line { at, is_error, text: text.to_owned() });
         let excess = container.log.len().saturating_sub(MAX_LINES);
         container.log.drain(..excess);
+    }
+}
+
+fn check_stack_owner(state: &State, container: &Container) -> Result<(), BackendError> {
+    let Some(id) = &container.settings.network_of else { return Ok(()) };
+    match state.container(id) {
+        Some(owner) if owner.run.is_running() => Ok(()),
+        Some(_) => Err(BackendError::Conflict(format!("cannot join the network of stopped container {id}"))),
+        None => Err(BackendError::NotFound(format!("no such container: {id}"))),
     }
 }

@@ -58,6 +58,8 @@ pub(crate) struct Settings {
     hostname: Option<String>,
     #[serde(default)]
     pub(crate) host_network: bool,
+    #[serde(default)]
+    pub(crate) network_of: Option<String>,
     unmanaged_settings: Vec<String>,
 }
 
@@ -194,6 +196,7 @@ impl Container {
             init: config.init,
             hostname: config.hostname.clone(),
             host_network: config.host_network,
+            network_of: config.network_of.clone(),
             unmanaged_settings: Vec::new(),
         };
         Self {
@@ -245,6 +248,7 @@ impl Container {
                 .collect(),
             read_only_root: settings.read_only_root,
             host_network: settings.host_network,
+            network_of: settings.network_of.clone(),
             networks: self.endpoints.iter().map(|(name, endpoint)| endpoint.to_endpoint(name)).collect(),
             health_check: settings.health,
             restart: settings.restart,
@@ -295,6 +299,7 @@ impl Container {
             init: observed.init,
             hostname: observed.hostname,
             host_network: observed.host_network,
+            network_of: observed.network_of,
             unmanaged_settings: observed.unmanaged_settings,
         };
         self.endpoints = observed

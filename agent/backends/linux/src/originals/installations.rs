@@ -1,6 +1,7 @@
 //! Where CasaOS, Runtipi and umbrelOS keep their installed apps.
 
 use std::collections::BTreeMap;
+use std::io::{self, ErrorKind};
 use std::path::{Path, PathBuf};
 
 use hearth_backends::BackendError;
@@ -14,7 +15,10 @@ const ROOTS: [&str; 2] = ["", "umbrel-os"];
 const HOMES: [&str; 4] = ["", "opt", "root", "home/*"];
 /// For each directory, which may hold a million photos.
 const MAX_ENTRIES: usize = 300;
+/// For each folder with the settings of an app.
 const MAX_FILES: usize = 30;
+/// The app may not run correctly without a file that ends like this. Other files are read only if they are short texts.
+const SETTINGS_ENDINGS: [&str; 4] = [".yml", ".yaml", ".env", "exports.sh"];
 
 /// An installed app.
 pub(super) struct InstalledApp {
@@ -95,36 +99,100 @@ impl InstalledApp {
             || volume.is_some_and(|volume| volume.to_string_lossy().starts_with(&format!("{name}_")))
     }
 
-    pub(super) fn read(&self) -> Installation {
-        let text = |path: &Path| match super::read_text(path) {
-            Ok(OtherPath::Text { content, .. }) => Some(content),
-            _ => None,
-        };
-        let texts = |folder: &Path, prefix: &str| {
-            let files = entries(folder).into_iter().filter(|path| path.is_file()).take(MAX_FILES);
-            let named = files
-                .filter_map(|path| Some((format!("{prefix}{}", path.file_name()?.to_str()?), text(&path)?)));
-            named.collect::<Vec<_>>()
-        };
-        let mut files = BTreeMap::from_iter(texts(&self.folder, ""));
+    /// # Errors
+    /// Which of its settings cannot be read.
+    pub(super) fn read(&self) -> Result<Installation, BackendError> {
+        let mut files = read_folder(&self.folder, "")?;
         if let (Platform::Runtipi, Ok(app)) =
             (self.platform, self.folder.strip_prefix(self.home.join("app-data")))
         {
-            files.extend(texts(&self.home.join("apps").join(app), ""));
-            files.extend(texts(&self.home.join("user-config").join(app), "user-config/"));
+            files.extend(read_folder(&self.home.join("apps").join(app), "")?);
+            files.extend(read_folder(&self.home.join("user-config").join(app), "user-config/")?);
         }
         let main = ["docker-compose.generated.yml", "docker-compose.yml"]
             .into_iter()
             .find(|it| files.contains_key(*it));
         let compose =
             main.into_iter().chain(["user-config/docker-compose.yml"]).filter(|it| files.contains_key(*it));
-        let seed = text(&self.home.join("db/umbrel-seed/seed")).map(|seed| seed.trim().to_owned());
-        Installation {
+        let seed = read_settings(&self.home.join("db/umbrel-seed/seed"))?.map(|seed| seed.trim().to_owned());
+        Ok(Installation {
             compose: compose.map(str::to_owned).collect(),
             root: self.root.to_string_lossy().trim_end_matches('/').to_owned(),
             home: self.home.to_string_lossy().into_owned(),
             files,
             seed,
+        })
+    }
+}
+
+/// The texts in a folder, by their name behind `prefix`. None if the folder is absent.
+fn read_folder(folder: &Path, prefix: &str) -> Result<BTreeMap<String, String>, BackendError> {
+    let listed = match std::fs::read_dir(folder) {
+        Err(error) if error.kind() == ErrorKind::NotFound => return Ok(BTreeMap::new()),
+        listed => listed.map_err(|error| unreadable(folder, &error))?,
+    };
+    let (mut settings, mut others) = (BTreeMap::new(), BTreeMap::new());
+    for entry in listed {
+        let path = entry.map_err(|error| unreadable(folder, &error))?.path();
+        let name = format!("{prefix}{}", path.file_name().unwrap_or_default().to_string_lossy());
+        if SETTINGS_ENDINGS.iter().any(|ending| name.ends_with(ending)) && !path.is_dir() {
+            settings.extend(read_settings(&path)?.map(|text| (name, text)));
+        } else if others.len() < MAX_FILES
+            && path.is_file()
+            && let Ok(OtherPath::Text { content, .. }) = super::read_text(&path)
+        {
+            // If a compose file needs one that is left out here, reading that file fails and names it.
+            others.insert(name, content);
         }
+        if settings.len() > MAX_FILES {
+            let folder = folder.display();
+            let message =
+                format!("{folder} has more than {MAX_FILES} files of settings; move the unused ones away");
+            return Err(BackendError::Rejected(message));
+        }
+    }
+    settings.append(&mut others);
+    Ok(settings)
+}
+
+/// `None` if the file is absent.
+fn read_settings(path: &Path) -> Result<Option<String>, BackendError> {
+    match super::read_text(path) {
+        Ok(OtherPath::Text { content, .. }) => Ok(Some(content)),
+        Ok(_) => Err(BackendError::Rejected(format!(
+            "{} is no UTF-8 text of up to {} KiB; save it as that, or move it away if the app does not use it",
+            path.display(),
+            super::MAX_TEXT_BYTES >> 10
+        ))),
+        Err(error) if error.kind() == ErrorKind::NotFound => Ok(None),
+        Err(error) => Err(unreadable(path, &error)),
+    }
+}
+
+fn unreadable(path: &Path, error: &io::Error) -> BackendError {
+    let path = path.display();
+    BackendError::Rejected(format!("cannot read {path}: {error}; check its disk, and that it is not a link"))
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn settings_that_cannot_be_read_are_an_error() {
+        let folder = tempfile::tempdir().unwrap();
+        let path = |name: &str| folder.path().join(name);
+        std::fs::write(path("docker-compose.yml"), "services: {}").unwrap();
+        (0..50).for_each(|number| std::fs::write(path(&format!("{number}.log")), "text").unwrap());
+        std::fs::write(path("icon.png"), [0xff, 0]).unwrap();
+        assert!(read_folder(folder.path(), "").unwrap().contains_key("docker-compose.yml"));
+        assert!(read_folder(&path("absent"), "").unwrap().is_empty());
+
+        let error = || read_folder(folder.path(), "").unwrap_err().to_string();
+        std::fs::write(path("app.env"), b"NAME=M\xfcller").unwrap();
+        assert!(error().contains("app.env is no UTF-8 text"), "{}", error());
+        std::fs::remove_file(path("app.env")).unwrap();
+        std::os::unix::fs::symlink("0.log", path("app.env")).unwrap();
+        assert!(error().contains("cannot read"), "{}", error());
     }
 }

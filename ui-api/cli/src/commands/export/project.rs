@@ -162,6 +162,7 @@ async fn load_parts(target: &Target, client: &Client) -> Result<Parts, Failure> 
     Ok(Parts {
         containers: list(("container", namespace, &own), client).await?,
         volumes: list(("volume", namespace, &own), client).await?,
+        networks: list(("network", namespace, &own), client).await?,
         databases: list(("database", namespace, &own), client).await?,
         images: list(("image", "", &own), client).await?,
         folders: [

@@ -9,18 +9,22 @@ use hearth_kinds::container::{
 use hearth_kinds::core::Secret;
 use hearth_kinds::fields::SecretKeyRef;
 use hearth_kinds::folder::split_reference;
-use hearth_kinds::{App, Audience, Container, Database, Folder, Image, Power, Volume};
+use hearth_kinds::{App, Audience, Container, Database, Folder, Image, Network, Power, Volume};
 use hearth_meta::database::ManagedEngine;
 use hearth_meta::labels::SERVICE;
 use hearth_meta::quantity::parse_bytes;
 use kube::ResourceExt;
 use serde_json::{Map, Value, json};
 
+/// The network of the services that have the internet, if others have none.
+const UPLINK: &str = "internet";
+
 /// An App and the objects that it uses.
 pub(super) struct Parts {
     pub(super) app: App,
     pub(super) containers: Vec<Container>,
     pub(super) volumes: Vec<Volume>,
+    pub(super) networks: Vec<Network>,
     pub(super) databases: Vec<Database>,
     pub(super) images: Vec<Image>,
     pub(super) folders: Vec<Folder>,
@@ -71,13 +75,8 @@ impl Project {
         for database in shared {
             services.insert(database.spec.host.clone(), project.database(parts, database)?);
         }
-        let networks =
-            (!parts.app.spec.permissions.internet).then(|| json!({ "default": { "internal": true } }));
-        project.notes.extend(
-            networks
-                .as_ref()
-                .map(|_| "it has no internet, and so Docker publishes none of its ports".to_owned()),
-        );
+        share_stacks(parts, &mut services);
+        let networks = project.networks(parts);
         project.notes.extend(
             parts
                 .app
@@ -87,6 +86,18 @@ impl Project {
         );
         project.compose = escaped(without_empty(json!({ "services": services, "networks": networks })));
         Ok(project)
+    }
+
+    fn networks(&mut self, parts: &Parts) -> Value {
+        let has_internet = parts.app.spec.permissions.internet;
+        if has_internet && parts.networks.iter().all(|network| !network.spec.internal) {
+            return Value::Null;
+        }
+        if has_internet && parts.networks.len() > 1 {
+            return json!({ "default": { "internal": true }, UPLINK: { "driver": "bridge" } });
+        }
+        self.notes.push("it has no internet, and so Docker publishes none of its ports".to_owned());
+        json!({ "default": { "internal": true } })
     }
 
     fn service(&mut self, parts: &Parts, container: &Container) -> Result<Value, String> {
@@ -144,8 +155,12 @@ impl Project {
         let aliases = Vec::from_iter(
             spec.networks.iter().flat_map(|link| &link.aliases).filter(|alias| *alias != name),
         );
-        service["networks"] =
-            json!((!aliases.is_empty()).then(|| json!({ "default": { "aliases": aliases } })));
+        service["networks"] = match (spec.networks.len() > 1, aliases.is_empty()) {
+            (true, true) => json!(["default", UPLINK]),
+            (true, false) => json!({ "default": { "aliases": aliases }, UPLINK: { "aliases": aliases } }),
+            (false, true) => Value::Null,
+            (false, false) => json!({ "default": { "aliases": aliases } }),
+        };
         let port = |it: &PublishedPort| format!("{}:{}/{}", it.host_port, it.container_port, it.protocol);
         let mut ports = Vec::from_iter(spec.ports.iter().map(port));
         if !spec.home_ports.is_empty() || spec.ports.iter().any(|port| port.host_ip.is_some()) {
@@ -304,4 +319,21 @@ fn without_empty(mut fields: Value) -> Value {
     };
     fields.as_object_mut().into_iter().for_each(|fields| fields.retain(|name, value| is_kept(name, value)));
     fields
+}
+
+/// Docker publishes the ports of a service that uses the network stack of another only on that one.
+fn share_stacks(parts: &Parts, services: &mut Map<String, Value>) {
+    let names = |container: &Container| {
+        let owner = parts.containers.iter().find(|it| it.metadata.name == container.spec.network_of)?;
+        Some((container.labels().get(SERVICE)?.clone(), owner.labels().get(SERVICE)?.clone()))
+    };
+    for (name, owner) in parts.containers.iter().filter_map(names) {
+        let Some(service) = services.get_mut(&name).and_then(Value::as_object_mut) else { continue };
+        service.insert("network_mode".to_owned(), format!("service:{owner}").into());
+        let Some(Value::Array(ports)) = service.remove("ports") else { continue };
+        let published = services.get_mut(&owner).and_then(Value::as_object_mut);
+        if let Some(Value::Array(all)) = published.map(|owner| owner.entry("ports").or_insert(json!([]))) {
+            all.extend(ports);
+        }
+    }
 }

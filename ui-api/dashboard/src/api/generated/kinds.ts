@@ -1768,6 +1768,8 @@ export interface components {
                     /** @description Name of the Volume. */
                     volume: string;
                 }[];
+                /** @description Name of a Container in the same namespace whose network stack it uses instead. It restarts when that one does. */
+                networkOf?: string | null;
                 /** @description Networks to connect to. */
                 networks?: {
                     /**

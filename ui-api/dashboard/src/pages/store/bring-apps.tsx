@@ -5,11 +5,13 @@ import { createImport, deleteImport, loadOriginals, type Original, undoImport, u
 import { useOverview } from '../../api/overview';
 import type { Import } from '../../api/resources';
 import { FixButton } from '../../components/fix-button';
+import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
 import { Picture } from '../../kinds/app/picture';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { ProgressBar } from '../../ui/progress';
+import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
 import { PlanSheet } from './plan-sheet';
 
@@ -74,10 +76,15 @@ function Row({ original, move }: { original: Original; move?: Import }) {
       <div className="acts">
         {approval && <FixButton fix={approval} title={texts.approve(original.name)} />}
         {(!move || canPlan) && button(texts.moveIn, begin)}
-        {move?.spec.plan &&
-          !move.spec.undo &&
-          phase !== 'Returned' &&
-          button(texts.undo, () => action.run(() => undoImport(move)), 'plain')}
+        {move?.spec.plan && !move.spec.undo && phase !== 'Returned' && (
+          <SheetButton
+            look="plain"
+            sheet={(onClose) => <UndoSheet move={move} name={original.name} onClose={onClose} />}
+          >
+            {texts.undo}
+            <span className="sr"> {original.name}</span>
+          </SheetButton>
+        )}
         {move &&
           (isUnplanned || phase === 'Returned' || (move.spec.undo && phase === 'Preparing')) &&
           button(texts.forget, () => action.run(() => deleteImport(move)), 'plain')}
@@ -86,6 +93,21 @@ function Row({ original, move }: { original: Original; move?: Import }) {
         <PlanSheet wanted={{ import: move.metadata.name }} onClose={() => setWantsPlan(false)} />
       )}
     </li>
+  );
+}
+
+function UndoSheet({ move, name, onClose }: { move: Import; name: string; onClose: () => void }) {
+  const action = useAction(() => undoImport(move).then(onClose));
+  const foot = (
+    <Button look="main" unavailable={action.unavailable} onClick={() => action.run()}>
+      {texts.undoConfirm(name)}
+    </Button>
+  );
+  return (
+    <Sheet isOpen onClose={onClose} title={texts.undo} foot={foot}>
+      <p>{texts.undoText(name)}</p>
+      {action.error && <Failure title={texts.failed} error={action.error} />}
+    </Sheet>
   );
 }
 

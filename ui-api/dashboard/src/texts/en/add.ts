@@ -55,6 +55,9 @@ export const add = {
     approve: (name: string) => `Move ${name} in`,
     confirm: 'Stop the original and move in',
     undo: 'Go back to the original',
+    undoText: (name: string) =>
+      `Hearth stops ${name} and starts the original on the data that it had. What was added since the move stays in the stopped app.`,
+    undoConfirm: (name: string) => `Stop ${name} in Hearth`,
     forget: 'Forget this attempt',
     failed: 'That did not work',
     copying: 'Copying its data',

@@ -142,3 +142,29 @@ fn is_wanted(path: &Path) -> bool {
         && path.components().count() <= MAX_DEPTH
         && (!is_picture || path.ends_with(LOGO))
 }
+
+#[cfg(test)]
+mod tests {
+    use tokio::io::{AsyncReadExt, AsyncWriteExt};
+
+    use super::*;
+
+    /// The body never arrives, so only the header can end the download.
+    #[tokio::test]
+    async fn refuses_large_archive_before_its_body() {
+        let listener = tokio::net::TcpListener::bind("127.0.0.1:0").await.unwrap();
+        let url = format!("http://{}/apps.tar.gz", listener.local_addr().unwrap());
+        let server = tokio::spawn(async move {
+            let (mut stream, _) = listener.accept().await.unwrap();
+            assert!(stream.read(&mut [0; 4096]).await.unwrap() > 0);
+            let head = format!("HTTP/1.1 200 OK\r\nContent-Length: {}\r\n\r\n", MAX_ARCHIVE_BYTES + 1);
+            stream.write_all(head.as_bytes()).await.unwrap();
+            stream
+        });
+        let folder = tempfile::tempdir().unwrap();
+        let error = download(&url, None, &folder.path().join("new")).await.err().unwrap();
+        assert!(error.ends_with(&too_large().to_string()), "{error}");
+        assert!(!folder.path().join("new").exists());
+        drop(server);
+    }
+}
