@@ -5,10 +5,11 @@ use std::collections::BTreeMap;
 use std::fs;
 use std::path::Path;
 
-use hearth_charts::import::{
-    ImportRequest, ImportResult, LocalFiles, UnsupportedReason, import, read_from_disk,
-};
+use hearth_charts::admit::COMPOSE_NAMES;
+use hearth_charts::compose::{LocalConfigRequest, config_from_disk};
+use hearth_charts::import::{ImportRequest, ImportResult, LocalFiles, import, read_from_disk};
 use hearth_charts::package::PackageFile;
+use serde_json::Value;
 
 use crate::corpus;
 use crate::importing::admitted;
@@ -42,52 +43,108 @@ fn outcome(text: &str, name: &str) -> String {
     format!("main: {} {}", spec.main_service, spec.main_port.map_or("-".to_owned(), |port| port.to_string()))
 }
 
+/// The share of the counted files that must end with nothing known against them.
+const GOAL_PERCENT: usize = 85;
+
 /// Counts the files that end as an app with nothing known against it: admitted, without a warning, and with at most
-/// three questions that need an answer. Only source code to build and tools that manage the host are not apps.
+/// three questions that need an answer. [`find_exclusion`] says which files are not counted.
 #[test]
 fn most_published_files_become_apps_without_warnings() {
     let (folders, is_corpus) = corpus::app_folders();
-    let has_templates = folders.iter().any(|folder| folder.join("template.toml").exists());
     let mut table: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut counts: BTreeMap<String, (usize, usize)> = BTreeMap::new();
     for path in folders {
-        let Ok(LocalFiles { file, files, folder }) = read_from_disk(&path) else { continue };
-        let outcome =
-            import(&ImportRequest { file: &file, files: &files, name: None, folder: folder.as_deref() });
+        let Some(compose) = COMPOSE_NAMES.iter().map(|name| path.join(name)).find(|file| file.is_file())
+        else {
+            continue;
+        };
         let catalogue = path.parent().unwrap().file_name().unwrap().to_string_lossy().into_owned();
-        let name = format!("{catalogue}/{}", folder.unwrap());
-        if let Some(keep) = std::env::var_os("HEARTH_IMPORT_KEEP") {
-            save(&Path::new(&keep).join(&name), &outcome);
+        let name = format!("{catalogue}/{}", path.file_name().unwrap().display());
+        let outcome = read_from_disk(&path).map(|LocalFiles { file, files, folder }| {
+            import(&ImportRequest { file: &file, files: &files, name: None, folder: folder.as_deref() })
+        });
+        let summary = outcome.as_ref().map_or_else(|_| "rejected: the files were not read".to_owned(), summary);
+        let is_good = summary.starts_with("good");
+        let exclusion = find_exclusion(&compose);
+        let (summary, keys) = match exclusion {
+            Some(reason) => (format!("not counted: {reason}"), vec![format!("not counted, {reason}")]),
+            None => (summary, vec![catalogue, "all".to_owned()]),
+        };
+        for key in keys {
+            let (good, files) = counts.entry(key).or_default();
+            *good += usize::from(is_good);
+            *files += 1;
         }
-        let summary = summary(&outcome);
-        for key in [catalogue, "all".to_owned()] {
-            let (good, apps) = counts.entry(key).or_default();
-            *good += usize::from(summary.starts_with("good"));
-            *apps += usize::from(!summary.starts_with("no app"));
+        if let (Some(keep), Ok(outcome)) = (std::env::var_os("HEARTH_IMPORT_KEEP"), &outcome) {
+            save(&Path::new(&keep).join(&name), outcome, &summary);
         }
         table.entry(summary).or_default().push(name);
     }
     for (summary, names) in &table {
         println!("{:4}  {summary}: {}", names.len(), names[..names.len().min(4)].join(" "));
     }
-    for (catalogue, (good, apps)) in &counts {
-        println!("{catalogue}: {good} of {apps} apps ({:.1} %)", 100.0 * *good as f64 / *apps as f64);
+    for (key, (good, files)) in &counts {
+        println!("{key}: {good} of {files} are good ({:.1} %)", 100.0 * *good as f64 / *files as f64);
     }
-    let (good, apps) = counts["all"];
-    // Dokploy's values and files are in its templates, so a corpus without them cannot reach the goal.
-    let goal = if has_templates { 85 } else { 77 };
-    assert!(!is_corpus || good * 100 >= apps * goal, "{good} of {apps}");
+    let (good, files) = counts["all"];
+    assert!(!is_corpus || good * 100 >= files * GOAL_PERCENT, "{good} of {files}");
+}
+
+/// Why a file is not counted: it is invalid, or needs a permission that is never granted. This depends only on the
+/// model of Docker Compose, so that the importer cannot choose the files by which it is measured.
+fn find_exclusion(compose: &Path) -> Option<&'static str> {
+    let request = LocalConfigRequest {
+        files: &[compose.to_owned()],
+        project: Some("app"),
+        home: Some("/home/user"),
+        ..LocalConfigRequest::default()
+    };
+    let Ok(model) = config_from_disk(request) else { return Some("Docker Compose refuses it") };
+    let services: Vec<&Value> = model["services"].as_object()?.values().collect();
+    let mounts = services.iter().filter_map(|service| service["volumes"].as_array()).flatten();
+    let sources: Vec<&str> = mounts.filter_map(|mount| mount["source"].as_str()).collect();
+    if sources.iter().any(|source| source.ends_with("/docker.sock")) {
+        Some("needs Docker's socket")
+    } else if services.iter().any(|service| service["privileged"] == true) {
+        Some("needs `privileged`")
+    } else if services.iter().any(|service| service["pid"] == "host" || service["ipc"] == "host") {
+        Some("needs the processes or the shared memory of the host")
+    } else {
+        sources.into_iter().any(is_system_path).then_some("needs a system path of the host")
+    }
+}
+
+fn is_system_path(source: &str) -> bool {
+    const WHOLE: [&str; 6] = ["/", "/dev", "/etc", "/home", "/root", "/var/log"];
+    const TREES: [&str; 8] =
+        ["/boot", "/etc/group", "/etc/passwd", "/proc", "/run", "/sys", "/var/lib/docker", "/var/run"];
+    let path = Path::new(source);
+    WHOLE.iter().any(|whole| path == Path::new(whole)) || TREES.iter().any(|tree| path.starts_with(tree))
+}
+
+#[test]
+fn counts_all_valid_files_without_access_to_the_host() {
+    let folder = tempfile::tempdir().unwrap();
+    let compose = folder.path().join("compose.yml");
+    for (fields, is_counted) in [
+        ("build: .", true),
+        ("image: a, cap_add: [SYS_ADMIN], volumes: ['/etc/localtime:/etc/localtime', '/opt/a:/a']", true),
+        ("image: a, volumes: ['undeclared:/a']", false),
+        ("image: a, volumes: ['/run/user/1000/docker.sock:/docker.sock']", false),
+        ("image: a, volumes: ['/proc/stat:/stat']", false),
+        ("image: a, privileged: true", false),
+        ("image: a, pid: host", false),
+    ] {
+        fs::write(&compose, format!("services: {{a: {{{fields}}}}}")).unwrap();
+        assert_eq!(find_exclusion(&compose).is_none(), is_counted, "{fields}");
+    }
 }
 
 fn summary(outcome: &ImportResult) -> String {
     let report = &outcome.report;
     let without_names = |reason: &str| reason.split('`').step_by(2).collect::<Vec<_>>().join("...");
     let Some(package) = &outcome.package else {
-        return match report.unsupported {
-            Some(UnsupportedReason::NeedsBuild) => "no app: source code to build".to_owned(),
-            Some(UnsupportedReason::ManagesHost) => "no app: manages the host".to_owned(),
-            _ => format!("rejected: {}", without_names(&report.rejected[0].reason)),
-        };
+        return format!("rejected: {}", without_names(&report.rejected[0].reason));
     };
     let written = String::from_utf8(package.files().remove("package.yaml").unwrap()).unwrap();
     assert_eq!(PackageFile::parse(&written).as_ref(), Ok(&package.file));
@@ -101,8 +158,9 @@ fn summary(outcome: &ImportResult) -> String {
     }
 }
 
-fn save(folder: &Path, outcome: &ImportResult) {
+fn save(folder: &Path, outcome: &ImportResult, summary: &str) {
     fs::create_dir_all(folder).unwrap();
+    fs::write(folder.join("summary.txt"), summary).unwrap();
     fs::write(folder.join("report.json"), serde_json::to_string_pretty(&outcome.report).unwrap()).unwrap();
     fs::write(folder.join("notes.txt"), outcome.report.notes().join("\n")).unwrap();
     for (name, content) in outcome.package.iter().flat_map(|package| package.files()) {
