@@ -16,7 +16,7 @@
 //! - `main_service`: finds the service with the app's pages, and its port; `pages` says how they are protected.
 //! - `networks`: reports what one network for the app changes.
 //! - `service`: converts the fields of a service, with `volumes` and `mounted_files`.
-//! - `address`: fills in the app's own address.
+//! - `address`: fills in the app's own address, also in place of that on the author's server.
 //! - `literals`: replaces published passwords and examples.
 //! - `render` and `describe`: write `compose.yaml` and `package.yaml`.
 //!
@@ -175,7 +175,7 @@ fn run(request: &ImportRequest<'_>, keeps_literals: bool) -> ImportResult {
         report,
         keeps_literals,
     };
-    let package = read(&mut conversion).map(|root| convert(&mut conversion, &root));
+    let package = read(&mut conversion).map(|mut root| convert(&mut conversion, &mut root));
     let is_only_listed = !matches!(package, Ok(Some(_))) && !conversion.catalogue.listing.title.is_empty();
     let listing = is_only_listed.then(|| Box::new(describe::package(&conversion, &Map::default(), "")));
     let mut report = conversion.report;
@@ -206,8 +206,9 @@ fn read(conversion: &mut Conversion<'_>) -> Result<Node, ValidationErrors> {
     Ok(root)
 }
 
-fn convert(conversion: &mut Conversion<'_>, root: &Node) -> Option<ImportedPackage> {
+fn convert(conversion: &mut Conversion<'_>, root: &mut Node) -> Option<ImportedPackage> {
     conversion.main = main_service::detect(conversion, root);
+    address::authors::replace(conversion, root);
     conversion.folders = volumes::DataFolders::new(root);
     let mut services = service::convert_all(conversion, root);
     conversion.folders.report_empty(&mut conversion.report);

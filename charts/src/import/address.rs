@@ -1,9 +1,11 @@
 //! Fills in the app's own address. Authors write it for their catalogue: with its scheme, its host port, or `localhost`.
 
-use super::Conversion;
 use super::variables::names;
+use super::{Conversion, images};
 use crate::compose::secret;
 use crate::node::{Map, Node, Value};
+
+pub(super) mod authors;
 
 /// The placeholder of the app's host name.
 pub(super) fn host() -> String {
@@ -17,21 +19,33 @@ pub(super) fn url() -> String {
 
 /// Returns whether the author expects the app to be opened with https.
 pub(super) fn fill_in(conversion: &mut Conversion<'_>, services: &mut Map) -> bool {
-    let Conversion { main, catalogue, report, mounted_files, .. } = conversion;
+    let Conversion { main, catalogue, report, mounted_files, permissions, .. } = conversion;
     let own_ports = [main.published, main.port, Some(80), Some(443)];
     let own_ports: Vec<u16> = own_ports.into_iter().flatten().filter(|_| !main.has_own_tls).collect();
-    let mut demands_https = false;
+    // A service never calls itself at the port of the machine.
+    let outer_port = main.published.filter(|port| Some(*port) != main.port && own_ports.contains(port));
+    let is_opened = |port: &u16| {
+        Some(*port) == main.published || permissions.ports.iter().any(|it| it.host_port == *port)
+    };
+    let mut demands_https = services.get(&main.service).is_some_and(images::needs_secure_context);
     for (service, node) in services.iter_mut() {
         let environment = node.as_map_mut().and_then(|fields| fields.get_mut("environment")?.as_map_mut());
         for (name, value) in environment.into_iter().flatten() {
             let Value::Text(text) = &mut value.value else { continue };
             demands_https |= demands_secure_pages(name, text);
-            if let Some(own) = replace_example(name, text, &own_ports) {
+            if let Some(own) = replace_example(name, text, &own_ports, outer_port) {
                 report.change(
                     format!("services.{service}.environment.{name}"),
                     format!("`{text}` became `{own}`"),
                 );
                 *text = own;
+            } else if let Some(port) = loopback_port(name, text).filter(is_opened) {
+                report.change(
+                    format!("services.{service}.environment.{name}"),
+                    format!(
+                        "it names port {port} of `localhost`; if browsers use it, write the app's address"
+                    ),
+                );
             }
         }
     }
@@ -45,8 +59,10 @@ pub(super) fn fill_in(conversion: &mut Conversion<'_>, services: &mut Map) -> bo
                 report.warn("", "the app expects subdomains of its name, which do not resolve");
             }
             *text = with_own_url(text, &own_ports, allows_https);
-            has_https |= text.contains(&format!("https://{host}"));
-            has_http |= text.contains(&url);
+            let is_secure = text.contains(&format!("https://{host}"));
+            has_https |= is_secure;
+            // A list of origins may have both.
+            has_http |= text.contains(&url) && !is_secure;
         });
     }
     if demands_https && !allows_https {
@@ -64,8 +80,17 @@ fn demands_secure_pages(name: &str, value: &str) -> bool {
     demands && !names::is_external(name) && !names::is_of_database(name) && !names::has_word(name, "DISABLE")
 }
 
+const LOOPBACK: [&str; 3] = ["localhost", "127.0.0.1", "0.0.0.0"];
+
+/// The port of a URL that only works in a browser on the machine itself.
+fn loopback_port(name: &str, value: &str) -> Option<u16> {
+    let (host, rest) = value.split_once("://")?.1.split_once(':')?;
+    let is_for_browsers = LOOPBACK.contains(&host) && !names::has_word(name, "INTERNAL LISTEN BIND URLS");
+    rest.split(['/', ',']).next()?.parse().ok().filter(|_| is_for_browsers && value.starts_with(['h', 'w']))
+}
+
 /// Replaces a value that only fits the author's machine.
-fn replace_example(name: &str, value: &str, own_ports: &[u16]) -> Option<String> {
+fn replace_example(name: &str, value: &str, own_ports: &[u16], outer_port: Option<u16>) -> Option<String> {
     if name.ends_with("TRUSTED_PROXIES")
         && value.starts_with(|c: char| matches!(c, '1'..='9'))
         && !value.contains([',', ' '])
@@ -78,13 +103,19 @@ fn replace_example(name: &str, value: &str, own_ports: &[u16]) -> Option<String>
     let rest = value.strip_prefix("http://").or_else(|| value.strip_prefix("https://"))?;
     let (authority, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
     let (host, port) = authority.split_once(':').unwrap_or((authority, "80"));
-    let is_example = matches!(host, "localhost" | "127.0.0.1" | "casaos.local" | "umbrel.local")
+    let is_example = LOOPBACK.contains(&host)
+        || matches!(host, "casaos.local" | "umbrel.local")
         || ["example.com", "example.org", "domain.com", ".tld"].iter().any(|end| host.ends_with(end))
         || names::is_blank_to_fill_in(host);
-    (is_example
-        && own_ports.contains(&port.parse().ok()?)
-        && (host.starts_with('<') || names::is_own_url(name)))
-    .then(|| url() + path)
+    let port = port.parse().ok()?;
+    let is_own = match host {
+        // Servers listen at it.
+        "0.0.0.0" => names::is_public_address(name),
+        _ => host.starts_with(['<', '[']) || names::is_own_url(name) || names::is_public_address(name),
+    };
+    let is_outer = Some(port) == outer_port && !matches!(port, 80 | 443) && !names::is_external(name);
+    (is_example && own_ports.contains(&port) && (is_own || is_outer) && !path.contains(','))
+        .then(|| url() + path)
 }
 
 /// Removes the port of the app's pages after its host name, and replaces `http://HOST` by the app's URL.

@@ -2,6 +2,7 @@
 
 use std::collections::BTreeMap;
 
+use super::literals::{self, examples};
 use super::siblings::{ENV_FILES, UNREADABLE};
 use super::variables::{names, used_as_passwords};
 use super::{Conversion, address, describe, prepare, text_of, values};
@@ -109,24 +110,48 @@ fn read_env_file(conversion: &mut Conversion<'_>, root: &Node) {
         conversion.report.warn("COMPOSE_FILE", reason);
     }
     let passwords = used_as_passwords(root);
-    for (name, mut value) in variables {
+    let mut kept = Vec::new();
+    for (name, mut value) in variables.clone() {
         let is_secret = names::is_secret(&name) || passwords.contains(&name);
         let has_variable = value.replace("$$", "").contains('$');
         let is_plain = !value.contains(['$', '\n']);
         let is_movable = is_plain || (!has_variable && !conversion.keeps_literals);
-        if file == ".env" && is_secret && is_movable && !value.is_empty() {
+        if file == ".env" && conversion.is_key_to_fill_in(&name, &value, &variables) {
+            conversion.report.has_replaced_literals = true;
+            conversion.report.change(&name, "a generated secret replaces the example in .env");
+            value = literals::generate(&mut conversion.values, &name, &value);
+        } else if file == ".env" && is_secret && is_movable && !value.is_empty() {
             conversion.report.has_replaced_literals |= !is_plain;
+            kept.push(name.clone());
             value = conversion.ask_for_own_password(&name, &value.replace("$$", "$"));
         }
         // The passwords of an example are public, and its empty values are for people to fill in.
-        let is_example = value.is_empty() || names::is_secret(&name) || name == "TZ";
+        let is_authors_url =
+            names::is_public_address(&name) && names::is_own_url(&name) && !value.contains("localhost");
+        let is_example = is_authors_url || value.is_empty() || names::is_secret(&name) || name == "TZ";
         if file == ".env" || !is_example {
             conversion.catalogue.variables.entry(name).or_insert(value);
         }
     }
+    for names in kept.chunks(5) {
+        let reason =
+            format!("the app's Secret keeps {}; choose other values if they are published", names.join(", "));
+        conversion.report.change(file, reason);
+    }
 }
 
 impl Conversion<'_> {
+    /// Whether a secret of `.env` asks to be replaced, and nothing else has to have the same value.
+    fn is_key_to_fill_in(&self, name: &str, value: &str, all: &BTreeMap<String, String>) -> bool {
+        let is_request = examples::has_request(value) && names::is_own_secret(name);
+        is_request
+            && !self.keeps_literals
+            && !names::is_of_database(name)
+            && self.values.secrets.len() < literals::MAX_PASSWORDS
+            && self.request.count(value) + self.request.count(".env:") == 0
+            && all.iter().all(|(other, text)| other == name || !text.contains(value))
+    }
+
     /// Returns the placeholder of a password from a person's files. As an answer, it is stored in the app's Secret.
     pub(super) fn ask_for_own_password(&mut self, name: &str, value: &str) -> String {
         let question = Question { r#type: QuestionType::Password, ..values::question(name, value) };

@@ -153,8 +153,10 @@ fn first_sign_in(
     let passwords = variables.filter_map(|(node, (key, value))| {
         let [Part::Secret(name)] = secret::parts(value.as_text()?)[..] else { return None };
         let is_internal = services.len() > 1 && (names::is_of_database(key) || names::is_of_database(name));
-        let is_for_people =
-            names::is_password(key) && !is_internal && !names::has_word(key, "SESSION ENCRYPTION SECRET");
+        let is_for_people = names::is_password(key)
+            && !is_internal
+            && !names::is_external(key)
+            && !names::has_word(key, "SESSION ENCRYPTION SECRET");
         (is_for_people && values.secrets.contains_key(name)).then_some((node, key, name))
     });
     let found = passwords.min_by_key(|(_, key, _)| !names::has_word(key, "ADMIN SUPERUSER"));
@@ -164,6 +166,9 @@ fn first_sign_in(
             .iter()
             .find_map(|end| node.get("environment")?.get(&format!("{prefix}{end}"))?.as_text());
         first.password = Some(name.to_owned());
+        if let Some(note) = first.note.as_mut().filter(|note| note.to_lowercase().contains("password")) {
+            note.insert_str(0, "Hearth generated the password, so a default in this text does not work. ");
+        }
         match user {
             Some(user) if secret::has_placeholder(user) => {
                 let default = values.with_defaults(user);

@@ -1,7 +1,7 @@
 //! What the importer knows about families of images.
 
-use super::text_of;
 use super::variables::names::has_word;
+use super::{entries_of, items_of, port_of, text_of};
 use crate::node::Node;
 
 /// A database and the variables of its image. Several names are separated by spaces.
@@ -100,4 +100,24 @@ pub(super) fn has_standard_entrypoint(service: &Node) -> bool {
     let repository =
         repository_and_tag(service).0.trim_start_matches("docker.io/").trim_start_matches("library/");
     matches!(repository, "postgres" | "mysql" | "mariadb" | "mongo" | "redis" | "valkey/valkey")
+}
+
+/// Whether the pages encrypt in the browser, which browsers only allow with https.
+pub(super) fn needs_secure_context(service: &Node) -> bool {
+    let mut parts = repository_and_tag(service).0.split('/');
+    parts.any(|part| has_word(part, "vaultwarden bitwarden privatebin cryptpad actualbudget"))
+}
+
+/// Whether the service checks or finds devices with ping.
+pub(super) fn sends_pings(service: &Node) -> bool {
+    let is_setting = |name: &str| has_word(name, "PING ICMP") && !has_word(name, "INTERVAL TIMEOUT PERIOD");
+    has_word(name(service), "ping smokeping uptime gatus upsnap nmap")
+        || entries_of(service, "environment").any(|(name, _)| is_setting(name))
+}
+
+/// Whether the service confines processes with `chroot`, as SSH servers and office servers do.
+pub(super) fn uses_chroot(service: &Node) -> bool {
+    let mut parts = repository_and_tag(service).0.split('/');
+    items_of(service, "ports").iter().any(|port| port_of(port, "target") == Some(22))
+        || parts.any(|part| has_word(part, "openssh sshd sftp collabora"))
 }

@@ -13,10 +13,10 @@ use crate::compose::secret;
 use crate::node::{Map, Node};
 use crate::package::{Question, QuestionType};
 
-mod examples;
+pub(super) mod examples;
 
 /// Each password costs a search of the file.
-const MAX_PASSWORDS: usize = 100;
+pub(super) const MAX_PASSWORDS: usize = 100;
 
 /// A variable of a service.
 #[derive(Clone)]
@@ -35,7 +35,7 @@ impl Variable {
 
 pub(super) fn replace(conversion: &mut Conversion<'_>, services: &mut Map) {
     let mut passwords: BTreeMap<(String, bool), Vec<Variable>> = BTreeMap::new();
-    let mut replacements = Vec::new();
+    let (mut replacements, mut asked) = (Vec::new(), BTreeMap::new());
     for (service, node) in services.iter() {
         let is_backing = *service != conversion.main.service && images::is_backing_service(node);
         for (name, value) in entries_of(node, "environment") {
@@ -45,8 +45,9 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, services: &mut Map) {
             if is_credential(name, value) {
                 // Authors reuse the password of the database for these, but they need not stay equal.
                 let is_apart = !is_internal && (has_word(name, "ADMIN") || names::is_key_of_app(name));
+                let value = if unquoted(value).is_empty() { "" } else { value };
                 passwords.entry((value.to_owned(), is_apart)).or_default().push(variable);
-            } else if let Some(new) = replace_example(conversion, &variable, value) {
+            } else if let Some(new) = replace_example(conversion, &variable, value, &mut asked) {
                 replacements.push((variable, new));
             }
         }
@@ -56,8 +57,9 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, services: &mut Map) {
             .report
             .warn("", format!("passwords after the first {MAX_PASSWORDS} stay readable in the App"));
     }
-    for ((value, _), variables) in passwords.into_iter().take(MAX_PASSWORDS) {
-        let is_repeated = is_repeated(conversion, services, &value);
+    for ((value, is_apart), variables) in passwords.into_iter().take(MAX_PASSWORDS) {
+        let is_key = is_apart && variables.iter().all(|variable| names::is_key_of_app(&variable.name));
+        let is_repeated = is_repeated(conversion, services, &value, is_key);
         // Only different services have to agree on a value.
         let is_shared = variables.iter().any(|variable| variable.service != variables[0].service);
         for group in variables.chunks(if is_shared { variables.len() } else { 1 }) {
@@ -77,7 +79,8 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, services: &mut Map) {
 }
 
 /// Whether a value is a password or key itself, and not a switch, the path of one, or the name of a field.
-fn is_credential(name: &str, value: &str) -> bool {
+pub(super) fn is_credential(name: &str, value: &str) -> bool {
+    let value = unquoted(value);
     let is_setting =
         matches!(&*value.to_lowercase(), "true" | "false" | "yes" | "no" | "none" | "null" | "off")
             || value.starts_with(['/', '.'])
@@ -93,6 +96,11 @@ fn is_credential(name: &str, value: &str) -> bool {
     }
 }
 
+/// Quotes in `NAME="value"` of a list are part of the value, which authors often overlook.
+fn unquoted(value: &str) -> &str {
+    value.trim_matches(['"', '\''])
+}
+
 /// What becomes of a password.
 #[derive(Clone, Copy)]
 enum Treatment {
@@ -105,7 +113,7 @@ enum Treatment {
 }
 
 fn decide(conversion: &Conversion<'_>, variables: &[Variable], value: &str, is_repeated: bool) -> Treatment {
-    let is_example = value.is_empty() || examples::is_password(value);
+    let is_example = value.is_empty() || examples::is_password(unquoted(value));
     let is_published = is_example || conversion.catalogue.is_complete;
     let is_internal = variables.iter().any(|variable| variable.is_internal);
     let is_external = variables.iter().all(|variable| names::is_external(&variable.name));
@@ -165,7 +173,7 @@ fn apply(conversion: &mut Conversion<'_>, name: &str, value: &str, treatment: Tr
 }
 
 /// A secret in the form of the published one.
-fn generate(values: &mut Values, name: &str, value: &str) -> String {
+pub(super) fn generate(values: &mut Values, name: &str, value: &str) -> String {
     if value.starts_with("base64:") {
         format!("base64:{}", values.generate_base64(name, 32))
     } else if has_word(name, "FERNET BASE64") || value.ends_with('=') {
@@ -177,13 +185,14 @@ fn generate(values: &mut Values, name: &str, value: &str) -> String {
     }
 }
 
-/// Whether the value is also a word of a URL, a command or a mounted file.
-fn is_repeated(conversion: &Conversion<'_>, services: &Map, value: &str) -> bool {
+/// Whether the value is also a word of a URL, a command or a mounted file. A key of the app is never the password in a URL.
+fn is_repeated(conversion: &Conversion<'_>, services: &Map, value: &str, is_key: bool) -> bool {
     let has_value = |text: &str| {
         text.match_indices(value).any(|(start, _)| {
             let (before, after) = (&text[..start], &text[start + value.len()..]);
             let is_word = |c: char| c.is_alphanumeric() || c == '_';
-            (!before.ends_with(is_word) || before.ends_with("-p")) && !after.starts_with(is_word)
+            let is_other = is_key && before.ends_with(':') && after.starts_with('@');
+            (!before.ends_with(is_word) || before.ends_with("-p")) && !after.starts_with(is_word) && !is_other
         })
     };
     let in_service = |service: &Node| {
@@ -204,23 +213,39 @@ fn is_repeated(conversion: &Conversion<'_>, services: &Map, value: &str) -> bool
 }
 
 /// The text that replaces an example such as `app.example.com` or `<your name>`; `None` if the value stays.
-fn replace_example(conversion: &mut Conversion<'_>, variable: &Variable, value: &str) -> Option<String> {
+/// `asked` has the question for each name and example, which services share.
+fn replace_example(
+    conversion: &mut Conversion<'_>,
+    variable: &Variable,
+    value: &str,
+    asked: &mut BTreeMap<(String, String), String>,
+) -> Option<String> {
     let Conversion { report, values, keeps_literals, .. } = conversion;
     let name = &variable.name;
     let is_blank = examples::is_blank(value);
     if !is_blank && !examples::has_host(value) && !examples::has_request(value) {
         return None;
     }
-    let is_optional = names::is_external(name) || value.contains('@') || variable.is_internal;
+    let is_optional = names::is_external(name)
+        || has_word(name, "DENY BLOCK")
+        || value.contains('@')
+        || variable.is_internal;
     let is_one_host = is_blank || examples::has_host(value) && !value.contains(['/', ',', ' ', '@', ':']);
     if !*keeps_literals && names::is_own_host(name) && is_one_host {
         report.change(variable.field(), format!("`{value}` became the app's own name"));
         return Some(address::host());
     }
     // Any name of a database works, as long as all services have the same one.
-    if !*keeps_literals && is_blank && !variable.is_internal {
+    // An answer would also replace the other settings in a longer text.
+    let is_one_setting =
+        is_blank || value.contains('<') && value.len() < 100 || !value.contains(char::is_whitespace);
+    if !*keeps_literals && !variable.is_internal && is_one_setting && (is_blank || !is_optional) {
         report.change(variable.field(), format!("`{value}` is only an example, so it is asked"));
-        return Some(values.ask(Question { required: !is_optional, ..values::question(name, "") }));
+        let help = (!is_blank).then(|| format!("For example {value}"));
+        let question = Question { required: !is_optional, help, ..values::question(name, "") };
+        return Some(
+            asked.entry((name.clone(), value.to_owned())).or_insert_with(|| values.ask(question)).clone(),
+        );
     }
     let reason = "its value is only an example; put your own in the file";
     if is_optional {

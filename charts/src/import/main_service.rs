@@ -5,6 +5,8 @@
 
 use std::collections::BTreeSet;
 
+use hearth_meta::canonical_capability;
+
 use super::variables::names::{ends_with_word, has_word};
 use super::{Conversion, entries_of, images, items_of, networks, pages, port_of, render, text_of};
 use crate::node::Node;
@@ -54,16 +56,18 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
         .main_port
         .or_else(|| target(node))
         .or(catalogue.published_port.filter(|_| uses_host_network));
-    let port = declared.or_else(|| guess_port(node));
+    let closed_tunnel = find_closed_tunnel(root, stack_owner.as_deref());
+    let port = declared.or_else(|| pages::forwarded_port(root, closed_tunnel?)).or_else(|| guess_port(node));
     let port = port.filter(|port| *port > 0 && !catalogue.has_no_pages && !OTHER_PROTOCOLS.contains(port));
     let speaks_https = port.and_then(|port| pages::speaks_https(node, port));
     let has_own_tls = port.is_some_and(|port| catalogue.has_own_tls || speaks_https.unwrap_or(port == 443));
-    let may_have_tls =
-        !has_own_tls && speaks_https.is_none() && port.is_some_and(|it| TLS_PORTS.contains(&it));
+    let has_sign = |port| is_usual_for_https(port) || pages::has_https_switch(node);
+    let may_have_tls = !has_own_tls && speaks_https.is_none() && port.is_some_and(has_sign);
     if let Some(port) = port {
         report.change("mainPort", describe_page(name, node, port, declared.is_none()));
     }
-    let protection = pages::find_protection(node, port);
+    let through_tunnel = closed_tunnel.map(|_| "the file opens the page only through its VPN".to_owned());
+    let protection = pages::find_protection(node, port).or(through_tunnel);
     if let Some(protection) = &protection {
         catalogue.access = Access::Household;
         report.change("access", format!("{protection}, so Hearth's sign-in protects it by default"));
@@ -97,6 +101,19 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
     }
 }
 
+fn is_usual_for_https(port: u16) -> bool {
+    port % 1000 == 443 || [6901, 8834, 8920].contains(&port)
+}
+
+/// The owner of a network stack, if it is a VPN that opens no port on the machine.
+fn find_closed_tunnel<'a>(root: &'a Node, stack_owner: Option<&str>) -> Option<&'a Node> {
+    root.get("services")?.get(stack_owner?).filter(|owner| is_tunnel(owner) && !is_open(owner))
+}
+
+fn is_open(node: &Node) -> bool {
+    tcp_ports(node).next().is_some() || pages::is_proxied(node) || labelled_port(node).is_some()
+}
+
 /// A VPN publishes the ports of the services that use its network stack, and the pages are theirs. Returns the main service,
 /// the owner of its stack, and the service that has its ports in the file.
 fn behind_stack_owner<'a>(
@@ -109,11 +126,14 @@ fn behind_stack_owner<'a>(
     if let Some((owner, owner_node)) =
         services().find(|(other, _)| networks::stack_owner(node) == Some(other))
     {
-        return (name, Some(owner.clone()), if guess_port(node).is_some() { node } else { owner_node });
+        let has_own_port = guess_port(node).is_some() || (is_tunnel(owner_node) && !is_open(owner_node));
+        return (name, Some(owner.clone()), if has_own_port { node } else { owner_node });
     }
     let users = services().filter(|(_, other)| networks::stack_owner(other) == Some(name));
     match users.min_by_key(|(user, other)| (-score(user, other, app), other.location.line)) {
-        Some((user, _)) if is_tunnel(node) => (user, Some(name.clone()), node),
+        Some((user, own)) if is_tunnel(node) => {
+            (user, Some(name.clone()), if is_open(node) { node } else { own })
+        }
         _ => (name, None, node),
     }
 }
@@ -123,7 +143,7 @@ fn is_tunnel(node: &Node) -> bool {
         .map(render::texts_of)
         .unwrap_or_default()
         .iter()
-        .any(|name| name.ends_with("NET_ADMIN"))
+        .any(|name| canonical_capability(name) == "NET_ADMIN")
 }
 
 fn describe_page(service: &str, node: &Node, port: u16, is_guess: bool) -> String {

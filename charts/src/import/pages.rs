@@ -2,7 +2,7 @@
 
 use std::collections::BTreeSet;
 
-use super::{items_of, port_of, render, text_of};
+use super::{entries_of, items_of, port_of, render, text_of};
 use crate::node::Node;
 
 /// The labels of a service in lower case.
@@ -62,6 +62,7 @@ pub(super) fn speaks_https(service: &Node, port: u16) -> Option<bool> {
     if has_only_scheme
         || variable(service, "VIRTUAL_PROTO") == "https"
         || labels.iter().any(|(_, value)| value.contains(&upstream))
+        || calls_itself_with_https(service, port)
     {
         return Some(true);
     }
@@ -70,6 +71,45 @@ pub(super) fn speaks_https(service: &Node, port: u16) -> Option<bool> {
         word.contains("://") && word.split('/').any(|part| part.ends_with(&format!(":{port}")))
     })?;
     Some(url.contains("https://"))
+}
+
+/// No proxy is in between if a setting has `https://localhost:PORT`.
+fn calls_itself_with_https(service: &Node, port: u16) -> bool {
+    let urls = ["localhost", "127.0.0.1"].map(|host| format!("https://{host}:{port}"));
+    let mut values = entries_of(service, "environment").filter_map(|(_, value)| value.as_text());
+    values.any(|value| urls.iter().any(|url| value.trim_end_matches('/') == url))
+}
+
+/// Whether a setting turns on https, which may also mean that a proxy has it.
+pub(super) fn has_https_switch(service: &Node) -> bool {
+    const NAMES: [&str; 9] = [
+        "HTTPS",
+        "SSL",
+        "TLS",
+        "ENABLE_HTTPS",
+        "ENABLE_SSL",
+        "ENABLE_TLS",
+        "HTTPS_ENABLED",
+        "SSL_ENABLED",
+        "TLS_ENABLED",
+    ];
+    NAMES.iter().any(|name| matches!(&*variable(service, name).to_lowercase(), "true" | "1" | "on" | "yes"))
+}
+
+/// The rules by which a proxy of the file leads to a service. They contain its host names.
+pub(super) fn routes(service: &Node) -> Vec<String> {
+    let is_route = |name: &str| (name.starts_with("traefik.") && name.ends_with(".rule")) || name == "caddy";
+    let labelled = labels(service).into_iter().filter(|(name, _)| is_route(name)).map(|(_, value)| value);
+    labelled.chain([variable(service, "VIRTUAL_HOST").to_owned()]).collect()
+}
+
+/// The port to which a tunnel forwards, according to its configs.
+pub(super) fn forwarded_port(root: &Node, tunnel: &Node) -> Option<u16> {
+    items_of(tunnel, "configs").iter().find_map(|mount| {
+        let content = text_of(root.get("configs")?.get(text_of(mount, "source"))?, "content");
+        let (_, rest) = ["://127.0.0.1:", "://localhost:"].iter().find_map(|url| content.split_once(url))?;
+        rest.split(|c: char| !c.is_ascii_digit()).next()?.parse().ok()
+    })
 }
 
 /// The ports to which a proxy of the file leads.

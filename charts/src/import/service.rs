@@ -65,9 +65,11 @@ impl ServiceConverter<'_, '_> {
             }
         }
 
+        self.default_capabilities();
         self.further_pages();
         self.expose();
         self.aliases();
+        self.report_passwords_in_commands();
         self.hide_secrets_in_commands();
     }
 

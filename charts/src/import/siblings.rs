@@ -12,7 +12,8 @@ use crate::node::Node;
 use crate::text;
 
 /// Files with values of variables, the first of which is used. All but `.env` are examples.
-pub(super) const ENV_FILES: [&str; 4] = [".env", ".env.example", "example.env", ".env.sample"];
+pub(super) const ENV_FILES: [&str; 6] =
+    [".env", ".env.example", "example.env", ".env.sample", "env.example", ".env.template"];
 
 /// The file by which a catalogue is recognised, and its further files.
 const METADATA: [(&str, &[&str]); 3] = [
@@ -73,11 +74,25 @@ fn references(root: &Node) -> BTreeSet<(String, bool)> {
     for (_, service) in entries_of(root, "services") {
         for mount in items_of(service, "volumes") {
             let text = expand(mount.as_text().unwrap_or_else(|| text_of(mount, "source")));
-            let source = text.split(':').next().filter(|source| source.starts_with('.'));
+            let source = text.split(':').next().unwrap_or_default();
+            found.extend(substitute_for(source).map(|name| (name, true)));
+            let source = Some(source).filter(|source| source.starts_with('.'));
             found.extend(source.and_then(local_path).map(|name| (name.clone(), volumes::is_file(&name))));
         }
     }
     found
+}
+
+/// The sibling that may be meant by the path of a file on the author's machine. Authors publish it beside the compose
+/// file, for people to copy there.
+pub(super) fn substitute_for(source: &str) -> Option<String> {
+    let name = volumes::file_name(source);
+    let is_of_machine = source.starts_with('/')
+        && !volumes::is_of_project(source)
+        && matches!(volumes::classify(source), volumes::HostPath::Own);
+    let is_settings = volumes::is_file(name) && !volumes::is_written_file(name) && !name.starts_with('.');
+    let is_other = METADATA_TEXTS.contains(&name) || COMPOSE_NAMES.contains(&name);
+    local_path(name).filter(|_| is_of_machine && is_settings && !is_other)
 }
 
 fn expand(text: &str) -> String {

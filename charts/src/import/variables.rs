@@ -23,6 +23,8 @@ use usage::{Place, Usage};
 /// With more settings of unknown value, an app's own defaults are unlikely to be enough.
 const MAX_UNKNOWN_SETTINGS: usize = 5;
 
+const NO_VALUE: &str = "the files have no value; answer the question if the app needs one";
+
 /// Replaces every variable by a text or a placeholder.
 pub(super) fn replace(conversion: &mut Conversion<'_>, root: &mut Node) -> Result<(), ValidationErrors> {
     let usages = usage::collect(root);
@@ -54,6 +56,8 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, root: &mut Node) -> Resul
         let reason =
             "many settings have no value; put the app's .env or template.toml next to the compose file";
         conversion.report.warn(unknown_settings.join(", "), reason);
+    } else if !unknown_settings.is_empty() {
+        conversion.report.change(unknown_settings.join(", "), NO_VALUE);
     }
     let resolved: BTreeMap<_, _> =
         resolved.into_iter().filter_map(|(name, value)| Some((name, value?))).collect();
@@ -249,6 +253,12 @@ impl Resolver<'_, '_> {
             report.warn(name, "the app needs a value, and the file does not say which");
         } else if is_unknown && usage.demand.is_none() {
             self.unknown_settings.push(name.to_owned());
+        } else if usage.needs_value
+            && usage.demand.is_none()
+            && names::is_connection(name)
+            && !names::is_external(name)
+        {
+            report.change(name, NO_VALUE);
         }
         let described = usage.keys.iter().find_map(|key| catalogue.descriptions.get(key));
         let placeholder = values.ask(Question {

@@ -87,6 +87,13 @@ fn shared_folder(source: &str) -> Option<&'static str> {
         .or(is_root.then_some("media"))
 }
 
+/// The shared folder for a path in a container at which people expect their films, music or books. Photos and general
+/// names do not count, because apps keep private uploads there.
+fn library(target: &str) -> Option<&'static str> {
+    shared_folder(target.trim_end_matches('/'))
+        .filter(|it| it.starts_with("media/") && *it != "media/downloads")
+}
+
 #[derive(Default)]
 pub(super) struct DataFolders {
     by_source: BTreeMap<String, String>,
@@ -96,6 +103,8 @@ pub(super) struct DataFolders {
     written: BTreeSet<String>,
     /// The sources whose files are taken along.
     filled: BTreeSet<String>,
+    /// The shared folder for each source that a service mounts as its library, such as at `/movies`.
+    libraries: BTreeMap<String, &'static str>,
 }
 
 impl DataFolders {
@@ -107,10 +116,23 @@ impl DataFolders {
                 if mount.get("read_only").and_then(Node::as_bool) != Some(true) {
                     folders.written.insert(source.clone());
                 }
+                if let Some(folder) = library(text_of(mount, "target")) {
+                    folders.libraries.insert(source.clone(), folder);
+                }
                 folders.users.entry(source).or_default().insert(name.clone());
             }
         }
         folders
+    }
+
+    /// The shared folder that replaces a source, unless the app also mounts a folder around it or inside it.
+    pub(super) fn find_library(&self, source: &str) -> Option<&'static str> {
+        let folder = self.libraries.get(source)?;
+        let inside = format!("{source}/");
+        let has_inner =
+            self.users.range(inside.clone()..).next().is_some_and(|(it, _)| it.starts_with(&inside));
+        let mut outer = source.match_indices('/').take(20).map(|(end, _)| &source[..end]);
+        (!has_inner && !outer.any(|outer| self.users.contains_key(outer))).then_some(folder)
     }
 
     pub(super) fn is_written(&self, source: &str) -> bool {
@@ -194,7 +216,10 @@ pub(super) fn is_file(path: &str) -> bool {
         png properties py rb rules sh sql template tmpl toml ts txt xml yaml yml";
     has_extension(path, EXTENSIONS)
         || is_written_file(path)
-        || matches!(file_name(path), ".env" | ".htaccess" | "Caddyfile" | "crontab" | "torrc")
+        || matches!(
+            &*file_name(path).to_lowercase(),
+            ".env" | ".htaccess" | "caddyfile" | "crontab" | "torrc"
+        )
 }
 
 pub(super) fn is_written_file(path: &str) -> bool {

@@ -7,6 +7,7 @@ use hearth_charts::import::{ImportRequest, ImportResult, ImportedPackage, import
 use hearth_charts::package::{FolderAccess, Need, PackageSpec};
 
 mod declarations;
+mod habits;
 mod hostile;
 mod metadata;
 mod saved_files;

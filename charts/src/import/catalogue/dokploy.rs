@@ -1,12 +1,12 @@
 //! Dokploy's `template.toml` has the app's addresses, its `.env` and its files. They use the template's own variables
 //! and generators such as `${password:32}` and `${domain}`.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 
 use serde_json::Value as Json;
 
 use super::{Listing, MAX_ENTRIES, ROUTES_BY_PATH, items, non_empty, scalar};
-use crate::compose::{path, secret};
+use crate::compose::{path, secret, template};
 use crate::import::variables::names;
 use crate::import::{Conversion, address, siblings, values};
 use crate::package::{Question, QuestionType};
@@ -43,6 +43,7 @@ pub(super) fn read(conversion: &mut Conversion<'_>) {
         }
         names.push(name);
     }
+    template.define_direct_uses(&names);
     for mount in items(&config["mounts"]).filter(|mount| mount["filePath"].is_string()) {
         let content = template.expand("FILE_SECRET", &scalar(&mount["content"]), 0);
         let path = path::clean(&format!("/files/{}", scalar(&mount["filePath"])));
@@ -90,10 +91,25 @@ struct Template<'a, 'b> {
 }
 
 impl Template<'_, '_> {
+    /// Some compose files use the template's own variables, which are not among the `names` of its `.env`.
+    fn define_direct_uses(&mut self, names: &[String]) {
+        let used: BTreeSet<String> =
+            self.conversion.request.compose_texts().flat_map(template::uses).map(|used| used.name).collect();
+        for name in used.into_iter().take(MAX_ENTRIES) {
+            if self.variables.get(&name).is_some() && !names.contains(&name) {
+                let value = self.lookup(&name, &name, 0).filter(|value| !value.is_empty());
+                self.conversion.catalogue.variables.extend(value.map(|value| (name, value)));
+            }
+        }
+    }
+
     fn read_domains(&mut self, domains: &Json) {
         let has_path = |domain: &Json| scalar(&domain["path"]).len() > 1;
         let port = |domain: &Json| scalar(&domain["port"]).parse::<u16>().ok();
-        let rank = |domain: &&Json| (has_path(domain), domain["host"] != "${main_domain}");
+        let has_pages =
+            |domain: &Json| names::has_word(&scalar(&domain["serviceName"]), "frontend front ui web");
+        let rank =
+            |domain: &&Json| (has_path(domain), domain["host"] != "${main_domain}", !has_pages(domain));
         let Some(main) = items(domains).min_by_key(rank) else { return };
         self.conversion.catalogue.main_service = non_empty(scalar(&main["serviceName"]));
         self.conversion.catalogue.main_port = port(main);

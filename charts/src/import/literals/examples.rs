@@ -6,14 +6,17 @@ pub(super) fn is_blank(value: &str) -> bool {
     let inner = lower.strip_prefix('<').and_then(|rest| rest.strip_suffix('>'));
     let first = lower.trim_start_matches('[').split(['_', '-', ' ']).next().unwrap_or_default();
     inner.is_some_and(|inner| !inner.contains(['<', '>', '@', '/']))
+        || (lower.contains("xxxx") && lower.chars().all(|c| matches!(c, 'x' | '-')))
         || (first == "your" && !lower.contains('@'))
         || matches!(&*lower.replace(['_', '-'], ""), "changeme" | "replaceme")
 }
 
 /// Whether a value has a request such as `CHANGE_ME` in it.
-pub(super) fn has_request(value: &str) -> bool {
+pub(in crate::import) fn has_request(value: &str) -> bool {
     let squeezed = value.to_lowercase().replace(['_', '-'], "");
-    squeezed.contains("changeme") || squeezed.contains("replaceme")
+    ["changeme", "replaceme", "replacethis", "replacewith", "<your", "[your"]
+        .iter()
+        .any(|it| squeezed.contains(it))
 }
 
 /// Whether a value has an example host, which a person should replace with their own.
@@ -22,13 +25,14 @@ pub(super) fn has_host(value: &str) -> bool {
         let mut labels = host.rsplit('.');
         let (top, domain) = (labels.next().unwrap_or_default(), labels.next().unwrap_or_default());
         let is_domain = matches!(domain, "example" | "domain" | "yourdomain" | "your-domain" | "mydomain");
-        !domain.is_empty() && (top == "tld" || is_domain && matches!(top, "com" | "org" | "net"))
+        let is_inside = labels.any(|label| matches!(label, "example" | "yourdomain" | "your-domain"));
+        !domain.is_empty() && (top == "tld" || is_inside || is_domain && matches!(top, "com" | "org" | "net"))
     };
     value.to_lowercase().split(|c: char| !c.is_ascii_alphanumeric() && c != '.' && c != '-').any(is_example)
 }
 
 /// Whether a password asks to be changed, or consists only of words such as `secret` and `admin`.
-pub(super) fn is_password(value: &str) -> bool {
+pub(in crate::import) fn is_password(value: &str) -> bool {
     const REQUESTS: &str = "changeme changethis changeit pleasechange replace example insert placeholder xxxx random generate insecure";
     // A word comes before those that are its beginning.
     const WORDS: &str = "password passwd pass secret secure super strong very long some my top admin root test \

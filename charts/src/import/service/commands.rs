@@ -9,14 +9,39 @@ use std::collections::BTreeSet;
 use super::ServiceConverter;
 use crate::compose::secret::{self, Part};
 use crate::compose::shell;
+use crate::import::literals::examples;
 use crate::import::values::Values;
-use crate::import::{images, render, volumes};
+use crate::import::variables::names;
+use crate::import::{images, literals, render, volumes};
 use crate::node::Node;
 
 /// Keeps the added variables apart from those that the image reads.
 const PREFIX: &str = "HEARTH_SECRET_";
 
 impl ServiceConverter<'_, '_> {
+    /// Names the options, such as `--password=abc`, whose value the file spells out.
+    pub(super) fn report_passwords_in_commands(&mut self) {
+        self.key = "command";
+        let all = [words(self.node.get("entrypoint")), words(self.node.get("command"))].concat();
+        for (index, word) in all.iter().enumerate() {
+            let Some(option) = word.strip_prefix("--") else { continue };
+            let next = all.get(index + 1).map(String::as_str).filter(|next| !next.starts_with('-'));
+            let (name, value) = option.split_once('=').unwrap_or((option, next.unwrap_or_default()));
+            let is_literal = !value.is_empty() && !value.contains('$') && !secret::has_placeholder(value);
+            if !is_literal || !literals::is_credential(&name.replace('.', "-"), value) {
+                continue;
+            }
+            let is_published = self.conversion.catalogue.is_complete || examples::is_password(value);
+            if is_published && self.is_main() && !names::is_of_database(name) {
+                self.warn(format!("the published password or key of `--{name}` stays; change it"));
+            } else {
+                self.change(format!(
+                    "the value of `--{name}` stays readable; choose another if it is published"
+                ));
+            }
+        }
+    }
+
     pub(super) fn hide_secrets_in_commands(&mut self) {
         self.key = "command";
         let mut shell = Shell { values: &self.conversion.values, secrets: BTreeSet::new() };

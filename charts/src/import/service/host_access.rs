@@ -3,7 +3,7 @@
 use hearth_meta::{APP_CAPABILITIES, DeviceClass, canonical_capability};
 
 use super::ServiceConverter;
-use crate::import::{items_of, render, text_of};
+use crate::import::{images, items_of, render, text_of};
 use crate::node::Node;
 use crate::package::{GRANTABLE_CAPABILITIES, Need, RequestedCapability, RequestedDevice};
 
@@ -93,6 +93,25 @@ impl ServiceConverter<'_, '_> {
                 self.leave_out(format!("apps usually run without {name}"));
             } else {
                 self.warn(format!("the capability `{name}` cannot be granted"));
+            }
+        }
+    }
+
+    /// Docker gives these to every container, so files do not name them. Apps only get them on request.
+    pub(super) fn default_capabilities(&mut self) {
+        let named = ["cap_add", "cap_drop"].into_iter().filter_map(|key| self.node.get(key));
+        let named: Vec<_> = named.flat_map(render::texts_of).map(|it| canonical_capability(&it)).collect();
+        for (name, is_used, reason) in [
+            ("NET_RAW", images::sends_pings(self.node), "Checks devices with ping"),
+            ("SYS_CHROOT", images::uses_chroot(self.node), "Confines sessions, such as those of SSH"),
+        ] {
+            if is_used && !named.iter().any(|other| other == name || other == "ALL") {
+                self.conversion.permissions.capabilities.push(RequestedCapability {
+                    name: name.to_owned(),
+                    service: self.requester(),
+                    need: Need::Recommended,
+                    reason: reason.to_owned(),
+                });
             }
         }
     }

@@ -7,7 +7,7 @@ use crate::import::mounted_files::{self, find_files};
 use crate::import::report::UnsupportedReason;
 use crate::import::variables::names;
 use crate::import::volumes::{self, HostPath, is_under};
-use crate::import::{SOURCE_FOLDER, images, items_of, render, text_of, values};
+use crate::import::{SOURCE_FOLDER, images, items_of, render, siblings, text_of, values};
 use crate::node::Node;
 use crate::package::{FolderAccess, Need, Question, QuestionType, RequestedFolder};
 
@@ -62,6 +62,7 @@ impl ServiceConverter<'_, '_> {
                 }
                 "volume" => {
                     match node.get("volume").map(|volume| text_of(volume, "subpath")).unwrap_or_default() {
+                        "" if self.request_library(mount) => {}
                         "" => drop(self.mount_data(mount)),
                         inner => {
                             drop(self.mount_data(Mount { source: &format!("{source}/{inner}"), ..mount }))
@@ -143,10 +144,31 @@ impl ServiceConverter<'_, '_> {
         self.conversion.permissions.folders.push(request);
     }
 
+    /// Requests a shared folder in place of a library that people could not fill. Returns whether it is one.
+    fn request_library(&mut self, mount: Mount<'_>) -> bool {
+        // An app that exists already has its files in the data directory.
+        let folder = self.conversion.folders.find_library(mount.source);
+        let Some(folder) = folder.filter(|_| !self.conversion.keeps_literals) else { return false };
+        self.conversion.report.has_replaced_literals = true;
+        self.request_folder(folder, mount);
+        true
+    }
+
+    /// The files of a source, or else the file of its name beside the compose file.
+    fn find_files_or_substitute(&mut self, source: &str) -> Vec<(String, String)> {
+        let Some(name) = siblings::substitute_for(source) else { return find_files(self.conversion, source) };
+        let mut files = find_files(self.conversion, &format!("{SOURCE_FOLDER}/{name}"));
+        files.retain(|(inner, _)| inner.is_empty());
+        if !files.is_empty() {
+            self.change(format!("`{name}` beside the compose file is used instead of `{source}`"));
+        }
+        files
+    }
+
     /// Mounts files that come with the app, a data folder, or both.
     fn mount_own(&mut self, mount: Mount<'_>) {
         let Mount { source, target, read_only } = mount;
-        let files = find_files(self.conversion, source);
+        let files = self.find_files_or_substitute(source);
         if let [(inner, content)] = files.as_slice()
             && inner.is_empty()
         {
@@ -182,6 +204,9 @@ impl ServiceConverter<'_, '_> {
                 true => self.reject(format!("the file `{source}` is missing; {advice} next to the compose file")),
                 false => self.warn(format!("`{target}` is not mounted, so it is missing or lost at updates; mount the folder around it")),
             };
+        }
+        if self.request_library(mount) {
+            return;
         }
         let is_never_written = read_only && !self.conversion.folders.is_written(source);
         if let HostPath::Shared(folder) = volumes::classify(&format!("/{}", volumes::file_name(source)))

@@ -21,8 +21,12 @@ impl<'a> Resolver<'a, '_> {
         if usage.places.contains(&Place::Secret) || all[1..].iter().any(is_database_password) {
             return Some(self.generate(name, usage, None));
         }
-        if self.conversion.catalogue.is_complete && usage.demand.is_none() {
+        if self.conversion.catalogue.is_complete && usage.demand.is_none() && !names::is_key_of_app(name) {
             return None;
+        }
+        if let Some(password) = self.password_of_database(name) {
+            self.conversion.report.change(name, "it has no value, so the password of the database is used");
+            return Some(password);
         }
         let is_own = |name: &&str| {
             names::is_own_secret(name) || (names::is_secret(name) && self.is_of_other_service(name))
@@ -94,6 +98,28 @@ impl<'a> Resolver<'a, '_> {
             .iter()
             .find(|(.., database)| !database.name.is_empty() && has_word(name, "DB DATABASE PGHOST"));
         named.or(general).copied()
+    }
+
+    /// The password of the app's database, for a variable of a client that the database itself does not use.
+    fn password_of_database(&self, name: &str) -> Option<String> {
+        let is_of_client = names::is_password(name) && has_word(name, names::DATABASE);
+        let (_, node, database) = self.database(name).filter(|_| is_of_client)?;
+        let environment = node.get("environment")?;
+        let mut keys =
+            database.password.split(' ').filter(|key| key.contains("ROOT") || !name.contains("ROOT"));
+        let (key, value) = keys.find_map(|key| Some((key, environment.get(key)?)))?;
+        let password = value.as_text().map_or_else(|| format!("${{{key}}}"), str::to_owned);
+        // Another database of the app may be the one that uses it.
+        let is_used = entries_of(self.root, "services").take(50).any(|(_, other)| {
+            images::is_backing_service(other)
+                && other
+                    .as_map()
+                    .into_iter()
+                    .flatten()
+                    .flat_map(|(_, field)| render::texts_of(field))
+                    .any(|text| text.contains(name))
+        });
+        (!is_used).then_some(password)
     }
 
     fn database_setting(&self, name: &str) -> Option<String> {

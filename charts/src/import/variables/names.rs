@@ -29,8 +29,9 @@ pub(in crate::import) fn ends_with_word(name: &str, list: &str) -> bool {
 }
 
 pub(in crate::import) fn is_password(name: &str) -> bool {
-    (ends_with_word(name, "PASS PASSWD PWD PW MASTERPASS") || name.to_uppercase().ends_with("PASSWORD"))
-        && !is_switch(name)
+    let squeezed = name.to_uppercase().replace(['_', '-'], "");
+    let has_end = ["PASSWORD", "ACCESSCODE", "AUTHCODE"].iter().any(|end| squeezed.ends_with(end));
+    (ends_with_word(name, "PASS PASSWD PWD PW MASTERPASS") || has_end) && !is_switch(name)
 }
 
 fn is_switch(name: &str) -> bool {
@@ -55,7 +56,8 @@ pub(in crate::import) fn is_own_secret(name: &str) -> bool {
 pub(in crate::import) fn is_key_of_app(name: &str) -> bool {
     let is_general = matches!(name, "APP_KEY" | "APP_SECRET" | "SECRET" | "SECRET_KEY" | "SECRET_KEY_BASE");
     let has_purpose = has_word(name, "ENCRYPTION SESSION JWT COOKIE NEXTAUTH DJANGO");
-    let is_key = is_general || (has_purpose && ends_with_word(name, "KEY SECRET"));
+    let is_for_sign_in = name.ends_with("_AUTH_SECRET") || name.ends_with("_AUTH_SECRET_KEY");
+    let is_key = is_general || is_for_sign_in || (has_purpose && ends_with_word(name, "KEY SECRET"));
     is_key && is_own_secret(name) && !is_of_database(name) && !has_word(name, "OLD PREVIOUS")
 }
 
@@ -86,7 +88,9 @@ pub(in crate::import) fn is_of_database(name: &str) -> bool {
 /// Whether the value says where another service is. An app has no useful default for it.
 pub(super) fn is_connection(name: &str) -> bool {
     ends_with_word(name, "URL URI DSN HOST HOSTNAME ENDPOINT ADDR IP STRING")
-        || (has_word(name, DATABASE) && !ends_with_word(name, "CHARSET DBINDEX SSL PREFIX TIMEOUT SIZE"))
+        || (has_word(name, DATABASE)
+            && !is_switch(name)
+            && !ends_with_word(name, "CHARSET DBINDEX SSL PREFIX TIMEOUT SIZE"))
 }
 
 /// Whether the word before the last one, if any, refers to the app's own address.
@@ -98,7 +102,18 @@ fn is_own_address(name: &str) -> bool {
 }
 
 pub(in crate::import) fn is_own_url(name: &str) -> bool {
-    ends_with_word(name, "URL BASEURL ORIGIN ORIGINS") && is_own_address(name)
+    let is_one_word = ends_with_word(name, "SITEURL PUBLICURL APPURL ROOTURL") && !is_external(name);
+    is_one_word || (ends_with_word(name, "URL BASEURL ORIGIN ORIGINS") && is_own_address(name))
+}
+
+/// Whether the name leaves no doubt that the value is the address at which people open the app.
+pub(in crate::import) fn is_public_address(name: &str) -> bool {
+    const ENDS: &str = "APPURL SITEURL PUBLICURL ROOTURL EXTERNALURL FRONTENDURL NEXTAUTHURL ALLOWEDHOSTS \
+        TRUSTEDDOMAINS TRUSTEDORIGINS";
+    let squeezed = name.to_uppercase().replace('_', "");
+    let is_whole = matches!(name, "BASE_URL" | "DOMAIN" | "ORIGIN" | "DOMAIN_CLIENT" | "DOMAIN_SERVER");
+    is_whole
+        || (ENDS.split(' ').any(|end| squeezed.ends_with(end)) && !is_external(name) && !is_of_database(name))
 }
 
 pub(in crate::import) fn is_own_host(name: &str) -> bool {

@@ -153,8 +153,10 @@ services:
 fn warns_of_what_the_app_loses() {
     for (fields, warning) in [
         ("environment: [PASSWORD=secret, 'URL=u:secret@b']", "published password"),
-        ("environment: ['API_URL=https://api.example.com']", "only an example"),
-        ("volumes: ['/DATA/AppData/a/movies:/movies']", "only the app can fill"),
+        ("environment: {SETTINGS: 'url a.example.com; workers 2'}", "only an example"),
+        ("command: serve --admin-password=changeme", "published password"),
+        ("ports: ['9200:9200'], environment: ['A_URL=https://localhost:9200']", "only speaks https"),
+        ("volumes: ['/DATA/AppData/a/photos:/photos']", "only the app can fill"),
         ("network_mode: host, expose: [5380, 53/udp]", "below 1024 (here `53`)"),
         ("ports: ['81:81'], healthcheck: {test: 'curl -k https://localhost:81/'}", "only speaks https"),
         (

@@ -1,0 +1,174 @@
+//! What authors write for their own server, and what becomes of it.
+
+use hearth_charts::import::{ImportRequest, import_keeping_literals, sibling_files};
+use hearth_charts::package::{Access, Need};
+
+use super::{app, environment, files, imported, mounted_files};
+
+fn one_service(fields: &str) -> String {
+    format!("services: {{a: {{image: a, {fields}}}}}")
+}
+
+#[test]
+fn host_of_the_author_becomes_the_apps_own() {
+    let compose = r#"
+services:
+  web:
+    image: w
+    labels: ["traefik.http.routers.r.rule=Host(`buy.home.test`)"]
+    environment: {A_URL: "https://buy.home.test/a", B: "localhost,buy.home.test", C: "me@buy.home.test",
+      D: sso.buy.home.test, SHOP_HOST: shop.lan.test, HOOK: "https://shop.lan.test", DOCS: "https://shop.docs.test"}
+"#;
+    let expected = [
+        "A_URL=http://shop.local/a",
+        "B=localhost,shop.local",
+        "C=me@buy.home.test",
+        "D=sso.buy.home.test",
+        "DOCS=https://shop.docs.test",
+        "HOOK=http://shop.local",
+        "SHOP_HOST=shop.local",
+    ];
+    assert_eq!(environment(&app(compose, &[]).1["web"]), expected);
+}
+
+#[test]
+fn loopback_url_of_the_page_becomes_the_apps_own() {
+    let fields = "ports: ['8200:80'], environment: {LINKS: 'http://localhost:8200/go', \
+                  LISTEN_URL: 'http://0.0.0.0:80', PUBLIC_URL: 'http://0.0.0.0:80'}";
+    let expected =
+        ["LINKS=http://shop.local/go", "LISTEN_URL=http://0.0.0.0:80", "PUBLIC_URL=http://shop.local"];
+    assert_eq!(environment(&app(&one_service(fields), &[]).1["a"]), expected);
+}
+
+#[test]
+fn notes_name_what_the_importer_cannot_decide() {
+    for (fields, note) in [
+        ("environment: ['APP_URL=https://other.home.test']", "`other.home.test`, which does not lead"),
+        ("ports: ['80:80', '81:81'], environment: ['API=http://localhost:81']", "port 81 of `localhost`"),
+        ("ports: ['81:81'], environment: [HTTPS=true]", "often speaks https"),
+        ("ports: ['10443:10443']", "often speaks https"),
+        ("command: serve --pass tulip7", "`--pass` stays readable"),
+        ("environment: [LEVEL]", "LEVEL: the files have no value"),
+        ("environment: [ACCESS_CODE=tulip7]", "ACCESS_CODE: its value is kept in the app's Secret"),
+    ] {
+        let notes = imported(&one_service(fields), &[]).report.notes();
+        assert!(notes.concat().contains(note), "{fields}: {notes:#?}");
+    }
+}
+
+#[test]
+fn example_becomes_one_question_that_needs_an_answer() {
+    for example in ["https://feeds.example.com/all", "XXXX-XXXX", "https://a.<your zone>.test"] {
+        let service = format!("{{image: a, environment: {{SOURCE: '{example}'}}}}");
+        let spec = app(&format!("services: {{a: {service}, b: {service}}}"), &[]).0;
+        let questions: Vec<_> = spec.questions.iter().map(|it| (it.name.as_str(), it.required)).collect();
+        assert_eq!(questions, [("SOURCE", true)], "{example}");
+    }
+}
+
+#[test]
+fn page_that_only_a_vpn_reaches_needs_a_sign_in() {
+    let compose = r#"
+configs: {serve: {content: "forward to http://127.0.0.1:5230"}}
+services:
+  mesh: {image: m, cap_add: [net_admin], configs: [serve], healthcheck: {test: "wget http://127.0.0.1:9002/"}}
+  notes: {image: n, network_mode: "service:mesh"}
+"#;
+    let spec = app(compose, &[]).0;
+    assert_eq!((&*spec.main_service, spec.main_port, spec.access), ("notes", Some(5230), Access::Household));
+}
+
+#[test]
+fn requests_default_capabilities_that_a_service_uses() {
+    for (fields, expected) in [
+        ("ports: ['80:80', '2222:22']", &["SYS_CHROOT"][..]),
+        ("environment: [PING_HOSTS=router]", &["NET_RAW"]),
+        ("environment: [PING_HOSTS=router], cap_drop: [ALL]", &[]),
+        ("environment: [WS_PING_INTERVAL=5]", &[]),
+    ] {
+        let requests = app(&one_service(fields), &[]).0.permissions.capabilities;
+        assert_eq!(requests.iter().map(|it| &it.name).collect::<Vec<_>>(), expected, "{fields}");
+        assert!(requests.iter().all(|it| it.need == Need::Recommended));
+    }
+}
+
+#[test]
+fn library_becomes_a_shared_folder_for_all_its_users() {
+    let compose = "services: {a: {image: a, volumes: ['./films:/movies', 'songs:/music:ro']}, \
+                   b: {image: b, volumes: ['./films:/in']}}";
+    let spec = app(compose, &[]).0;
+    let folders: Vec<_> = spec.permissions.folders.iter().map(|it| (&*it.folder, &*it.path)).collect();
+    assert_eq!(folders, [("media/movies", "/movies"), ("media/music", "/music"), ("media/movies", "/in")]);
+    assert_eq!(spec.data, []);
+    let request =
+        ImportRequest { file: "compose.yml", files: &files(compose, &[]), name: None, folder: None };
+    assert_eq!(import_keeping_literals(&request).package.unwrap().file.spec.data.len(), 2);
+    let nested = imported(&one_service("volumes: ['./all:/data', './all/films:/movies']"), &[]);
+    assert_eq!(nested.package.unwrap().file.spec.permissions.folders, []);
+}
+
+#[test]
+fn sibling_replaces_file_of_the_authors_machine() {
+    let compose = one_service("volumes: ['/srv/shop/CaddyFile:/etc/caddy/Caddyfile:ro']");
+    assert!(sibling_files("compose.yml", &files(&compose, &[])).contains(&"CaddyFile".to_owned()));
+    let services = app(&compose, &[("CaddyFile", ":80")]).1;
+    assert_eq!(mounted_files(&services["a"]), ["/etc/caddy/Caddyfile 444 :80"]);
+    assert!(imported(&compose, &[]).report.warnings[0].reason.contains("is not mounted"));
+}
+
+#[test]
+fn client_gets_the_password_of_its_database() {
+    let compose = "services: {db: {image: postgres, environment: [POSTGRES_PASSWORD]}, \
+                   web: {image: w, environment: [SHOP_DB_PASSWORD, MODE, APP_URL]}}";
+    let services =
+        app(compose, &[("env.example", "APP_URL=https://demo.test\nMODE=fast\nSHOP_DB_PASSWORD=abc")]).1;
+    assert_eq!(
+        environment(&services["web"]),
+        ["APP_URL=http://shop.local", "MODE=fast", "SHOP_DB_PASSWORD=<POSTGRES_PASSWORD>"]
+    );
+}
+
+#[test]
+fn generates_keys_that_are_examples_or_empty() {
+    let compose = r#"
+services:
+  web:
+    image: w
+    environment: ['SHOP_AUTH_SECRET=""', SESSION_SECRET=secret, "DB_URL=pg://u:secret@db", SALT, OWN_PASSWORD]
+"#;
+    let siblings = [(".env", "SALT=REPLACE_THIS\nOWN_PASSWORD=tulip7")];
+    let secrets = app(compose, &siblings).0.secrets;
+    let names: Vec<_> = secrets.iter().map(|secret| &secret.name).collect();
+    assert_eq!(names, ["SALT", "SESSION_SECRET", "SHOP_AUTH_SECRET"]);
+    assert!(imported(compose, &siblings).report.notes().concat().contains("Secret keeps OWN_PASSWORD"));
+}
+
+#[test]
+fn template_leads_to_the_pages_and_fills_its_variables() {
+    let compose =
+        "services: {api: {image: a}, front: {image: f, environment: {NAME: $title, APP_KEY: $APP_KEY}}}";
+    let template = r#"
+variables = {title = "Shop", one = "${domain}", two = "${domain}"}
+config.domains = [{serviceName = "api", port = 81, host = "${one}"}, {serviceName = "front", port = 80, host = "${two}"}]
+"#;
+    let (spec, services) = app(compose, &[("template.toml", template)]);
+    assert_eq!(spec.main_service, "front");
+    assert_eq!(environment(&services["front"]), ["APP_KEY=<APP_KEY>", "NAME=Shop"]);
+}
+
+#[test]
+fn requires_https_where_the_pages_depend_on_it() {
+    let both = "environment: {API: 'https://${DOMAIN}/api', ORIGINS: 'https://${DOMAIN},http://${DOMAIN}'}";
+    assert!(app(&one_service(both), &[]).0.requires_https);
+    assert!(app("services: {a: {image: vaultwarden/server}}", &[]).0.requires_https);
+    assert!(!app(&one_service("expose: [80]"), &[]).0.requires_https);
+}
+
+#[test]
+fn first_sign_in_has_the_password_that_works() {
+    let compose = "services: {a: {image: a, environment: {MAIL_PASSWORD: changeme, WEB_PASSWORD: open}}}\n\
+                   x-casaos: {tips: {before_install: 'The password is open.'}}";
+    let first = app(compose, &[]).0.first_sign_in.unwrap();
+    assert_eq!(first.password.unwrap(), "WEB_PASSWORD");
+    assert!(first.note.unwrap().starts_with("Hearth generated the password"));
+}
