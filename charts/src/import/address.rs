@@ -74,7 +74,16 @@ pub(super) fn fill_in(conversion: &mut Conversion<'_>, services: &mut Map) -> bo
 /// Whether a setting such as `FORCE_SSL=true` keeps people from signing in over http.
 fn demands_secure_pages(name: &str, value: &str) -> bool {
     let is_on = value == "1" || value.eq_ignore_ascii_case("true");
-    let ends = ["FORCE_SSL", "FORCE_TLS", "FORCE_HTTPS", "SECURE_COOKIE", "SECURE_COOKIES", "COOKIE_SECURE"];
+    let ends = [
+        "ASSUME_SSL",
+        "SSL_PROXY",
+        "FORCE_SSL",
+        "FORCE_TLS",
+        "FORCE_HTTPS",
+        "SECURE_COOKIE",
+        "SECURE_COOKIES",
+        "COOKIE_SECURE",
+    ];
     let demands = (is_on && !name.contains("INSECURE") && ends.iter().any(|end| name.ends_with(end)))
         || (value == "https" && names::ends_with_word(name, "PROTOCOL SCHEME"));
     demands && !names::is_external(name) && !names::is_of_database(name) && !names::has_word(name, "DISABLE")
@@ -100,12 +109,14 @@ fn replace_example(name: &str, value: &str, own_ports: &[u16], outer_port: Optio
     if matches!(value, "casaos.local" | "umbrel.local") {
         return Some(host());
     }
+    let value = value.trim_matches(['"', '\'']);
     let rest = value.strip_prefix("http://").or_else(|| value.strip_prefix("https://"))?;
     let (authority, path) = rest.split_at(rest.find('/').unwrap_or(rest.len()));
     let (host, port) = authority.split_once(':').unwrap_or((authority, "80"));
     let is_example = LOOPBACK.contains(&host)
         || matches!(host, "casaos.local" | "umbrel.local")
         || ["example.com", "example.org", "domain.com", ".tld"].iter().any(|end| host.ends_with(end))
+        || (host.starts_with('[') && host.ends_with(']'))
         || names::is_blank_to_fill_in(host);
     let port = port.parse().ok()?;
     let is_own = match host {

@@ -102,10 +102,11 @@ pub(super) fn has_standard_entrypoint(service: &Node) -> bool {
     matches!(repository, "postgres" | "mysql" | "mariadb" | "mongo" | "redis" | "valkey/valkey")
 }
 
-/// Whether the pages encrypt in the browser, which browsers only allow with https.
+/// Whether the pages encrypt in the browser or use passkeys, which browsers only allow with https.
 pub(super) fn needs_secure_context(service: &Node) -> bool {
-    let mut parts = repository_and_tag(service).0.split('/');
-    parts.any(|part| has_word(part, "vaultwarden bitwarden privatebin cryptpad actualbudget"))
+    const NAMES: &str = "vaultwarden bitwarden passbolt privatebin cryptpad cryptgeon actualbudget pocket-id";
+    let repository = repository_and_tag(service).0;
+    NAMES.split(' ').any(|name| repository.contains(name))
 }
 
 /// Whether the service checks or finds devices with ping.

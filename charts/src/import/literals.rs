@@ -47,6 +47,10 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, services: &mut Map) {
                 let is_apart = !is_internal && (has_word(name, "ADMIN") || names::is_key_of_app(name));
                 let value = if unquoted(value).is_empty() { "" } else { value };
                 passwords.entry((value.to_owned(), is_apart)).or_default().push(variable);
+            } else if is_login(name, value) {
+                let is_published = conversion.catalogue.is_complete && !is_internal;
+                let treatment = if is_published { Treatment::StaysPublished } else { Treatment::Stays };
+                report(&mut conversion.report, variable.field(), treatment);
             } else if let Some(new) = replace_example(conversion, &variable, value, &mut asked) {
                 replacements.push((variable, new));
             }
@@ -94,6 +98,12 @@ pub(super) fn is_credential(name: &str, value: &str) -> bool {
         _ if !names::is_secret(name) || is_setting || value.len() < 3 || has_word(name, "PUBLIC") => false,
         _ => !is_plain_key || is_random || examples::is_password(value),
     }
+}
+
+/// Whether a value has the form `user:password`.
+fn is_login(name: &str, value: &str) -> bool {
+    let has_form = value.contains(':') && !value.contains(['/', ' ']);
+    has_form && ends_with_word(name, "AUTH CREDENTIALS LOGIN SUPERUSER USERS")
 }
 
 /// Quotes in `NAME="value"` of a list are part of the value, which authors often overlook.

@@ -30,10 +30,13 @@ pub(super) struct MainService {
 }
 
 /// Ports of well-known protocols other than HTTP.
-const OTHER_PROTOCOLS: [u16; 25] = [
-    21, 22, 25, 53, 139, 143, 389, 445, 465, 587, 993, 1025, 1433, 1883, 2222, 3306, 5432, 5672, 6379, 6881,
-    11211, 22000, 25565, 27017, 51413,
+const OTHER_PROTOCOLS: [u16; 40] = [
+    21, 22, 25, 53, 139, 143, 389, 445, 465, 587, 636, 993, 1025, 1433, 1521, 1883, 1935, 2181, 2222, 3306,
+    4222, 4317, 5432, 5671, 5672, 5900, 6379, 6650, 6881, 7687, 8883, 9042, 9092, 11211, 22000, 25565, 26257,
+    27017, 51413, 64738,
 ];
+
+const WEB_PORTS: [u16; 9] = [80, 8080, 3000, 8000, 5000, 8888, 9000, 8081, 8096];
 
 const TLS_PORTS: [u16; 3] = [443, 8443, 9443];
 
@@ -65,6 +68,9 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
     let may_have_tls = !has_own_tls && speaks_https.is_none() && port.is_some_and(has_sign);
     if let Some(port) = port {
         report.change("mainPort", describe_page(name, node, port, declared.is_none()));
+        if declared.is_none() && !uses_host_network && !has_own_tls && may_serve_others(node, port) {
+            report.change("mainPort", format!("only HTTP reaches port {port}; grant it for other protocols"));
+        }
     }
     let through_tunnel = closed_tunnel.map(|_| "the file opens the page only through its VPN".to_owned());
     let protection = pages::find_protection(node, port).or(through_tunnel);
@@ -99,6 +105,14 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
         uses_host_network,
         stack_owner,
     }
+}
+
+/// Whether the port is one of several on the machine, and nothing shows that only browsers use it.
+fn may_serve_others(node: &Node, port: u16) -> bool {
+    let published: Vec<_> =
+        items_of(node, "ports").iter().filter(|it| it.get("published").is_some()).collect();
+    let is_web = WEB_PORTS.contains(&port) || labelled_port(node) == Some(port);
+    !is_web && published.len() > 1 && published.iter().any(|entry| port_of(entry, "target") == Some(port))
 }
 
 fn is_usual_for_https(port: u16) -> bool {
@@ -175,14 +189,16 @@ pub(super) fn ports_of(node: &Node) -> Vec<u16> {
 
 /// The port that most likely serves web pages; `None` without ports.
 pub fn most_likely_port(ports: &[u16]) -> Option<u16> {
-    const WEB_PORTS: [u16; 9] = [80, 8080, 3000, 8000, 5000, 8888, 9000, 8081, 8096];
     let other = ports.iter().min_by_key(|port| (OTHER_PROTOCOLS.contains(port), TLS_PORTS.contains(port)));
     WEB_PORTS.iter().find(|port| ports.contains(port)).or(other).copied()
 }
 
 pub(super) fn guess_port(node: &Node) -> Option<u16> {
     let listed = || most_likely_port(&ports_of(node)).filter(|port| !OTHER_PROTOCOLS.contains(port));
+    let ports = ports_of(node);
+    let has_usual = ports.iter().any(|port| WEB_PORTS.contains(port));
     labelled_port(node)
+        .or_else(|| checked_port(node).filter(|port| !has_usual && ports.contains(port)))
         .or_else(listed)
         .or_else(|| checked_port(node))
         .or_else(|| port_of(node.get("environment")?, "PORT"))

@@ -48,6 +48,12 @@ fn notes_name_what_the_importer_cannot_decide() {
         ("ports: ['81:81'], environment: [HTTPS=true]", "often speaks https"),
         ("ports: ['10443:10443']", "often speaks https"),
         ("command: serve --pass tulip7", "`--pass` stays readable"),
+        ("environment: ['WEB_AUTH=me:tulip7']", "WEB_AUTH: its value stays"),
+        ("environment: [CACHE_IP=10.1.2.3]", "`10.1.2.3`, which may be another device"),
+        ("environment: [FORUM_PASSWORD]", "for an account elsewhere"),
+        ("ports: ['4000:4000', '4001:4001']", "only HTTP reaches port 4000"),
+        ("ports: [4000, 4001], healthcheck: {test: 'curl http://localhost:4001'}", "leads to port 4001"),
+        ("environment: ['APP_URL=\"http://[SERVER]:80\"'], expose: [80]", "became `${HEARTH_APP_URL}`"),
         ("environment: [LEVEL]", "LEVEL: the files have no value"),
         ("environment: [ACCESS_CODE=tulip7]", "ACCESS_CODE: its value is kept in the app's Secret"),
     ] {
@@ -161,6 +167,7 @@ fn requires_https_where_the_pages_depend_on_it() {
     let both = "environment: {API: 'https://${DOMAIN}/api', ORIGINS: 'https://${DOMAIN},http://${DOMAIN}'}";
     assert!(app(&one_service(both), &[]).0.requires_https);
     assert!(app("services: {a: {image: vaultwarden/server}}", &[]).0.requires_https);
+    assert!(app(&one_service("environment: [SSL_PROXY=true]"), &[]).0.requires_https);
     assert!(!app(&one_service("expose: [80]"), &[]).0.requires_https);
 }
 
