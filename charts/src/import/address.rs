@@ -76,6 +76,7 @@ fn demands_secure_pages(name: &str, value: &str) -> bool {
     let is_on = value == "1" || value.eq_ignore_ascii_case("true");
     let ends = [
         "ASSUME_SSL",
+        "PROTOCOL_USESSL",
         "SSL_PROXY",
         "FORCE_SSL",
         "FORCE_TLS",

@@ -188,7 +188,9 @@ pub(super) fn generate(values: &mut Values, name: &str, value: &str) -> String {
         format!("base64:{}", values.generate_base64(name, 32))
     } else if has_word(name, "FERNET BASE64") || value.ends_with('=') {
         values.generate_base64(name, 32)
-    } else if [16, 32, 64, 128].contains(&value.len()) && !examples::is_password(value) {
+    } else if (matches!(value.len(), 32 | 64 | 128) || value.len() == 16 && !has_word(name, "JWT"))
+        && !examples::is_password(value)
+    {
         values.generate(name, value.len())
     } else {
         values.generate(name, names::secret_length(name))

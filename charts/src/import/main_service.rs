@@ -111,7 +111,8 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
 fn may_serve_others(node: &Node, port: u16) -> bool {
     let published: Vec<_> =
         items_of(node, "ports").iter().filter(|it| it.get("published").is_some()).collect();
-    let is_web = WEB_PORTS.contains(&port) || labelled_port(node) == Some(port);
+    let is_usual = WEB_PORTS.contains(&port) && checked_port(node).is_none_or(|checked| checked == port);
+    let is_web = is_usual || labelled_port(node) == Some(port);
     !is_web && published.len() > 1 && published.iter().any(|entry| port_of(entry, "target") == Some(port))
 }
 

@@ -199,7 +199,12 @@ impl Resolver<'_, '_> {
         let is_password = default.len() > 3
             && !default.contains(['$', '/', ':', '='])
             && !["true", "false"].contains(&default);
-        if !is_password || !names::is_own_secret(name) || usage.is_needed_for_import() {
+        // A generated value has only digits and small letters, which the app may not accept.
+        let has_form = names::is_password(name)
+            && default.contains(char::is_uppercase)
+            && default.contains(char::is_numeric)
+            && default.contains(['!', '#', '@']);
+        if !is_password || has_form || !names::is_own_secret(name) || usage.is_needed_for_import() {
             return None;
         }
         let request = self.conversion.request;

@@ -5,6 +5,7 @@
 use std::collections::BTreeSet;
 use std::net::Ipv4Addr;
 
+use crate::import::literals::examples;
 use crate::import::variables::names::{self, has_word};
 use crate::import::{Conversion, entries_of, images, pages, render, services_mut};
 use crate::node::{Node, Value};
@@ -26,7 +27,9 @@ pub(in crate::import) fn replace(conversion: &mut Conversion<'_>, root: &mut Nod
                 report.change(field, format!("`{found}` became the app's own name"));
                 report.has_replaced_literals = true;
                 *text = own;
-            } else if let Some(host) = hosts_in(text).find(|_| names::is_public_address(name)) {
+            } else if let Some(host) =
+                hosts_in(text).find(|host| names::is_public_address(name) && !examples::has_host(host))
+            {
                 report.change(field, format!("it names `{host}`, which does not lead to this app"));
             } else if let Some(address) = private_address(name, text) {
                 report.change(

@@ -46,8 +46,11 @@ fn ask_for_blanks(conversion: &mut Conversion<'_>, root: &mut Node) {
         services_mut(root).filter_map(|(_, fields)| fields.get_mut("environment")?.as_map_mut());
     for (name, value) in environments.flatten().take(MAX_ENTRIES) {
         let Value::Text(text) = &mut value.value else { continue };
-        let required =
-            names::is_blank_to_fill_in(text) && !names::is_own_secret(name) && !names::is_own_url(name);
+        // `[FORUM_PASSWORD]` asks for something that people have already.
+        let inner = text.strip_prefix('[').and_then(|rest| rest.strip_suffix(']')).unwrap_or_default();
+        let is_named = inner.contains('_') && inner.chars().all(|c| c.is_ascii_uppercase() || c == '_');
+        let is_blank = names::is_blank_to_fill_in(text) && !names::is_own_secret(name);
+        let required = (is_blank || is_named && !names::is_key_of_app(name)) && !names::is_own_url(name);
         let is_generated = text.is_empty() && names::is_key_of_app(name) && !conversion.keeps_literals;
         if (text.is_empty() || required) && !is_generated {
             let help = conversion.catalogue.descriptions.get(name).cloned();

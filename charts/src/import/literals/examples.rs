@@ -20,7 +20,7 @@ pub(in crate::import) fn has_request(value: &str) -> bool {
 }
 
 /// Whether a value has an example host, which a person should replace with their own.
-pub(super) fn has_host(value: &str) -> bool {
+pub(in crate::import) fn has_host(value: &str) -> bool {
     let is_example = |host: &str| {
         let mut labels = host.rsplit('.');
         let (top, domain) = (labels.next().unwrap_or_default(), labels.next().unwrap_or_default());

@@ -32,7 +32,7 @@ impl<'a> Resolver<'a, '_> {
             names::is_own_secret(name) || (names::is_secret(name) && self.is_of_other_service(name))
         };
         if is_own(&name) || (!names::is_external(name) && all.iter().any(is_own)) {
-            if names::is_password(name) && !names::is_of_database(name) {
+            if !names::is_key_of_app(name) && !names::is_of_database(name) {
                 let reason =
                     "it has no value, so it is generated; for an account elsewhere, put yours in .env";
                 self.conversion.report.change(name, reason);

@@ -54,6 +54,8 @@ fn notes_name_what_the_importer_cannot_decide() {
         ("ports: ['4000:4000', '4001:4001']", "only HTTP reaches port 4000"),
         ("ports: [4000, 4001], healthcheck: {test: 'curl http://localhost:4001'}", "leads to port 4001"),
         ("environment: ['APP_URL=\"http://[SERVER]:80\"'], expose: [80]", "became `${HEARTH_APP_URL}`"),
+        ("environment: ['PASSWORD=${PASSWORD:-Tulip#7}']", "choose another if it is published"),
+        ("ports: ['5000:5000', '81:81'], healthcheck: {test: 'curl http://localhost:81'}", "only HTTP"),
         ("environment: [LEVEL]", "LEVEL: the files have no value"),
         ("environment: [ACCESS_CODE=tulip7]", "ACCESS_CODE: its value is kept in the app's Secret"),
     ] {
@@ -169,6 +171,15 @@ fn requires_https_where_the_pages_depend_on_it() {
     assert!(app("services: {a: {image: vaultwarden/server}}", &[]).0.requires_https);
     assert!(app(&one_service("environment: [SSL_PROXY=true]"), &[]).0.requires_https);
     assert!(!app(&one_service("expose: [80]"), &[]).0.requires_https);
+}
+
+#[test]
+fn asks_for_the_account_that_a_casaos_app_names() {
+    let compose = "services: {a: {image: a, environment: {PASSWORD: '[FORUM_PASSWORD]', JWT_SECRET: tulip7tulip7abcd}}}\n\
+                   x-casaos: {main: a}";
+    let spec = app(compose, &[]).0;
+    assert!(spec.questions[0].name == "PASSWORD" && spec.questions[0].required);
+    assert_eq!(spec.secrets[0].bytes, 32);
 }
 
 #[test]
