@@ -125,7 +125,7 @@ impl DataFolders {
         folders
     }
 
-    /// The shared folder that replaces a source, unless the app also mounts a folder around it or inside it.
+    /// The shared folder that could replace a source, unless the app also mounts a folder around it or inside it.
     pub(super) fn find_library(&self, source: &str) -> Option<&'static str> {
         let folder = self.libraries.get(source)?;
         let inside = format!("{source}/");

@@ -62,8 +62,10 @@ impl ServiceConverter<'_, '_> {
                 }
                 "volume" => {
                     match node.get("volume").map(|volume| text_of(volume, "subpath")).unwrap_or_default() {
-                        "" if self.request_library(mount) => {}
-                        "" => drop(self.mount_data(mount)),
+                        "" => {
+                            self.name_library(mount);
+                            self.mount_data(mount);
+                        }
                         inner => {
                             drop(self.mount_data(Mount { source: &format!("{source}/{inner}"), ..mount }))
                         }
@@ -144,14 +146,13 @@ impl ServiceConverter<'_, '_> {
         self.conversion.permissions.folders.push(request);
     }
 
-    /// Requests a shared folder in place of a library that people could not fill. Returns whether it is one.
-    fn request_library(&mut self, mount: Mount<'_>) -> bool {
-        // An app that exists already has its files in the data directory.
-        let folder = self.conversion.folders.find_library(mount.source);
-        let Some(folder) = folder.filter(|_| !self.conversion.keeps_literals) else { return false };
-        self.conversion.report.has_replaced_literals = true;
-        self.request_folder(folder, mount);
-        true
+    /// People cannot put files into a data directory. It stays one, because an installed app may have files there.
+    fn name_library(&mut self, Mount { source, target, .. }: Mount<'_>) {
+        if let Some(folder) = self.conversion.folders.find_library(source) {
+            self.change(format!(
+                "only the app can put files into `{target}`; to use the shared folder {folder}, mount `/{folder}` there"
+            ));
+        }
     }
 
     /// The files of a source, or else the file of its name beside the compose file.
@@ -205,9 +206,6 @@ impl ServiceConverter<'_, '_> {
                 false => self.warn(format!("`{target}` is not mounted, so it is missing or lost at updates; mount the folder around it")),
             };
         }
-        if self.request_library(mount) {
-            return;
-        }
         let is_never_written = read_only && !self.conversion.folders.is_written(source);
         if let HostPath::Shared(folder) = volumes::classify(&format!("/{}", volumes::file_name(source)))
             && is_never_written
@@ -221,6 +219,7 @@ impl ServiceConverter<'_, '_> {
         } else if is_never_written || lacks_settings || source.contains("/app-data/") {
             self.warn(format!("the app expects files in `{source}`, but gets an empty folder"));
         }
+        self.name_library(mount);
         self.mount_data(mount);
     }
 

@@ -1,6 +1,6 @@
 //! What authors write for their own server, and what becomes of it.
 
-use hearth_charts::import::{ImportRequest, import_keeping_literals, sibling_files};
+use hearth_charts::import::sibling_files;
 use hearth_charts::package::{Access, Need};
 
 use super::{app, environment, files, imported, mounted_files};
@@ -101,18 +101,16 @@ fn requests_default_capabilities_that_a_service_uses() {
 }
 
 #[test]
-fn library_becomes_a_shared_folder_for_all_its_users() {
-    let compose = "services: {a: {image: a, volumes: ['./films:/movies', 'songs:/music:ro']}, \
-                   b: {image: b, volumes: ['./films:/in']}}";
-    let spec = app(compose, &[]).0;
-    let folders: Vec<_> = spec.permissions.folders.iter().map(|it| (&*it.folder, &*it.path)).collect();
-    assert_eq!(folders, [("media/movies", "/movies"), ("media/music", "/music"), ("media/movies", "/in")]);
-    assert_eq!(spec.data, []);
-    let request =
-        ImportRequest { file: "compose.yml", files: &files(compose, &[]), name: None, folder: None };
-    assert_eq!(import_keeping_literals(&request).package.unwrap().file.spec.data.len(), 2);
-    let nested = imported(&one_service("volumes: ['./all:/data', './all/films:/movies']"), &[]);
-    assert_eq!(nested.package.unwrap().file.spec.permissions.folders, []);
+fn library_stays_data_and_names_its_shared_folder() {
+    let result = imported(&one_service("volumes: ['./films:/movies', 'songs:/music']"), &[]);
+    let notes = result.report.notes().join(
+        "
+",
+    );
+    assert!(notes.contains("mount `/media/movies`") && notes.contains("mount `/media/music`"), "{notes}");
+    assert_eq!(result.package.unwrap().file.spec.data.len(), 2);
+    let advised = app(&one_service("volumes: ['/media/movies:/movies']"), &[]).0;
+    assert_eq!(advised.permissions.folders[0].folder, "media/movies");
 }
 
 #[test]
