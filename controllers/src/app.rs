@@ -51,6 +51,7 @@ mod renamed_folders;
 mod step;
 mod plan;
 mod stop;
+mod restart;
 mod storage;
 mod update;
 mod teardown;
@@ -128,7 +129,11 @@ impl Controller for AppController {
         let disks = Watch::of::<Disk>(storage::apps_of_disk);
         let domain =
             Watch::of::<Domain>(crate::disk::all_keys::<App>).if_changed(crate::domain::has_new_names);
-        Watches { owned: Vec::new(), related: related.chain([granted, disks, domain]).chain(holds).collect() }
+        let restarted = Watch::of::<App>(|app, _| vec![app.key()]).if_changed(restart::has_new_answer);
+        Watches {
+            owned: Vec::new(),
+            related: related.chain([granted, disks, domain, restarted]).chain(holds).collect(),
+        }
     }
 
     fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {

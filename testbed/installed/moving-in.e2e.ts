@@ -43,6 +43,27 @@ secrets:
   password: 's3cr$t word',
 };
 
+/** This image of the tests also has the commands of BusyBox. */
+const BUSYBOX = 'valkey/valkey:8';
+const BEHIND_VPN = `services:
+  vpn: { image: "${BUSYBOX}", init: true, entrypoint: [sleep, 1d], cap_add: [NET_ADMIN], ports: ["8090:8080"] }
+  web:
+    image: "${BUSYBOX}"
+    init: true
+    entrypoint: [httpd, -f, -p, "8080", -h, /films]
+    network_mode: service:vpn
+    volumes: [/srv/films:/films]`;
+const OF_CASAOS = `name: notes
+services:
+  notes:
+    image: "${BUSYBOX}"
+    init: true
+    entrypoint: [httpd, -f, -p, "8080", -h, /data]
+    network_mode: bridge
+    ports: [{ target: 8080, published: "8091", protocol: tcp }]
+    volumes: [{ type: bind, source: /DATA/AppData/notes, target: /data }]
+x-casaos: { main: notes, port_map: "8091" }`;
+
 /** What ends Hearth in each phase of the move. */
 const KILLS: [string, string, (server: Box) => Promise<unknown>][] = [
   ['Copying', `kill -9 ${AGENT_PID}`, async () => {}],
@@ -63,6 +84,11 @@ test(
       const gitea = await timed('Gitea runs under Compose', () => startProject(home));
       const before = await gitea.rows();
       expect(before).toContain('Issue 20');
+      const dumped = await dump(server);
+      const expectEveryRow = async () => {
+        const now = new Set(await dump(server));
+        expect(dumped.filter((row) => !now.has(row))).toEqual([]);
+      };
 
       await timed('nothing is read before root approves', async () => {
         expect(await server.run('hearth import --running')).toContain('the Compose project forge');
@@ -75,6 +101,7 @@ test(
         expect(output).not.toContain('s3cr');
         expect(await running(server)).toEqual(['hearth', 'hearth']);
         expect(await gitea.rows()).toBe(before);
+        await expectEveryRow();
         expect((await gitea.api('settings/api')).max_response_items, 'the override file counts').toBe(77);
         await gitea.addIssue('Written in Hearth');
       });
@@ -94,6 +121,7 @@ test(
           await eventually(() => server.run("hearth get import/forge -o 'jsonpath={.status.phase}' | grep Done"));
           expect(await running(server)).toEqual(['hearth', 'hearth']);
           expect(await gitea.rows()).toBe(before);
+          await expectEveryRow();
         });
       }
 
@@ -107,6 +135,55 @@ test(
     }),
 );
 
+test('apps behind a VPN and from CasaOS move in', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>
+  withBoxes(launchOptions, [], async (home) => {
+    const { server, laptop } = home;
+    await setUpHome(home, home.deb);
+    await provideCompose(server);
+    await provideImage(server, 'valkey', 1, BUSYBOX);
+    const moveIn = (name: string, options = '') =>
+      server.run(`hearth import --running ${name} --yes || hearth agent approve import/${name} --yes
+        hearth import --running ${name} ${options} --yes & move=$!
+        while kill -0 $move 2>/dev/null; do
+          for object in app/${name} $(hearth get folders -o name | sed 's/.hearth.dev//'); do
+            hearth agent approve $object --yes >/dev/null 2>&1 || true
+          done
+          sleep 2
+        done
+        wait $move`);
+    const page = (name: string, path: string) => curl(laptop, `http://${name}.local/${path}`);
+
+    await timed('a downloader keeps the network of its VPN, and its films stay where they are', async () => {
+      await server.run(`mkdir -p /opt/loader /srv/films; echo first >/srv/films/film; cd /opt/loader
+        printf '%s\\n' ${quote(BEHIND_VPN)} >compose.yaml; docker-compose up --detach`);
+      await moveIn('loader', '--adopt /srv/films');
+      await eventually(async () => expect(await page('loader', 'film')).toBe('first'));
+      await server.run('echo second >/srv/films/film; docker restart hearth_household_loader-vpn');
+      await eventually(async () => expect(await page('loader', 'film')).toBe('second'));
+    });
+    await timed('an app comes from the disk of a CasaOS', async () => {
+      await server.run(`mkdir -p /mnt/old; cd /mnt/old; mkdir -p var/lib/casaos/apps/notes DATA/AppData/notes
+        echo kept >DATA/AppData/notes/note; printf '%s\\n' ${quote(OF_CASAOS)} >var/lib/casaos/apps/notes/docker-compose.yml`);
+      await moveIn('notes');
+      await eventually(async () => expect(await page('notes', 'note')).toBe('kept'));
+    });
+  }),
+);
+
+/** Every row, as a statement. Gitea rewrites the excluded tables at each start. */
+async function dump(server: Box): Promise<string[]> {
+  const text = await server.run(`docker exec $(docker ps --quiet --filter name=forge-db) \\
+    pg_dump --username gitea --data-only --inserts --exclude-table '(app_state|system_setting)' gitea`);
+  const rows = text.split('\n').filter((line) => line.startsWith('INSERT'));
+  expect(rows.length).toBeGreaterThan(60);
+  return rows;
+}
+
+async function provideCompose(server: Box): Promise<void> {
+  await server.copy(realpathSync(HEARTH_COMPOSE_PROGRAM), '/usr/local/bin/docker-compose');
+  await server.run('chmod +x /usr/local/bin/docker-compose');
+}
+
 /** Who has started each running container of Gitea and its database. */
 async function running(server: Box): Promise<string[]> {
   const names = await server.run("docker ps --filter name=forge --format '{{.Names}}'");
@@ -116,9 +193,9 @@ async function running(server: Box): Promise<string[]> {
 async function startProject({ server, laptop }: Home) {
   await provideImage(server, 'gitea', 1, 'gitea/gitea:1.25.4-rootless');
   await provideImage(server, 'postgres', 1, 'postgres:17');
-  await server.copy(realpathSync(HEARTH_COMPOSE_PROGRAM), '/usr/local/bin/docker-compose');
+  await provideCompose(server);
   const writes = Object.entries(FILES).map(([name, text]) => `printf '%s\\n' ${quote(text)} >${name}`);
-  await server.run(`chmod +x /usr/local/bin/docker-compose; install -d -o 1000 -g 1000 ${PROJECT}/data; cd ${PROJECT}
+  await server.run(`install -d -o 1000 -g 1000 ${PROJECT}/data; cd ${PROJECT}
     ${writes.join('\n')}
     docker-compose up --detach`);
   const address = await addressOf(server);

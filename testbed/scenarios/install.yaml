@@ -66,6 +66,25 @@ steps:
 ---
 apiVersion: test.hearth.dev/v1
 kind: Case
+name: a restart stops and starts each service once, and is no drift
+steps:
+  - apply: apps/shop.yaml
+  - patch: { app/shop: { spec: { driftPolicy: Report } } }
+  - settle
+  - patch: { app/shop: { metadata: { annotations: { hearth.dev/restart-requested-at: first } } } }
+  - settle
+  - assert: { app/shop: { spec: { state: Running }, status: { summary: Ready, restartedFor: first } } }
+  - assertMachine:
+      containers: { shop-web: { state: running }, shop-db: { state: running } }
+      routes: { shop.local: { status: 200, container: shop-web } }
+      writes:
+        create container shop-web: 1
+        stop container shop-web: 1
+        stop container shop-db: 1
+        start container shop-migrate: 1
+---
+apiVersion: test.hearth.dev/v1
+kind: Case
 name: deleting an app removes everything except its data, unless the data policy is Delete
 steps:
   - apply: apps/page.yaml

@@ -34,6 +34,8 @@ export default defineConfig({
   reporter: 'list',
   use: {
     actionTimeout: PATIENCE,
+    // The dashboard follows the browser's language, whatever that of this machine is.
+    locale: 'en-US',
     launchOptions,
   },
 });

@@ -14,6 +14,7 @@ use axum::Router;
 use axum::http::{StatusCode, header};
 use axum::response::Html;
 use hearth_backends::Names;
+use hearth_backends::notice::CHOOSE_LANGUAGE;
 use hearth_engine::store::DiskSpace;
 use hearth_linux::data_disk::DataDisks;
 use tokio::net::{TcpListener, UnixListener};
@@ -51,13 +52,13 @@ fn router(data_dir: &Path) -> Router {
 /// The advice depends on the disk: turning the machine off and on makes a full one worse.
 fn page(data_dir: &Path) -> String {
     let advice = if DataDisks::default().find_missing(data_dir).is_some() {
-        include_str!("recovery/disk-missing.html")
+        [include_str!("recovery/disk-missing.html"), include_str!("recovery/translations/disk-missing.html")]
     } else if DiskSpace::of(data_dir).is_ok_and(|space| space.is_low()) {
-        include_str!("recovery/disk-full.html")
+        [include_str!("recovery/disk-full.html"), include_str!("recovery/translations/disk-full.html")]
     } else {
-        include_str!("recovery/unknown.html")
+        [include_str!("recovery/unknown.html"), include_str!("recovery/translations/unknown.html")]
     };
-    include_str!("recovery/page.html").replace("<!-- advice -->", advice)
+    include_str!("recovery/page.html").replace("<!-- advice -->", &(advice.concat() + CHOOSE_LANGUAGE))
 }
 
 /// Avahi withdrew the name when the agent ended.

@@ -39,7 +39,8 @@ spec:
   firstSignIn:
     user: admin
     password: ADMIN_PASSWORD
-    note: If Frigate refuses this password, use the one in the log of its first start.
+    note: >-
+      Add your cameras in the settings of Frigate. If it refuses this password, use the one in the log of its first start.
   data:
     - { path: ./recordings, class: Files }
     - { path: ./config, class: State }

@@ -28,5 +28,6 @@ spec:
   firstSignIn:
     user: admin
     password: ADMIN_PASSWORD
+    note: Add a plugin for each brand, and scan the code on its first page with the Home app of your iPhone.
   data:
     - { path: ./data, class: State }

@@ -68,5 +68,7 @@ spec:
       help: 1G is enough for a few players, 4G for many. The machine needs 1 GB more than this.
       type: Text
       default: 1G
+  firstSignIn:
+    note: In the Java Edition of the game, choose Multiplayer and enter the IP address of this server.
   data:
     - { path: ./world, class: State }

@@ -30,6 +30,8 @@ spec:
     - { name: ADMIN_PASSWORD, bytes: 9 }
   firstSignIn:
     password: ADMIN_PASSWORD
-    note: If the address does not lead to the sign-in page, add /admin to it.
+    note: >-
+      Pi-hole blocks nothing until you enter the IP address of this server as DNS server in your router. If its sign-in
+      page does not open, add /admin.
   data:
     - { path: ./config, class: State }

@@ -35,6 +35,7 @@ spec:
   firstSignIn:
     user: admin
     password: ADMIN_PASSWORD
+    note: Install Syncthing on each computer and phone, and add this server there as a remote device.
   data:
     - { path: ./files, class: Files }
     - { path: ./config, class: State }

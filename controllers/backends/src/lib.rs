@@ -44,6 +44,7 @@ pub mod other_files;
 pub mod probes;
 pub mod perimeter;
 pub mod proxy;
+pub mod notice;
 pub mod sensors;
 pub mod shares;
 pub mod snapshots;

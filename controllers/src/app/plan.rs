@@ -1,7 +1,7 @@
 //! Plans the child objects of an app, one step at a time.
 //!
 //! In this order: apply who may open it and stop what should be stopped, whatever else is wrong;
-//! keep the app stopped for its disk, a backup or a restore; advance an update; save the app's files; delete unused
+//! keep the app stopped for its disk, a backup or a restore; restart it; advance an update; save the app's files; delete unused
 //! images, which cancels their pull; create the network and a page that says the app is starting; wait for
 //! every image; change the containers; switch the address to the app; save the recovery record; move its data.
 
@@ -21,7 +21,7 @@ use super::render::{Rendering, versioned_spec};
 use super::step::{AppStep, delete};
 use super::stop::stop;
 use super::update::images::needed_images;
-use super::{data_folders, databases, hold, hooks, local_name, storage, teardown, update};
+use super::{data_folders, databases, hold, hooks, local_name, restart, storage, teardown, update};
 use crate::image::History;
 use crate::typed::ResourceExt;
 
@@ -65,6 +65,10 @@ pub(super) fn desired_hash(desired: &Desired<App>, observed: &AppObservation) ->
         let children = declared_children(&rendering, &pins);
         Some(children.iter().map(|child| (child.key().to_string(), child.spec().clone())).collect::<Vec<_>>())
     });
+    if let Some(request) = restart::active(desired, observed) {
+        // Containers that are stopped for a restart are no drift.
+        return spec_hash(&(&desired.object.spec, rendered, "restart", request));
+    }
     match (&observed.updates.journal.transaction, hold::active(observed)) {
         // What a move, a transaction or a backup does to the children is no drift.
         _ if observed.storage.keeps_app_stopped() => spec_hash(&(&desired.object.spec, rendered, "stopped")),
@@ -123,7 +127,8 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
         // Stopping needs neither an image nor a valid compose file.
         return Plan::steps(stops);
     }
-    update::plan(desired, observed)
+    restart::plan(desired, observed)
+        .or_else(|| update::plan(desired, observed))
         .or_else(|| hooks::plan_due(desired, observed))
         .unwrap_or_else(|| storage::plan_idle(desired, observed, plan_source(observed)))
 }

@@ -20,7 +20,7 @@ use super::observe::AppObservation;
 use super::render::Rendering;
 use super::teardown::must_revert_update;
 use super::update::machine::Stage;
-use super::{hold, local_name, update};
+use super::{hold, local_name, restart, update};
 use crate::typed::ResourceExt;
 
 /// The stages of an installation: pull, start, route.
@@ -69,6 +69,7 @@ pub(super) fn report(
         match outcome {
             Outcome::Waiting(_)
                 if hold::active(observed).is_some() || observed.storage.keeps_app_stopped() => {}
+            Outcome::Waiting(_) if restart::active(desired, observed).is_some() => {}
             Outcome::Waiting(_) if common.reason == Some(Reason::DiskMissing) => {}
             Outcome::Waiting(_) => match observed.updates.journal.transaction.as_ref().map(|it| it.stage) {
                 None => summarize(&mut common, &rendering, children),
@@ -87,6 +88,7 @@ pub(super) fn report(
         status.url.clone_from(&status.domain_url);
     }
     status.stopped_for = hold::stopped_for(observed);
+    status.restarted_for = restart::answer(&desired.object, observed).or(status.restarted_for);
     update::report::add_to_status(&mut status, observed);
     if desired.deleting && !must_revert_update(desired, observed) {
         // Snapshots are not deleted while the status shows an unfinished update.

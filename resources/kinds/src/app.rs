@@ -261,6 +261,9 @@ pub struct AppStatus {
     /// The Backup or Restore for which the app is stopped, such as `backup/usb-20261226-0330`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stopped_for: Option<String>,
+    /// The last value of the annotation `hearth.dev/restart-requested-at` for which all services were stopped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restarted_for: Option<String>,
     /// State of each service.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]

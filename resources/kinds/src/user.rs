@@ -18,6 +18,8 @@ pub mod ssh_key;
 
 /// Name of a person's own Folder in their Namespace.
 pub const OWN_FOLDER: &str = "files";
+/// The languages of the dashboard.
+pub const LANGUAGES: [&str; 4] = ["en", "de", "fr", "es"];
 /// The limit of `useradd`.
 const MAX_NAME_LENGTH: usize = 32;
 const MAX_DISPLAY_NAME_LENGTH: usize = 64;
@@ -49,6 +51,9 @@ pub struct UserSpec {
     /// The name that other people see, such as `Anna`.
     #[serde(skip_serializing_if = "String::is_empty")]
     pub display_name: String,
+    /// The language of their dashboard: `en`, `de`, `fr` or `es`. Without it, each browser's language is used.
+    #[serde(skip_serializing_if = "String::is_empty")]
+    pub language: String,
     /// What the person may do in Hearth. No role includes `sudo`.
     pub role: UserRole,
     /// Whether the person may sign in. Turning it off ends their sessions and keeps their apps, files and password.
@@ -71,6 +76,7 @@ impl Default for UserSpec {
     fn default() -> Self {
         Self {
             display_name: String::new(),
+            language: String::new(),
             role: UserRole::Member,
             enabled: true,
             ssh_keys: Vec::new(),
@@ -210,6 +216,11 @@ impl Kind for User {
             let message =
                 format!("must be one line of at most {MAX_DISPLAY_NAME_LENGTH} characters, without a colon");
             problems.push(Problem::new("spec.displayName", message));
+        }
+        if !new.spec.language.is_empty() && !LANGUAGES.contains(&new.spec.language.as_str()) {
+            let message =
+                format!("must be one of {}, or empty for the browser's language", LANGUAGES.join(", "));
+            problems.push(Problem::new("spec.language", message));
         }
         if new.spec.role != UserRole::Admin && new.spec.allow.contains(&Allow::Ssh) {
             let message = "SSH is only for admins, because a shell reaches everybody's apps and can take over the machine; \

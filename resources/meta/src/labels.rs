@@ -68,6 +68,8 @@ pub const DECLARED_IN: &str = "hearth.dev/declared-in";
 /// Annotation: requests a reconcile now. Any new value triggers it.
 pub const RECONCILE_REQUESTED_AT: &str = "hearth.dev/reconcile-requested-at";
 
+/// Annotation on an App: stops its services and starts them again. Any new value triggers it once.
+pub const RESTART_REQUESTED_AT: &str = "hearth.dev/restart-requested-at";
 /// Annotation on an App: pulls the tags of its images again and updates the containers whose image changed. Any new
 /// value triggers it once.
 pub const PULL_REQUESTED_AT: &str = "hearth.dev/pull-requested-at";
@@ -104,7 +106,8 @@ pub fn is_user_request(annotation: &str) -> bool {
     let orphan_prefixes = ["remove-orphans-of-", "keep-orphans-of-"];
     let updates =
         [CHECK_REQUESTED_AT, PULL_REQUESTED_AT, RETRY_REQUESTED_AT, MIGRATION_REQUESTED_AT, ROLLBACK];
-    [EXPORTING_UNTIL, PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT].contains(&annotation)
+    [EXPORTING_UNTIL, PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT, RESTART_REQUESTED_AT]
+        .contains(&annotation)
         || updates.contains(&annotation)
         || annotation
             .strip_prefix(GROUP)

@@ -30,6 +30,12 @@ pub struct Overview {
     /// The apps of others that the caller may open.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub shared_apps: Vec<SharedApp>,
+    /// The order in which the caller wants their apps on Home, each as `namespace/name`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub tile_order: Vec<String>,
+    /// For an admin those of all members, and for a member their own. The oldest is first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub app_requests: Vec<AppRequest>,
 }
 
 impl Overview {
@@ -41,6 +47,17 @@ impl Overview {
         }
         Self { shared_apps, ..self }
     }
+}
+
+/// An app that a member has asked an admin for, and cannot open yet.
+#[derive(Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct AppRequest {
+    /// The name of their User.
+    pub person: String,
+    pub display_name: String,
+    pub package: String,
+    pub asked_at: String,
 }
 
 /// The state of the whole home.
@@ -144,6 +161,9 @@ pub struct SharedApp {
     pub namespace: String,
     pub name: String,
     pub display_name: Option<String>,
+    /// The name of its package, or its own name if a manifest declares it. None for a person's own file.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub package: Option<String>,
     pub url: String,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub domain_url: Option<String>,

@@ -22,6 +22,9 @@ pub struct Identity {
     pub namespaces: Vec<String>,
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub display_name: Option<String>,
+    /// The language that the person has chosen, such as `de`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub language: Option<String>,
 }
 
 /// An item of `GET /hearth/v1/people`, and the answer of `POST /hearth/v1/invite`. Only admins get the two times.
@@ -93,8 +96,25 @@ pub struct ListedPasskey {
 #[derive(Debug, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase", deny_unknown_fields)]
 pub struct AccountChange {
+    /// `en`, `de`, `fr` or `es`. The empty text removes the choice, so that each browser's language is used.
+    pub language: Option<String>,
     pub display_name: Option<String>,
     pub ssh_keys: Option<Vec<String>>,
+}
+
+/// `PUT /hearth/v1/account/tiles`
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct TileOrder {
+    /// At most 200 apps, each as `namespace/name`. Other apps follow them.
+    pub order: Vec<String>,
+}
+
+/// `POST /hearth/v1/app-requests`
+#[derive(Debug, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct NewAppRequest {
+    pub package: String,
 }
 
 /// An item of `GET /hearth/v1/sessions`.

@@ -20,6 +20,8 @@ pub fn schemas() -> Value {
     requests.subschema_for::<oidc::OidcCodeRequest>();
     requests.subschema_for::<people::AccountChange>();
     requests.subschema_for::<people::NewSecondFactor>();
+    requests.subschema_for::<people::NewAppRequest>();
+    requests.subschema_for::<people::TileOrder>();
     requests.subschema_for::<backups::KeyRequest>();
     requests.subschema_for::<people::FirstSecondFactor>();
     requests.subschema_for::<backups::SetupCode>();

@@ -28,6 +28,7 @@ mod lines;
 mod pages;
 mod error;
 mod identity;
+mod selection;
 
 pub(super) use error::{ApiError, ClientError};
 pub(super) use identity::to_pem;

@@ -40,9 +40,11 @@ mod export;
 mod expose;
 mod get;
 mod health;
+mod help;
 mod history;
 mod import;
 mod install;
+mod json_flag;
 mod login;
 mod logs;
 mod notify;
@@ -79,6 +81,11 @@ pub(crate) struct Cli {
     globals: GlobalOptions,
     #[command(subcommand)]
     command: Command,
+    /// Whether `-o json` is set on a command without a format of its own.
+    #[arg(skip)]
+    is_json: bool,
+    #[arg(skip)]
+    is_dry_run: bool,
 }
 
 #[derive(Debug, Args)]
@@ -112,9 +119,15 @@ struct GlobalOptions {
     #[arg(short, long, global = true, help_heading = "Options of every command")]
     quiet: bool,
     /// Server address that replaces the one in the kubeconfig file, such as https://home.local:8420.
-    #[arg(long, global = true, value_name = "URL", help_heading = "Options of every command")]
+    #[arg(
+        long,
+        global = true,
+        value_name = "URL",
+        hide_short_help = true,
+        help_heading = "Options of every command"
+    )]
     server: Option<String>,
-    /// Timeout of a request [default: 30s], or of the wait for commands that wait.
+    /// Timeout of a request [default: 30s], or of a command's wait.
     #[arg(long, global = true, value_name = "DURATION", value_parser = duration::parse, help_heading = "Options of every command")]
     timeout: Option<Duration>,
     /// Never prompt; fail and name the flag to pass instead.
@@ -179,6 +192,7 @@ impl Command {
                     | Remote::Catalog(_)
                     | Delete(_)
                     | Install(_)
+                    | Remote::Restart(_)
                     | Rollback(_)
                     | Set(_)
                     | Start(_)
@@ -231,6 +245,7 @@ enum Remote {
     Start(power::Power),
     /// Stop an app.
     Stop(power::Power),
+    Restart(power::Restart),
     Share(share::Share),
     Pause(pause::Pause),
     Resume(pause::Resume),
@@ -268,7 +283,8 @@ pub fn command() -> clap::Command {
             None => command.mut_arg(id, |argument| argument.alias(alias)),
         }
     }
-    let command = Cli::command().mut_subcommands(with_template);
+    let command =
+        help::with_groups(json_flag::add_to_subcommands(Cli::command().mut_subcommands(with_template), ""));
     former_names::FLAGS
         .iter()
         .fold(command, |command, (path, id, alias)| with_alias(command, path, id, alias))
@@ -277,10 +293,18 @@ pub fn command() -> clap::Command {
 pub(crate) fn parse_args(args: impl IntoIterator<Item = OsString>) -> Result<Cli, clap::Error> {
     let mut command = command();
     let matches = command.try_get_matches_from_mut(args)?;
-    Cli::from_arg_matches(&matches).map_err(|error| error.format(&mut command))
+    let cli = Cli::from_arg_matches(&matches).map_err(|error| error.format(&mut command))?;
+    Ok(Cli { is_json: json_flag::is_set(&matches), is_dry_run: json_flag::is_dry_run(&matches), ..cli })
 }
 
 pub(crate) async fn dispatch(cli: Cli, now: Option<Timestamp>, out: &Output) -> Outcome {
+    let (out, is_dry_run) = (if cli.is_json { out.with_document() } else { out.clone() }, cli.is_dry_run);
+    let outcome = Box::pin(run_command(cli, now, &out)).await;
+    out.print_document(outcome.is_err(), is_dry_run);
+    outcome
+}
+
+async fn run_command(cli: Cli, now: Option<Timestamp>, out: &Output) -> Outcome {
     let GlobalOptions { kubeconfig, context, namespace, from, server, timeout, .. } = &cli.globals;
     let connection = ConnectionOptions {
         kubeconfig: kubeconfig.as_deref(),
@@ -367,6 +391,7 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Oidc(args) => oidc::run(args, client, out).await,
         Remote::Start(args) => power::run(args, "Running", client, out).await,
         Remote::Stop(args) => power::run(args, "Stopped", client, out).await,
+        Remote::Restart(args) => power::restart(args, client, out).await,
         Remote::Share(args) => share::run(args, client, out).await,
         Remote::Pause(args) => pause::pause(args, client, out).await,
         Remote::Resume(args) => pause::resume(args, client, out).await,

@@ -8,12 +8,12 @@ use hearth_meta::name::check_dns_subdomain;
 use serde_json::Value;
 
 use super::client::{Client, JSON};
-use super::resource::{collection, find_kind, kinds};
+use super::resource::{collection, find_kind, is_bare_name, kinds};
 
 /// Longer than this would feel like a frozen shell.
 const TIMEOUT: Duration = Duration::from_secs(2);
 
-/// Completes `KIND/NAME`.
+/// Completes the names of apps, and `KIND/NAME`.
 pub(super) fn objects() -> ArgValueCompleter {
     ArgValueCompleter::new(|current: &OsStr| candidates(current.to_str().unwrap_or_default(), false))
 }
@@ -45,7 +45,9 @@ fn candidates(current: &str, with_plurals: bool) -> Vec<CompletionCandidate> {
     let Some((kind, name)) = current.split_once('/') else {
         let plurals = kinds().iter().filter(|_| with_plurals).map(|kind| kind.plural.to_owned());
         let prefixes = kinds().iter().map(|kind| format!("{}/", kind.singular));
-        return prefixes
+        let apps = names("app").into_iter().filter(|name| is_bare_name(name));
+        return apps
+            .chain(prefixes)
             .chain(plurals)
             .filter(|word| word.starts_with(current))
             .map(CompletionCandidate::new)

@@ -18,10 +18,13 @@ pub(crate) mod jsonpath;
 pub(crate) mod text_diff;
 pub(crate) mod prompt;
 mod printable;
+mod document;
 
+pub(crate) use document::identity;
 pub use printable::strip_colors;
 pub(crate) use printable::{log_line, one_line};
 
+use document::Document;
 use printable::printable;
 
 /// When to use colors.
@@ -73,6 +76,8 @@ pub struct Output {
     inner: Arc<Inner>,
     /// Lines of data go to standard error, because standard output holds another document.
     data_to_stderr: bool,
+    /// The result for `-o json`.
+    document: Option<Arc<Mutex<Document>>>,
 }
 
 struct Inner {
@@ -152,11 +157,14 @@ impl Output {
     }
 
     fn new(inner: Inner) -> Self {
-        Self { inner: Arc::new(inner), data_to_stderr: false }
+        Self { inner: Arc::new(inner), data_to_stderr: false, document: None }
     }
 
     /// Writes one line for people. Line breaks are possible only before it.
     pub fn line(&self, text: &str) {
+        if self.document.as_ref().is_some_and(|document| lock(document).replaces_lines) {
+            return;
+        }
         let text = one_line(text);
         if self.data_to_stderr {
             return self.note(&text);
@@ -166,6 +174,7 @@ impl Output {
 
     /// Writes a document, such as an object in YAML. A pipe gets it unchanged.
     pub fn data(&self, text: &str) {
+        self.change_document(|document| document.is_written = true);
         match self.inner.is_terminal {
             true => self.write_stdout(&printable(text, false)),
             false => self.write_stdout(text),
@@ -213,7 +222,7 @@ impl Output {
 
     /// Whether lines can be redrawn in place.
     pub fn is_live(&self) -> bool {
-        self.inner.live
+        self.inner.live && !self.is_json()
     }
 
     /// Replaces `before` lines with new ones and returns their number. Lines are cut to the terminal, since a line that
@@ -272,7 +281,7 @@ impl Output {
     /// The same output with lines of data on standard error.
     #[must_use]
     pub fn data_to_stderr(&self) -> Self {
-        Self { inner: self.inner.clone(), data_to_stderr: true }
+        Self { data_to_stderr: true, ..self.clone() }
     }
 
     /// Whether prompts are allowed.

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use hearth_meta::KindInfo;
 use hearth_meta::name::check_dns_label;
+use hearth_meta::problem::nearest;
 pub(crate) use hearth_server::resource::{
     Target, collection, encode, find_kind, kind_by_name, kinds, readable_kinds,
 };
@@ -58,11 +59,28 @@ fn is_in_all(kind: &KindInfo) -> bool {
     !kind.group.is_empty() && kind.write_only_fields.is_empty() && kind.kind != "CatalogSource"
 }
 
+/// Whether a word is the name of an app. The name of a kind always means the kind.
+pub(super) fn is_bare_name(word: &str) -> bool {
+    check_dns_label(word).is_ok() && find_kind(word).is_err()
+}
+
+/// The words with `app/` before each bare name; `None` if they begin with a kind or with `all`.
+pub(super) fn qualify_bare_names(words: &[String]) -> Option<Vec<String>> {
+    let first = words.first()?;
+    let qualify = |word: &String| if is_bare_name(word) { format!("app/{word}") } else { word.clone() };
+    (first != "all" && (first.contains('/') || is_bare_name(first)))
+        .then(|| words.iter().map(qualify).collect())
+}
+
+/// Whether a word may be a misspelt kind.
+pub(super) fn resembles_kind(word: &str) -> bool {
+    nearest(word, readable_kinds().flat_map(|kind| [kind.singular, kind.plural])).is_some()
+}
+
 /// Parses `KIND/NAME`, `KIND NAME`, or the name of an app that is not also that of a kind.
 pub(super) fn parse_one(words: &[String], namespace: &str) -> Result<Target, Failure> {
     if let [name] = words
-        && check_dns_label(name).is_ok()
-        && find_kind(name).is_err()
+        && is_bare_name(name)
     {
         return Ok(Target::new(find_kind("app")?, namespace, name));
     }

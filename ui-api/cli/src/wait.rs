@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use hearth_api::update::Requests;
 use hearth_meta::Summary;
+use hearth_meta::labels::RESTART_REQUESTED_AT;
 use progress::ProgressDisplay;
 use serde_json::Value;
 use tokio::time::Instant;
@@ -84,6 +85,8 @@ impl Goal {
                     .then_some(WaitResult::Reached);
             }
             Self::Updated(requests) => return follow::evaluate(requests, object),
+            // A request changes no generation, so the summary may be from before it.
+            Self::Summary(Summary::Ready) if awaits_restart(object) => return None,
             Self::Summary(goal) => current_summary(object) == Some(*goal),
             Self::Condition(name, status) => {
                 let mut conditions = object["status"]["conditions"].as_array().into_iter().flatten();
@@ -97,6 +100,12 @@ impl Goal {
             _ => None,
         }
     }
+}
+
+/// Whether the services of an app have yet to stop for a restart.
+fn awaits_restart(object: &Value) -> bool {
+    let request = &object["metadata"]["annotations"][RESTART_REQUESTED_AT];
+    object["kind"] == "App" && request.is_string() && *request != object["status"]["restartedFor"]
 }
 
 /// The summary, if the status is up to date with the spec.

@@ -68,7 +68,7 @@ test('a changed setting shows its effects, is saved, and is put back', async ({ 
   await expect(page.getByText('Admin changed “Memory limit”')).toBeVisible();
 });
 
-test('a restart stops the app and starts it again', async ({ ownHome }) => {
+test('a restart finishes although the page is closed', async ({ ownHome }) => {
   const { page, server } = await ownHome({ manifests: webApp('notes'), ready: ['notes'] });
   const status = async () => JSON.parse(await server.cli('get', 'container', 'notes-web', '-o', 'json')).status;
   const { startedAt } = await status();
@@ -78,7 +78,11 @@ test('a restart stops the app and starts it again', async ({ ownHome }) => {
   await page.getByRole('menuitem', { name: 'Restart' }).click();
   await page.getByRole('button', { name: 'Restart Notes' }).click();
   await expect(page.getByRole('dialog')).toBeHidden();
+  await page.goto('about:blank');
   await expect.poll(status).toMatchObject({ state: 'running', startedAt: expect.not.stringContaining(startedAt) });
+  // The app was never set to Stopped.
+  expect(await server.cli('get', 'notes', '-o', 'jsonpath={.spec.state}')).toContain('Running');
+  expect(await server.cli('history', 'notes')).not.toContain('Stopped');
 });
 
 test('an app that failed to start is tried again from its tile', async ({ ownHome }) => {

@@ -34,6 +34,34 @@ test('a page outlives a killed server and catches up by itself', async ({ ownHom
   await expect(tile(page, 'Notes')).toContainText('Stopped');
 });
 
+test('with the server away a new page opens, says so, and arrives later', async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  await expect(heading(page)).toBeVisible();
+  await server.kill();
+  await page.getByRole('link', { name: 'People' }).click();
+  await expect(page.getByRole('main')).toContainText('This page has not arrived');
+  await expect(page.getByRole('main')).toContainText('Hearth cannot be reached right now.');
+  await server.start();
+  await expect(heading(page)).toContainText('account');
+});
+
+test('with the server away every place of the rail says so', { tag: '@long' }, async ({ ownHome }) => {
+  const { page, server } = await ownHome(NOTES);
+  await expect(tile(page, 'Notes')).toBeVisible();
+  await server.kill();
+  for (const link of await page.locator('.rail a:not([target])').all()) {
+    await link.click();
+    await expect(link).toHaveAttribute('aria-current', 'page');
+    await expect(page.getByRole('main')).toContainText('Hearth cannot be reached right now.');
+  }
+});
+
+test('a page whose script fails to load says so', async ({ page }) => {
+  await page.route('**/assets/*.js', (route) => route.abort());
+  await page.goto('/');
+  await expect(page.getByRole('alert')).toContainText('Hearth did not load');
+});
+
 test('a page is loaded again when the server returns with another version', async ({ ownHome }) => {
   const { page, server } = await ownHome(NOTES);
   let loads = 0;

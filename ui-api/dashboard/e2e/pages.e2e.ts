@@ -6,6 +6,7 @@ import { expect, heading, PHONE, test } from './browser';
 const PAGES = {
   '/': /need/,
   '/store': /next/,
+  '/store/frigate': /Frigate/,
   '/updates': /update|check/,
   '/shares': /shared/,
   '/names': /addresses/,

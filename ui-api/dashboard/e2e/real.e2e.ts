@@ -68,7 +68,8 @@ test('install, break, explain, repair, update, put back, remove', REAL, async ({
   await expect(heading(page)).toContainText('Diary is working');
   await expectToServe(app, url, 'SAMPLE_VERSION=1');
 
-  await button('Update').click();
+  await button('More for Diary').click();
+  await page.getByRole('menuitem', { name: 'Update' }).click();
   await page.getByText('New file').click();
   await page.getByLabel('Compose file').fill(CASAOS_FILE.replace('/web:1', '/web:2'));
   await confirm('See what changes');

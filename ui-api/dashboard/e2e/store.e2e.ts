@@ -34,7 +34,7 @@ function packCatalogue(folder: string, url: string): Promise<string> {
 }
 
 test('the Store shows 400 apps of another product, as text', async ({ ownHome }) => {
-  const { page, server } = await ownHome();
+  const { page } = await ownHome();
   const folder = test.info().outputPath();
   const visitors = new Set<string | undefined>();
   const publisher = createServer((request, response) => {
@@ -47,7 +47,11 @@ test('the Store shows 400 apps of another product, as text', async ({ ownHome })
     await packCatalogue(folder, url);
     await page.goto('/store');
     await expect(page.getByRole('button', { name: 'Add umbrelOS' })).toBeVisible();
-    expect(await server.cli('catalog', 'add', 'club', '--archive', `${url}/store.tar.gz`)).toContain('398 apps');
+    await page.getByText('Add more catalogues of apps').click();
+    await page.getByLabel('Address of the catalogue').fill(`${url}/store.tar.gz`);
+    await page.getByLabel('What you call it').fill('Club');
+    await page.keyboard.press('Enter');
+    await expect(page.getByText('398 of its apps can be installed.')).toBeVisible();
     await expect(page.getByRole('button', { name: /Show all 4\d\d apps/ })).toBeVisible();
 
     const search = page.getByRole('searchbox');
@@ -62,18 +66,19 @@ test('the Store shows 400 apps of another product, as text', async ({ ownHome })
     });
     console.log(`    a search in 400 apps: ${milliseconds.toFixed(0)} ms (goal 200)`);
     await expect(page.getByText('Cannot run here, from club')).toBeVisible();
-    await page.getByRole('button', { name: 'Sample 398', exact: true }).click();
-    await expect(page.getByRole('dialog')).toContainText('manage the machine');
-    await page.keyboard.press('Escape');
+    await page.getByRole('link', { name: 'Sample 398', exact: true }).click();
+    await expect(page.getByRole('main')).toContainText('manage the machine');
+    await page.goBack();
 
     await search.fill('onerror');
     await expect(page.locator('.shelf img')).toHaveAttribute('src', /^data:image\/svg/);
-    await page.getByRole('button', { name: TITLE, exact: true }).click();
-    await expect(page.getByRole('dialog')).toContainText('<b>Bold</b>');
+    await page.getByRole('link', { name: TITLE, exact: true }).click();
+    await expect(page.getByRole('main')).toContainText('<b>Bold</b>');
     await expect(page.getByRole('img', { name: 'Screenshot 1' })).toBeVisible();
-    await page.getByRole('button', { name: /Install.*from club/ }).click();
+    await page.getByRole('button', { name: `Install ${TITLE}` }).click();
     await page.getByRole('button', { name: 'Install App399' }).click();
     await expect(page).toHaveURL(/\/$/);
+    await expect(page.locator('.tile img')).toHaveAttribute('src', /^data:image\/svg/);
     expect([...visitors].join()).not.toContain('Chrome');
   } finally {
     publisher.close();

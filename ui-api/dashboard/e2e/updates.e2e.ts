@@ -145,7 +145,8 @@ test('a registry that is away never means "up to date"', LONG, async ({ ownHome 
   const { page, server } = await ownHome({ manifests: app('diary'), ready: ['diary'] });
   await server.editMachine(({ registry }) => Object.assign(registry, { is_down: true }));
   await page.goto('/apps/household/diary');
-  await partsOf(page).press('Update');
+  await partsOf(page).press('More for Diary');
+  await page.getByRole('menuitem', { name: 'Update' }).click();
   await expect(page.getByRole('alert')).toContainText('Not known whether there is a newer version');
   await page.goto('/updates');
   await expect(heading(page)).toHaveText('Hearth could not check every app.');

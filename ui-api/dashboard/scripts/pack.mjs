@@ -25,19 +25,28 @@ const styles = Object.values(manifest)
   .map(({ file }) => file)
   .filter((file) => file.endsWith('.css'));
 
-const initial = filesOf('index.html');
+// The page imports `main.tsx` as soon as it has its language.
+const main = Object.keys(manifest).find((name) => manifest[name].name === 'main');
+const initial = new Set([...filesOf('index.html'), ...filesOf(main)]);
+/** The code of the language whose texts a chunk has. A browser loads one language at most. */
+const languageOf = (name) => name.match(/^src\/texts\/(?:server\/)?(\w\w)\.ts$/)?.[1];
 const results = [
   ['initial scripts', scripts(initial), 300],
   ['styles', sum(styles), 40],
 ];
 for (const [name, chunk] of Object.entries(manifest)) {
-  if (!chunk.isDynamicEntry) continue;
+  if (!chunk.isDynamicEntry || name === main || languageOf(name)) continue;
   const limit = name.includes('editor') ? 180 : 40;
   results.push([name, scripts(filesOf(name, initial)), limit]);
 }
+const translations = Object.keys(manifest).filter(languageOf);
+for (const code of new Set(translations.map(languageOf))) {
+  const own = translations.filter((name) => languageOf(name) === code).flatMap((name) => [...filesOf(name, initial)]);
+  results.push([`language ${code}, in addition to the initial scripts`, scripts(new Set(own)), 60]);
+}
 const all = readdirSync(dist, { recursive: true, withFileTypes: true }).filter((entry) => entry.isFile());
 const paths = all.map((entry) => `${entry.parentPath}/${entry.name}`).filter((path) => !path.endsWith('.gz'));
-results.push(['everything, uncompressed', paths.reduce((total, path) => total + statSync(path).size, 0) / 1024, 2600]);
+results.push(['everything, uncompressed', paths.reduce((total, path) => total + statSync(path).size, 0) / 1024, 3200]);
 
 let failed = false;
 for (const [name, size, limit] of results) {

@@ -34,6 +34,8 @@ export const paths = {
   manual: (page = 'index') => `/manual/${page}.html`,
   app: ({ namespace = 'household', name }: Name, tab: AppTab = 'overview') =>
     `/apps/${encode(namespace)}/${encode(name)}${tab === 'overview' ? '' : `/${tab}`}`,
+  /** The page of an app in the Store. */
+  package: (name: string) => `/store/${encode(name)}`,
   share: ({ namespace = 'household', name }: Name) => `/shares/${encode(namespace)}/${encode(name)}`,
   backupKey: (target: string) => `/backups/${encode(target)}/key`,
   diskKey: (disk: string) => `/disks/${encode(disk)}/key`,

@@ -13,6 +13,7 @@ import AppPage from './kinds/app/page';
 import StatusTab from './kinds/app/status-tab';
 import UpdatesTab from './kinds/app/updates/tab';
 import HomePage from './pages/home/home';
+import { isMissingScript, MissingPage, rethrowForRouter } from './pages/shell/missing-page';
 import { Gate } from './pages/sign-in/gate';
 import { paths } from './paths';
 import { t } from './texts/texts';
@@ -21,8 +22,10 @@ import { Empty } from './ui/states';
 
 const root = createRootRoute({ component: Gate });
 
-const page = (path: string, load: () => Promise<{ default: RouteComponent }>) =>
-  createRoute({ getParentRoute: () => root, path, component: lazyRouteComponent(load) });
+type Load = () => Promise<{ default: RouteComponent }>;
+const lazy = (load: Load) => lazyRouteComponent(() => load().catch(rethrowForRouter));
+
+const page = (path: string, load: Load) => createRoute({ getParentRoute: () => root, path, component: lazy(load) });
 
 const app = createRoute({
   getParentRoute: () => root,
@@ -37,13 +40,13 @@ const appPages = app.addChildren([
   tab('logs', LogsTab),
   tab(
     'usage',
-    lazyRouteComponent(() => import('./kinds/app/usage-tab')),
+    lazy(() => import('./kinds/app/usage-tab')),
   ),
   tab('updates', UpdatesTab),
   tab('changes', ChangesTab),
   tab(
     'configuration',
-    lazyRouteComponent(() => import('./kinds/app/configuration-tab')),
+    lazy(() => import('./kinds/app/configuration-tab')),
   ),
 ]);
 
@@ -51,6 +54,7 @@ const pages = [
   appPages,
   createRoute({ getParentRoute: () => root, path: paths.home, component: HomePage }),
   page(paths.store, () => import('./pages/store/store')),
+  page(`${paths.store}/$name`, () => import('./pages/store/package-page')),
   page(paths.updates, () => import('./pages/updates/updates')),
   page(paths.shares, () => import('./pages/shares/shares')),
   page(`${paths.shares}/$namespace/$name`, () => import('./pages/shares/folder-page')),
@@ -95,6 +99,7 @@ function NotFound() {
 
 /** Only the page stops; the rail, the tray and the search go on. */
 function Broken({ error }: { error: unknown }) {
+  if (isMissingScript(error)) return <MissingPage />;
   console.error(error);
   return (
     <Empty title={t.shell.pageFailed} action={<Button onClick={() => location.reload()}>{t.shell.reload}</Button>}>

@@ -15,6 +15,7 @@ const ORDER = [
   'pages',
   'routes.tsx',
   'main.tsx',
+  'start.ts',
 ];
 const source = import.meta.dirname;
 

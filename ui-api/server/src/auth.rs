@@ -12,6 +12,7 @@ pub(crate) mod browser;
 pub(crate) mod limits;
 pub(crate) mod oidc;
 pub(crate) mod person;
+pub(crate) mod personal;
 pub(crate) mod roles;
 pub(crate) mod sessions;
 pub(crate) mod sign_in;

@@ -46,6 +46,7 @@ mod new_grants;
 mod history;
 mod install;
 mod packages;
+mod personal;
 mod logs;
 mod manifests;
 mod monitoring;

@@ -1,5 +1,6 @@
 //! Routes behind the sign-in, and the headers and cookies that no app receives from a visitor, in Caddy's JSON.
 
+use hearth_backends::notice::Notice;
 use hearth_backends::proxy::{AccessCheck, CHECK_PATH, CHECKED_URI, IDENTITY_HEADERS, RouteAction};
 use serde_json::{Value, json};
 
@@ -41,13 +42,6 @@ const OWN_COOKIES: &str = r"(^|;)\s*(__Host-)?hearth-(session|app-[^=;]*)=[^;]*"
 /// The server answers from memory.
 const CHECK_TIMEOUT: &str = "10s";
 
-const SERVER_AWAY_PAGE: &str = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
-<meta name=\"viewport\" content=\"width=device-width\"><meta name=\"color-scheme\" content=\"light dark\">\
-<meta http-equiv=\"refresh\" content=\"5\"><title>Hearth is not answering</title></head>\
-<body style=\"font: 18px/1.5 system-ui, sans-serif; max-width: 32rem; margin: 4rem auto; padding: 0 1rem\">\
-<h1>Hearth is not answering</h1><p>It cannot check who you are right now, perhaps because it is restarting. \
-This page opens the app as soon as Hearth is back.</p></body></html>\n";
-
 /// Forwards requests to an app, without Hearth's cookies and without these headers.
 fn app_proxy(address: &str, deleted: &[&str]) -> Value {
     let mut handler = render::reverse_proxy(address, deleted);
@@ -81,7 +75,7 @@ pub(crate) fn protected(check: &AccessCheck, action: &RouteAction) -> Value {
         "errors": { "routes": [
             // The app itself does not answer.
             { "match": [{ "vars": { "access": ["allowed"] } }], "handle": [render::page(502, "")] },
-            { "handle": [render::page(503, SERVER_AWAY_PAGE)] },
+            { "handle": [render::page(503, &Notice::ServerAway.page("", None))] },
         ] },
     })
 }

@@ -3,19 +3,13 @@
 //! It matches the address of the connection, never a header. The visitor always gets the same page; Hearth's server is
 //! only notified, so that it can record an event.
 
+use hearth_backends::notice::Notice;
 use hearth_backends::proxy::{HomeOnly, REFUSED_PATH};
 use hearth_kinds::exposure::DASHBOARD_HOST;
 use serde_json::{Value, json};
 
 use crate::parse::texts;
 use crate::render::{self, Listen, SOCKET_PREFIX};
-
-const PAGE: &str = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
-<meta name=\"viewport\" content=\"width=device-width\"><meta name=\"color-scheme\" content=\"light dark\">\
-<title>At home only</title></head>\
-<body style=\"font: 18px/1.5 system-ui, sans-serif; max-width: 32rem; margin: 4rem auto; padding: 0 1rem\">\
-<h1>At home only</h1><p>This address answers only devices at home. Connect to the home's network or its VPN.</p>\
-<p>If you are at home, an admin can add your network in the dashboard, under Addresses.</p></body></html>\n";
 
 const TLS_POLICY: &str = "/tls_connection_policies/0";
 
@@ -53,7 +47,7 @@ pub(crate) fn take(config: &mut Value, listen: &Listen) -> Option<HomeOnly> {
 
 fn refusal(home: &HomeOnly, listen: &Listen) -> Value {
     let page = match home.is_hosted {
-        false => json!([{ "handle": [render::page(403, PAGE)] }]),
+        false => json!([{ "handle": [render::page(403, &Notice::HomeOnly.page("", None))] }]),
         true => json!([
             { "match": [{ "protocol": "http" }], "handle": [render::redirect_to_https(listen)] },
             { "handle": render::catch_all()["handle"] },

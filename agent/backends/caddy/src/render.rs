@@ -3,6 +3,7 @@
 use std::collections::BTreeSet;
 
 use hearth_backends::BackendError;
+use hearth_backends::notice::Notice;
 use hearth_backends::proxy::{AccessCheck, AllowedHosts, ProxyRoute, RouteAction};
 use hearth_kinds::network::Subnet;
 use serde_json::{Value, json};
@@ -33,12 +34,6 @@ const ADDRESS_PATTERN: &str = r"^([0-9.]+|\[[0-9A-Fa-f:.]+\])(:[0-9]+)?$";
 /// Matches the endpoints of OpenID Connect, with any query. Caddy's matchers for paths would decode and normalize the
 /// path first, while the server gets it as it was sent.
 const ISSUER_PATTERN: &str = r"^/hearth/oidc/([a-z]+|\.well-known/openid-configuration)(\?|$)";
-
-/// Self-contained, and reveals nothing about the household.
-const CATCH_ALL_PAGE: &str = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
-<meta name=\"viewport\" content=\"width=device-width\"><title>Nothing here</title></head>\
-<body style=\"font-family: sans-serif; max-width: 32rem; margin: 4rem auto; padding: 0 1rem\">\
-<h1>Nothing here</h1><p>There is no app at this address.</p></body></html>\n";
 
 const REFUSED_PAGE: &str = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
 <title>Not allowed</title></head><body><h1>Not allowed</h1>\
@@ -141,9 +136,9 @@ fn apps_matcher(ranges: &[String], allowed: &[AllowedHosts]) -> Value {
     })
 }
 
-/// The route for all hosts that have no route of their own.
+/// The route for all hosts that have no route of their own. Its page reveals nothing about the household.
 pub fn catch_all() -> Value {
-    json!({ "@id": CATCH_ALL, "handle": [page(404, CATCH_ALL_PAGE)] })
+    json!({ "@id": CATCH_ALL, "handle": [page(404, &Notice::NoApp.page("", None))] })
 }
 
 pub(crate) fn refusal() -> Value {

@@ -28,6 +28,9 @@ pub const METRICS: &str = "/v1/metrics";
 pub const ADOPT: &str = "/v1/mirror/adopt";
 /// Only for root: deletes the copies that the adopted server did not replace. Answered with those [`Copies`].
 pub const PRUNE: &str = "/v1/mirror/prune";
+/// Only for root: answered with the [`Copies`] that [`PRUNE`] would delete. An earlier agent does not know this path,
+/// whereas it would ignore a further field and delete them.
+pub const PRUNE_PREVIEW: &str = "/v1/mirror/prune-preview";
 
 pub const HEARTBEAT_INTERVAL: Duration = Duration::from_secs(5);
 

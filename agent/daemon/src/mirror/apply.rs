@@ -209,6 +209,22 @@ impl Mirror {
     /// No server has delivered its objects yet, or the store failed.
     pub async fn prune(&self) -> Result<Copies, BackendError> {
         let _writing = self.writing.lock().await;
+        let copies = self.list_unreplaced()?;
+        let pruned = references(&copies);
+        self.delete_all(copies).await?;
+        self.state().session = None;
+        Ok(pruned)
+    }
+
+    /// Returns the copies that [`Self::prune`] would delete.
+    ///
+    /// # Errors
+    /// No server has delivered its objects yet.
+    pub fn preview_prune(&self) -> Result<Copies, BackendError> {
+        Ok(references(&self.list_unreplaced()?))
+    }
+
+    fn list_unreplaced(&self) -> Result<Vec<Arc<Object>>, BackendError> {
         if self.last_applied().is_none() {
             return Err(BackendError::Rejected(
                 "no server has delivered its objects yet; see `hearth doctor`".into(),
@@ -216,10 +232,7 @@ impl Mirror {
         }
         let mut copies = self.store.all();
         copies.retain(|copy| !is_bound(copy));
-        let pruned = references(&copies);
-        self.delete_all(copies).await?;
-        self.state().session = None;
-        Ok(pruned)
+        Ok(copies)
     }
 }
 

@@ -36,6 +36,7 @@ pub(crate) fn routes() -> Router<Arc<Agent>> {
         .route(messages::METRICS, post(async |agent: Shared| Json(agent.mirror.metrics())))
         .route(messages::ADOPT, post(adopt))
         .route(messages::PRUNE, post(prune))
+        .route(messages::PRUNE_PREVIEW, post(preview_prune))
 }
 
 async fn connect(agent: Shared, Json(request): Json<Connect>) -> Reply<Copies> {
@@ -76,4 +77,9 @@ async fn adopt(agent: Shared, Extension(peer): Extension<Peer>) -> Reply<()> {
 async fn prune(agent: Shared, Extension(peer): Extension<Peer>) -> Reply<Copies> {
     peer.require_root()?;
     Ok(Json(agent.mirror.prune().await?))
+}
+
+async fn preview_prune(agent: Shared, Extension(peer): Extension<Peer>) -> Reply<Copies> {
+    peer.require_root()?;
+    Ok(Json(agent.mirror.preview_prune()?))
 }

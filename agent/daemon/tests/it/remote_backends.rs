@@ -11,7 +11,7 @@ use std::time::Duration;
 use futures::{StreamExt, stream};
 use hearth_agent::{Agent, Config, api, socket};
 use hearth_agent_client::approvals::{APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange};
-use hearth_agent_client::mirror::messages::{ADOPT, PRUNE};
+use hearth_agent_client::mirror::messages::{ADOPT, PRUNE, PRUNE_PREVIEW};
 use hearth_agent_client::{CHANGE_PATH, Client, MAX_BODY_BYTES, READ_PATH, is_agent_away};
 use hearth_backends::archive::{Archive, empty_directory};
 use hearth_backends::containers::{ImageDefaults, NewContainer, ObservedContainer};
@@ -256,9 +256,13 @@ async fn socket_of_server_refuses_calls_for_root() {
     let Served { client, .. } = serve(folder.path(), None).await;
     let approver = json!(ApproverChange { name: "anna".into(), password: None });
     let approval = json!(Approval { grants: Vec::new(), password: None });
-    for (path, body) in
-        [(ADOPT, json!(())), (PRUNE, json!(())), (APPROVER_PATH, approver), (APPROVE_PATH, approval)]
-    {
+    for (path, body) in [
+        (ADOPT, json!(())),
+        (PRUNE, json!(())),
+        (PRUNE_PREVIEW, json!(())),
+        (APPROVER_PATH, approver),
+        (APPROVE_PATH, approval),
+    ] {
         let error = client.post::<_, ()>(path, &body).await.unwrap_err();
         assert!(error.to_string().contains("only root"), "{path}: {error}");
     }

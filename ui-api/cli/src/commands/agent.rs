@@ -59,7 +59,11 @@ pub(crate) enum AgentCommand {
     /// Follow the server's store although it was restored or replaced.
     Adopt,
     /// Delete what only the agent has after `adopt`, such as shares. Files are kept.
-    Prune,
+    Prune {
+        /// Only show what would be deleted; change nothing.
+        #[arg(long)]
+        dry_run: bool,
+    },
     /// Show or retry a change of Hearth's version.
     Upgrade(upgrade::Upgrade),
     Approve(approve::Approve),
@@ -133,7 +137,7 @@ pub(crate) async fn run(args: Agent, out: &Output) -> Outcome {
         Some(AgentCommand::Approver(command)) => {
             approve::change_approver(command, &args.client()?, out).await
         }
-        Some(AgentCommand::Prune) => mirror::prune(&args.client()?, out).await,
+        Some(AgentCommand::Prune { dry_run }) => mirror::prune(*dry_run, &args.client()?, out).await,
         Some(AgentCommand::Upgrade(command)) => upgrade::run(&args, command, out)
             .await
             .map_err(|error| Failure::new(Exit::Rejected, format!("{error:#}"))),

@@ -41,7 +41,7 @@ pub(super) struct Apply {
 
 #[derive(Debug, Args)]
 pub(super) struct ApplyOptions {
-    /// Wait until everything is Ready or has failed (at most 5 minutes, see --timeout).
+    /// Wait until all is Ready or has failed (5 minutes, or --timeout).
     #[arg(long)]
     wait: bool,
     /// Only check and show what would happen; change nothing.
@@ -83,16 +83,18 @@ pub(super) async fn apply_manifests(
     let results = dry_run_all(manifests, client).await?;
     if options.dry_run {
         let exit = options.exit_for(results.iter().any(|result| *result != ApplyResult::Unchanged));
-        let lines =
-            manifests.items.iter().zip(results).map(|(manifest, result)| result_line(manifest, result, true));
-        lines.for_each(|line| out.line(&line));
+        manifests
+            .items
+            .iter()
+            .zip(results)
+            .for_each(|(manifest, result)| print_result(manifest, result, true, out));
         return Ok(exit);
     }
     let (mut applied, mut apps, mut is_changed) = (Vec::new(), Vec::new(), false);
     for manifest in &manifests.items {
         match apply_manifest(manifest, precondition, client).await {
             Ok((result, before, object)) => {
-                out.line(&result_line(manifest, result, false));
+                print_result(manifest, result, false, out);
                 is_changed |= result != ApplyResult::Unchanged;
                 let can_be_undone = result == ApplyResult::Changed && !manifest.target.kind.is_secret;
                 if let Some(undo_hint) = before
@@ -271,14 +273,15 @@ fn is_unchanged(before: &Value, after: &Value) -> bool {
         && without_server_fields(before) == without_server_fields(after)
 }
 
-fn result_line(manifest: &Manifest, result: ApplyResult, dry_run: bool) -> String {
+fn print_result(manifest: &Manifest, result: ApplyResult, dry_run: bool, out: &Output) {
     let (tone, word) = match result {
         ApplyResult::Created => (Style::Success, "created"),
         ApplyResult::Changed => (Style::Pending, "changed"),
         ApplyResult::Unchanged => (Style::Dim, "unchanged"),
     };
     let note = if dry_run { " (dry run)" } else { "" };
-    format!("{} {}{note}", manifest.target, paint(tone, word))
+    out.record(&manifest.target, word);
+    out.line(&format!("{} {}{note}", manifest.target, paint(tone, word)));
 }
 
 /// Prints warnings that the server could not give before, since they depend on the images of an app.

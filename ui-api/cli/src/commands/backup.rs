@@ -2,12 +2,14 @@
 
 use clap::{Args, Subcommand};
 use hearth_kinds::BackupTarget;
-use serde_json::Value;
+use hearth_kinds::backup::Item;
+use serde_json::{Value, json};
 
 use crate::client::{Client, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::output::table::age;
+use crate::resource::is_bare_name;
 use crate::wait::progress;
 
 mod add;
@@ -96,6 +98,11 @@ async fn list_targets(client: &Client) -> Result<Vec<BackupTarget>, Failure> {
     parse_answer(&client.get(&format!("{KINDS_PATH}/backuptargets")).await?["items"])
 }
 
+/// Also accepts the bare name of an app.
+fn parse_item(word: &str) -> Result<Item, String> {
+    word.parse().or_else(|error| if is_bare_name(word) { format!("app/{word}").parse() } else { Err(error) })
+}
+
 fn target_path(name: &str, rest: &str) -> String {
     format!("/hearth/v1/backup-targets/{name}/{rest}")
 }
@@ -105,10 +112,12 @@ fn size(bytes: u64) -> String {
 }
 
 /// For `hearth status`; `None` for a caller or a server that knows no backups.
-pub(super) async fn status_line(client: &Client) -> Option<String> {
+pub(super) async fn status_line(client: &Client, out: &Output) -> Option<String> {
     let targets = client.get(&format!("{KINDS_PATH}/backuptargets")).await.ok()?;
     let times = targets["items"].as_array()?.iter().map(|target| &target["status"]["lastSuccess"]["time"]);
-    Some(match times.filter_map(Value::as_str).max() {
+    let last = times.filter_map(Value::as_str).max();
+    out.add_fields(json!({ "lastBackup": last }));
+    Some(match last {
         Some(time) => format!("Last complete backup: {} ago", age(time, client.now())),
         None => "Nothing is backed up; see `hearth backup --help`".into(),
     })

@@ -3,7 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, Subcommand};
-use hearth_charts::admit::OVERRIDE_NAMES;
+use hearth_charts::admit::{COMPOSE_NAMES, OVERRIDE_NAMES};
 use hearth_charts::compose::{LocalConfigRequest, config_from_disk};
 
 use crate::exit::{Exit, Failure, Outcome};
@@ -22,15 +22,15 @@ enum ComposeCommand {
     ///
     /// Variables come only from --env-file, never from the environment.
     #[command(
-        after_help = "Examples:\n  hearth compose config -f compose.yml\n  hearth compose config -f base.yml -f mine.yml --env-file .env"
+        after_help = "Examples:\n  hearth compose config\n  hearth compose config -f base.yml -f mine.yml --env-file .env"
     )]
     Config(Config),
 }
 
 #[derive(Debug, Args)]
 struct Config {
-    /// Compose file; can be repeated; later files override earlier ones.
-    #[arg(short, long = "file", required = true, value_name = "FILE")]
+    /// Compose file; can be repeated; later files override earlier ones [default: that of this folder, and its override file].
+    #[arg(short, long = "file", value_name = "FILE")]
     file: Vec<PathBuf>,
     /// Project name [default: from the file, else the name of its folder].
     #[arg(short, long, value_name = "NAME")]
@@ -58,10 +58,23 @@ pub(super) fn note_ignored_override(file: &Path, out: &Output) {
     }
 }
 
+/// The compose file of a folder, followed by its override file if it has one.
+fn find_files(folder: Option<&Path>) -> Result<Vec<PathBuf>, Failure> {
+    let folder = folder.unwrap_or(Path::new("."));
+    let find = |names: &[&str]| names.iter().map(|name| folder.join(name)).find(|file| file.is_file());
+    let missing = || {
+        Failure::usage(format!("the folder {} has none of {}", folder.display(), COMPOSE_NAMES.join(", ")))
+            .hint("name the compose file with -f FILE")
+    };
+    Ok([find(&COMPOSE_NAMES).ok_or_else(missing)?].into_iter().chain(find(&OVERRIDE_NAMES)).collect())
+}
+
 pub(super) fn run(args: &Compose, out: &Output) -> Outcome {
     let ComposeCommand::Config(args) = &args.command;
+    let files =
+        if args.file.is_empty() { find_files(args.project_directory.as_deref())? } else { args.file.clone() };
     let request = LocalConfigRequest {
-        files: &args.file,
+        files: &files,
         folder: args.project_directory.as_deref(),
         project: args.project_name.as_deref(),
         env_files: &args.env_file,

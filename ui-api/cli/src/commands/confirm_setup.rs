@@ -28,6 +28,7 @@ pub(super) async fn run(args: ConfirmSetup, client: &Client, out: &Output) -> Ou
     let app = client.get_existing(&target).await?;
     let access = access_of(&app);
     if access.pending_setup().is_none() {
+        out.record(&target, "unchanged");
         out.note(&format!("{target} is not waiting for its setup"));
         return Ok(Exit::Done);
     }
@@ -37,6 +38,7 @@ pub(super) async fn run(args: ConfirmSetup, client: &Client, out: &Output) -> Ou
         Audience::Household => "everyone who signs in to Hearth",
         Audience::People => "the chosen people and admins",
     };
+    out.record(&target, "changed");
     out.line(&format!("{target} is set up; {who} may open it"));
     Ok(Exit::Done)
 }

@@ -2,6 +2,7 @@
 
 use clap::{Args, Subcommand};
 use hearth_meta::problem::nearest;
+use serde_json::json;
 
 use crate::client::kubeconfig::file::File;
 use crate::client::{ConnectionOptions, kubeconfig};
@@ -34,6 +35,9 @@ enum Action {
     Delete {
         /// Name of the context.
         name: String,
+        /// Only show what would be deleted; change nothing.
+        #[arg(long)]
+        dry_run: bool,
     },
 }
 
@@ -54,15 +58,23 @@ pub(super) fn run(args: &Context, connection: &ConnectionOptions<'_>, out: &Outp
             let server = find_server(&file, name)?;
             file.set_current_context(name);
             file.write()?;
+            out.add_fields(json!({ "name": name, "server": server, "result": "selected" }));
             out.note(&format!("switched to context {name} ({server})"));
             Ok(Exit::Done)
         }
-        Some(Action::Delete { name }) => {
-            find_server(&file, name)?;
+        Some(Action::Delete { name, dry_run: true }) => {
+            let server = find_server(&file, name)?;
+            out.add_fields(json!({ "name": name, "server": server, "result": "deleted" }));
+            out.line(&format!("deleted context {name} ({server}) (dry run)"));
+            Ok(Exit::Done)
+        }
+        Some(Action::Delete { name, .. }) => {
+            let server = find_server(&file, name)?;
             let was_current =
                 file.contexts().iter().any(|context| context.name == *name && context.is_current);
             file.remove_context(name);
             file.write()?;
+            out.add_fields(json!({ "name": name, "server": server, "result": "deleted" }));
             out.note(&format!("deleted context {name}; its token is valid until you revoke it on the server with `hearth token revoke`"));
             if was_current && !file.contexts().is_empty() {
                 out.note("select another context with `hearth context use NAME`");
@@ -90,6 +102,8 @@ fn find_server(file: &File, name: &str) -> Result<String, Failure> {
 
 fn list(file: &File, out: &Output) -> Exit {
     let contexts = file.contexts();
+    let entry = |it: &kubeconfig::file::Context| json!({ "name": it.name, "server": it.server, "user": it.user, "namespace": it.namespace, "isCurrent": it.is_current });
+    out.answer(json!({ "items": Vec::from_iter(contexts.iter().map(entry)) }));
     if contexts.is_empty() {
         out.note(&format!("no contexts in {}; add one with `hearth login SERVER`", file.path().display()));
         return Exit::Done;

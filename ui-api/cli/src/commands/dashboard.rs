@@ -17,6 +17,7 @@ pub(super) struct Dashboard {}
 
 pub(super) async fn run(_: Dashboard, client: &Client, out: &Output) -> Outcome {
     let link = client.send(Method::POST, "/hearth/v1/sign-in-links", JSON, &json!({})).await?;
+    out.answer(link.clone());
     let url = link["url"].as_str();
     out.line(url.ok_or_else(|| Failure::new(Exit::Bug, "the server sent no link"))?);
     out.note("Open this link within 10 minutes. It works once; everybody who has it can sign in as you.");

@@ -12,7 +12,7 @@ use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::manifest::Manifests;
 use crate::output::{Output, prompt};
-use crate::resource::{Selection, Target, collection, encode, kind_by_name, parse_selection};
+use crate::resource::{Selection, Target, collection, encode, kind_by_name};
 use crate::wait::{self, Goal};
 
 /// Delete objects; the data of apps is kept by default.
@@ -20,10 +20,10 @@ use crate::wait::{self, Goal};
 /// The data is deleted only with --data, or if spec.dataPolicy of the app is Delete.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth delete app/photos\n  hearth delete app/photos --data --yes\n  hearth delete -f photos.yaml"
+    after_help = "Examples:\n  hearth delete photos --dry-run\n  hearth delete app/photos --data --yes\n  hearth delete -f photos.yaml"
 )]
 pub(super) struct Delete {
-    /// Objects to delete, as KIND/NAME... or KIND NAME...
+    /// Names of apps, or any objects as KIND/NAME... or KIND NAME...
     #[arg(value_name = "KIND/NAME", required_unless_present = "file", add = complete::objects())]
     objects: Vec<String>,
     /// Delete the objects that this file or folder declares; can be repeated.
@@ -37,6 +37,7 @@ pub(super) struct Delete {
         value_enum,
         value_name = "background|foreground|orphan",
         hide_possible_values = true,
+        hide_short_help = true,
         conflicts_with = "data"
     )]
     cascade: Option<PropagationPolicy>,
@@ -53,9 +54,19 @@ pub(super) struct DeleteOptions {
     /// Delete data without asking for confirmation.
     #[arg(short, long)]
     yes: bool,
+    /// Only show what would be deleted; change nothing.
+    #[arg(long)]
+    dry_run: bool,
     /// Wait until everything is deleted (at most 2 minutes, see --timeout).
     #[arg(long, default_value_t = true, num_args = 0..=1, default_missing_value = "true", action = ArgAction::Set)]
     wait: bool,
+}
+
+impl DeleteOptions {
+    /// A dry run asks nothing.
+    fn is_confirmed(&self) -> bool {
+        self.yes || self.dry_run
+    }
 }
 
 /// What happens to dependent objects.
@@ -80,7 +91,7 @@ impl PropagationPolicy {
 }
 
 pub(super) async fn run(args: Delete, client: &Client, out: &Output) -> Outcome {
-    let targets = parse_targets(&args, client)?;
+    let targets = parse_targets(&args, client).await?;
     let mut found = Vec::new();
     for target in targets {
         match client.find(&target).await? {
@@ -119,7 +130,7 @@ async fn delete_all(
     }
     for (target, object) in &found {
         match side_effect(target, object) {
-            Some(effect) if options.yes => out.note(&effect),
+            Some(effect) if options.is_confirmed() => out.note(&effect),
             Some(effect) => prompt::confirm(&effect, "add --yes to confirm", out).await?,
             None => {}
         }
@@ -131,7 +142,19 @@ async fn delete_all(
     let mut requested = Vec::new();
     for (target, object) in found {
         delete_object(options, cascade, &target, &object, client, out).await?;
+        out.record(&target, if options.dry_run { "deleted" } else { "deleting" });
+        if target.kind.kind == "App" {
+            let deletes_data = options.data || object["spec"]["dataPolicy"] == "Delete";
+            out.record_fields(
+                &target,
+                json!({ "deletesData": deletes_data && cascade != Some(PropagationPolicy::Orphan) }),
+            );
+        }
         requested.push(target);
+    }
+    if options.dry_run {
+        requested.iter().for_each(|target| out.line(&format!("{target} deleted (dry run)")));
+        return Ok(Exit::Done);
     }
     if options.wait && !requested.is_empty() {
         return wait::wait_for_all(
@@ -147,13 +170,13 @@ async fn delete_all(
     Ok(Exit::Done)
 }
 
-fn parse_targets(args: &Delete, client: &Client) -> Result<Vec<Target>, Failure> {
+async fn parse_targets(args: &Delete, client: &Client) -> Result<Vec<Target>, Failure> {
     if !args.file.is_empty() {
         let manifests = Manifests::read(&args.file, client.namespace(), false)?;
         // In reverse order: apps before the secrets and namespaces they need.
         return Ok(manifests.items.into_iter().rev().map(|manifest| manifest.target).collect());
     }
-    match parse_selection(&args.objects, client.namespace())? {
+    match client.select(&args.objects, false).await? {
         Selection::Objects(targets) => Ok(targets),
         Selection::Kinds(_) => Err(Failure::usage("name the objects to delete, for example app/photos")),
     }
@@ -169,7 +192,7 @@ async fn confirm_data_deletion(
     if let Some((other, _)) = found.iter().find(|(target, _)| target.kind.kind != "App") {
         return Err(Failure::usage(format!("--data works only for apps, not for {other}")));
     }
-    if found.is_empty() || options.yes {
+    if found.is_empty() || options.is_confirmed() {
         return Ok(());
     }
     let mut names = Vec::new();
@@ -195,7 +218,7 @@ async fn warn_of_snapshots(
     let mut effect = format!("{target}: its snapshots are deleted ({})", names.join(", "));
     if snapshots.iter().any(|snapshot| snapshot["spec"]["reason"] == "BeforeRollback") {
         effect.push_str(", and with them the newer data that a rollback set aside");
-        if !options.yes && prompt::is_interactive(out) {
+        if !options.is_confirmed() && prompt::is_interactive(out) {
             return prompt::confirm(&effect, "add --yes to confirm", out).await;
         }
     }
@@ -234,7 +257,9 @@ async fn delete_object(
     out: &Output,
 ) -> Result<(), Failure> {
     let deletes_data = object["spec"]["dataPolicy"] == "Delete";
-    if options.data && !deletes_data {
+    if options.data && options.dry_run {
+        out.note(&format!("{target}: its data would be deleted{}", data_locations(target, client).await));
+    } else if options.data && !deletes_data {
         client.patch(target, &json!({ "spec": { "dataPolicy": "Delete" } })).await?;
         out.note(&format!("{target}: spec.dataPolicy set to Delete; its data will be deleted"));
     } else if target.kind.kind == "App" {
@@ -256,6 +281,9 @@ async fn delete_object(
     let mut body = json!({ "apiVersion": "v1", "kind": "DeleteOptions", "preconditions": { "uid": object["metadata"]["uid"] } });
     if let Some(cascade) = cascade {
         body["propagationPolicy"] = cascade.as_str().into();
+    }
+    if options.dry_run {
+        body["dryRun"] = json!(["All"]);
     }
     match client.send(Method::DELETE, &target.path(), JSON, &body).await {
         Err(error) if error.is_not_found() => Ok(()),

@@ -4,8 +4,9 @@ use clap::Args;
 use hearth_kinds::permissions::Permissions;
 use hearth_meta::Timestamp;
 use hearth_server::duration;
-use serde_json::Value;
+use serde_json::{Value, json};
 
+use super::get::hide_details;
 use super::{drift, events};
 use crate::client::Client;
 use crate::complete;
@@ -22,9 +23,9 @@ const MAX_EVENTS: usize = 10;
 
 /// Show the details of an object: state, dependents, differences and recent events.
 #[derive(Debug, Args)]
-#[command(after_help = "Examples:\n  hearth describe app/photos")]
+#[command(after_help = "Examples:\n  hearth describe photos")]
 pub(super) struct Describe {
-    /// Object, as KIND/NAME.
+    /// Name of an app, or any object as KIND/NAME.
     #[arg(required = true, value_name = "KIND/NAME", add = complete::objects())]
     object: Vec<String>,
 }
@@ -33,11 +34,21 @@ pub(super) async fn run(args: Describe, client: &Client, out: &Output) -> Outcom
     let target = parse_one(&args.object, client.namespace())?;
     let object = client.get_existing(&target).await?;
     if target.kind.kind == "Package" {
+        if out.is_json() {
+            out.answer(json!({ "object": object, "dependents": [], "events": [] }));
+            return Ok(Exit::Done);
+        }
         // It has no state, and its permissions are only requests.
         out.data(&hearth_charts::yaml::to_string(&object["spec"]));
         return Ok(Exit::Done);
     }
     let tree = load_tree(client, object).await?;
+    if out.is_json() {
+        let events = events::list_recent(&tree, MAX_EVENTS, client).await?;
+        let object = hide_details(tree.object.clone(), false, false);
+        out.answer(json!({ "object": object, "dependents": tree.to_json()["dependents"], "events": events }));
+        return Ok(Exit::Done);
+    }
     let now = client.now();
     out.line(&summary_line(&target, &tree.object, out));
     section("", details(&tree.object, now), out);

@@ -26,7 +26,7 @@ use crate::wait::tree::load_tree;
     after_help = "Examples:\n  hearth diff app/photos\n  hearth diff -f photos.yaml\n  hearth diff -f home/ -o json"
 )]
 pub(super) struct Diff {
-    /// Compare this object and its dependents with their desired state, as KIND/NAME.
+    /// Compare this object and its dependents with their desired state: the name of an app, or KIND/NAME.
     #[arg(value_name = "KIND/NAME", required_unless_present = "file")]
     object: Vec<String>,
     /// Show what applying this file or folder (or - for standard input) would change; can be repeated.

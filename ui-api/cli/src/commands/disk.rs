@@ -105,6 +105,7 @@ async fn eject(disk: &DiskName, client: &Client, out: &Output) -> Outcome {
     if exit == Exit::Done {
         let next =
             if is_combined { "eject each of its parts before you unplug it" } else { "it can be unplugged" };
+        out.record(&target, "ejected");
         out.line(&format!("{target} is ejected; {next}"));
     }
     Ok(exit)

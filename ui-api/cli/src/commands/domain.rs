@@ -90,6 +90,7 @@ pub(super) async fn run(args: DomainArgs, client: &Client, out: &Output) -> Outc
         let before = find(client).await?.and_then(|domain| domain.status).map(|status| status.common);
         set(&args, client, out).await?;
         if args.no_wait {
+            out.answer(json!(find(client).await?));
             return Ok(Exit::Done);
         }
         follow(before, client, out).await?;
@@ -185,6 +186,7 @@ async fn follow(before: Option<CommonStatus>, client: &Client, out: &Output) -> 
 }
 
 fn show(domain: &Domain, out: &Output) -> Exit {
+    out.answer(json!(domain));
     let status = domain.status.clone().unwrap_or_default();
     for check in &status.checks {
         out.line(&format!("{:?}: {}", check.name, format!("{:?}", check.result).to_lowercase()));

@@ -35,7 +35,13 @@ enum DriftCommand {
         all_namespaces: bool,
     },
     /// Revert the change: restore the desired state once.
-    PutBack(DriftDecision),
+    PutBack {
+        #[command(flatten)]
+        args: DriftDecision,
+        /// Only show what would be reverted; change nothing.
+        #[arg(long)]
+        dry_run: bool,
+    },
     /// Keep the change: write the observed values into the spec.
     Keep {
         #[command(flatten)]
@@ -48,7 +54,7 @@ enum DriftCommand {
 
 #[derive(Debug, Args)]
 struct DriftDecision {
-    /// Object, as KIND/NAME.
+    /// Name of an app, or any object as KIND/NAME.
     #[arg(required = true, value_name = "KIND/NAME", add = complete::objects())]
     object: Vec<String>,
     /// Accept only the change with this id, which `hearth diff` shows.
@@ -62,7 +68,7 @@ struct DriftDecision {
 pub(super) async fn run(args: Drift, client: &Client, out: &Output) -> Outcome {
     match args.command {
         DriftCommand::List { all_namespaces } => list(all_namespaces, client, out).await,
-        DriftCommand::PutBack(args) => decide(args, "PutBack", false, client, out).await,
+        DriftCommand::PutBack { args, dry_run } => decide(args, "PutBack", dry_run, client, out).await,
         DriftCommand::Keep { args, dry_run } => decide(args, "Keep", dry_run, client, out).await,
     }
 }
@@ -80,6 +86,7 @@ async fn list(all_namespaces: bool, client: &Client, out: &Output) -> Outcome {
             result => Ok::<_, crate::client::ClientError>((kind, result?)),
         }
     }));
+    out.answer(json!({ "items": [] }));
     let mut count = 0;
     for (kind, listings) in listings.await? {
         for item in listings.iter().flat_map(|listing| listing["items"].as_array().into_iter().flatten()) {
@@ -87,6 +94,10 @@ async fn list(all_namespaces: bool, client: &Client, out: &Output) -> Outcome {
             item["kind"] = kind.kind.into();
             if let Some(target) = Target::from_object(&item).filter(|_| !item["status"]["drift"].is_null()) {
                 count += 1;
+                out.record_fields(
+                    &target,
+                    json!({ "drift": item["status"]["drift"], "differences": item["status"]["differences"] }),
+                );
                 print_drift(&target, &item, client.now(), out);
             }
         }
@@ -133,6 +144,7 @@ async fn decide(
     let object = client.get_existing(&target).await?;
     let drift = &object["status"]["drift"];
     let Some(current_id) = drift["id"].as_str() else {
+        out.record(&target, "unchanged");
         out.note(&format!("{target}: no changes were made outside of Hearth"));
         return Ok(Exit::Done);
     };
@@ -159,10 +171,13 @@ async fn decide(
         .flatten()
         .filter_map(|difference| difference["field"].as_str())
         .collect();
+    let result = if decision == "Keep" { "kept" } else { "reverting" };
+    out.record_fields(&target, json!({ "result": result, "differences": response["differences"] }));
     let fields = fields.join(", ");
     match (decision, dry_run) {
         ("Keep", true) => out.note(&format!("{target}: would keep {fields} (dry run)")),
         ("Keep", false) => out.note(&format!("{target}: kept {fields}; see `hearth history {target}`")),
+        (_, true) => out.note(&format!("{target}: would revert {fields} (dry run)")),
         _ if object["status"]["reason"] == "Paused" => {
             out.note(&format!("{target}: {fields} will be reverted when the pause ends"));
         }

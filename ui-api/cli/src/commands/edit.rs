@@ -8,7 +8,7 @@
 use clap::Args;
 use hearth_meta::Problem;
 use http::Method;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::diff::{change_lines, preview_change};
 use super::rollback::undo_hint;
@@ -38,7 +38,7 @@ const MAX_ATTEMPTS: usize = 10;
     after_help = "Examples:\n  hearth edit app/photos\n  hearth edit app/photos --editor 'code --wait'\n  hearth edit app/photos --yes"
 )]
 pub(super) struct Edit {
-    /// Object, as KIND/NAME.
+    /// Name of an app, or any object as KIND/NAME.
     #[arg(required = true, value_name = "KIND/NAME", add = complete::objects())]
     object: Vec<String>,
     /// Editor [default: $VISUAL, else $EDITOR, else vi].
@@ -116,6 +116,7 @@ impl EditSession<'_> {
     }
 
     fn report_unchanged(&self, out: &Output) -> Exit {
+        out.record(self.target, "unchanged");
         out.note(&format!("{}: nothing was changed", self.target));
         Exit::Done
     }
@@ -181,6 +182,10 @@ impl EditSession<'_> {
                 result => {
                     let written = result?;
                     let generation = written["metadata"]["generation"].as_i64().unwrap_or(1);
+                    out.record_fields(
+                        self.target,
+                        json!({ "result": "changed", "differences": change.differences }),
+                    );
                     out.line(&format!("{} changed (generation {generation})", self.target));
                     if let Some(undo_hint) = undo_hint(self.target, self.client, &desired, &written) {
                         out.note(&undo_hint);

@@ -2,7 +2,7 @@
 
 use clap::Args;
 use hearth_meta::Timestamp;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::client::{Client, ClientError, JSON};
 use crate::complete;
@@ -17,9 +17,9 @@ const CLUSTER_EVENTS_NAMESPACE: &str = "default";
 
 /// Show the events of an object and its dependents, or of a namespace, oldest first.
 #[derive(Debug, Args)]
-#[command(after_help = "Examples:\n  hearth events app/photos\n  hearth events -A -w")]
+#[command(after_help = "Examples:\n  hearth events photos\n  hearth events -A -w")]
 pub(super) struct Events {
-    /// Object, as KIND/NAME [default: all objects in the namespace].
+    /// Name of an app, or any object as KIND/NAME [default: all objects in the namespace].
     #[arg(value_name = "KIND/NAME", add = complete::objects())]
     object: Vec<String>,
     /// Show events of all namespaces.
@@ -55,7 +55,12 @@ pub(super) async fn run(args: Events, client: &Client, out: &Output) -> Outcome 
     let mut events: Vec<&Value> =
         listing["items"].as_array().into_iter().flatten().filter(|event| is_selected(event)).collect();
     events.sort_by_key(|event| last_timestamp(event));
-    if events.is_empty() && !args.watch {
+    if out.is_json() && args.watch {
+        out.begin_json_lines();
+        events.iter().for_each(|event| out.json_line(event));
+    } else if out.is_json() {
+        out.answer(json!({ "items": events }));
+    } else if events.is_empty() && !args.watch {
         out.note("no events found");
     } else {
         table(&events, args.all_namespaces, client.now()).lines(out).iter().for_each(|line| out.line(line));
@@ -128,8 +133,7 @@ async fn watch_events(
                 version.clone_into(&mut from);
             }
             if matches!(change["type"].as_str(), Some("ADDED" | "MODIFIED")) && is_selected(event) {
-                let cells = event_cells(event, true, Timestamp::now());
-                out.line(&format!("{}  {}", last_timestamp(event), cells[3..].join("  ").trim_end()));
+                print_new(event, out);
             }
             if out.is_closed() {
                 return Ok(Exit::Done);
@@ -138,20 +142,38 @@ async fn watch_events(
     }
 }
 
-/// The latest events of an object and its dependents as a table, oldest first.
+fn print_new(event: &Value, out: &Output) {
+    if out.is_json() {
+        return out.json_line(event);
+    }
+    let cells = event_cells(event, true, Timestamp::now());
+    out.line(&format!("{}  {}", last_timestamp(event), cells[3..].join("  ").trim_end()));
+}
+
+/// The latest events of an object and its dependents, oldest first.
+pub(super) async fn list_recent(
+    tree: &ObjectTree,
+    limit: usize,
+    client: &Client,
+) -> Result<Vec<Value>, ClientError> {
+    let objects: Vec<Target> = tree.objects().into_iter().filter_map(Target::from_object).collect();
+    let namespace = tree.object["metadata"]["namespace"].as_str().unwrap_or(CLUSTER_EVENTS_NAMESPACE);
+    let listing = client.list(&events_path(Some(namespace)), JSON).await?;
+    let items = listing["items"].as_array().into_iter().flatten();
+    let mut events: Vec<Value> =
+        items.filter(|event| objects.iter().any(|member| is_about(event, member))).cloned().collect();
+    events.sort_by_key(last_timestamp);
+    Ok(events.split_off(events.len().saturating_sub(limit)))
+}
+
+/// The same as a table.
 pub(super) async fn recent_events(
     tree: &ObjectTree,
     limit: usize,
     client: &Client,
     out: &Output,
 ) -> Result<Vec<String>, ClientError> {
-    let objects: Vec<Target> = tree.objects().into_iter().filter_map(Target::from_object).collect();
-    let namespace = tree.object["metadata"]["namespace"].as_str().unwrap_or(CLUSTER_EVENTS_NAMESPACE);
-    let listing = client.list(&events_path(Some(namespace)), JSON).await?;
-    let items = listing["items"].as_array().into_iter().flatten();
-    let mut events: Vec<&Value> =
-        items.filter(|event| objects.iter().any(|member| is_about(event, member))).collect();
-    events.sort_by_key(|event| last_timestamp(event));
-    let latest = &events[events.len().saturating_sub(limit)..];
-    Ok(if latest.is_empty() { Vec::new() } else { table(latest, false, client.now()).indented_lines(out) })
+    let events = list_recent(tree, limit, client).await?;
+    let latest = Vec::from_iter(&events);
+    Ok(if latest.is_empty() { Vec::new() } else { table(&latest, false, client.now()).indented_lines(out) })
 }

@@ -3,7 +3,7 @@
 use clap::Args;
 use hearth_meta::problem::nearest;
 use hearth_meta::reason::{Reason, ReasonClass};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, Style, display_width, paint};
@@ -22,6 +22,7 @@ pub(super) struct Explain {
 
 pub(super) fn run(args: &Explain, out: &Output) -> Outcome {
     if let Some(reason) = Reason::ALL.iter().find(|reason| reason.as_str().eq_ignore_ascii_case(&args.path)) {
+        out.answer(json!({ "reason": reason, "meaning": reason.meaning(), "fix": reason.fix() }));
         reason_lines(*reason).iter().for_each(|line| out.line(line));
         return Ok(Exit::Done);
     }
@@ -42,6 +43,7 @@ pub(super) fn run(args: &Explain, out: &Output) -> Outcome {
         };
         (schema, path) = (found, format!("{path}.{part}"));
     }
+    out.answer(json!({ "path": path, "schema": schema }));
     out.line(&format!("{}  {}", paint(Style::Bold, &path), type_of(schema)));
     description_lines(schema).iter().for_each(|line| out.line(&format!("  {line}")));
     let fields = item_schema(schema)["properties"].as_object();

@@ -20,7 +20,7 @@ use crate::client::{Client, ClientError, JSON};
 use crate::complete;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
-use crate::resource::{Selection, Target, collection, kinds, parse_selection};
+use crate::resource::{Selection, Target, collection, kinds};
 
 mod project;
 mod services;
@@ -33,7 +33,7 @@ mod services;
     after_help = "Examples:\n  hearth export app/photos > photos.yaml\n  hearth export -A --to home/\n  hearth export apps,secrets --with-secrets --to home/ --force\n  hearth export app/photos -o json\n  sudo hearth export app/photos --compose /srv/photos"
 )]
 pub(super) struct Export {
-    /// Objects to export: KIND, KIND,KIND, KIND NAME... or KIND/NAME... [default: everything].
+    /// Objects to export: names of apps, KIND, KIND,KIND, KIND NAME... or KIND/NAME... [default: everything].
     #[arg(value_name = "KIND[/NAME]", add = complete::kinds_and_objects())]
     objects: Vec<String>,
     /// Export objects of all namespaces.
@@ -60,7 +60,7 @@ pub(super) struct Export {
     force: bool,
     /// Write one app into this new folder as a Compose project with its data, which runs without Hearth. It needs root at
     /// the server, and stops the app for the copy.
-    #[arg(long, value_name = "DIR", conflicts_with_all = ["to", "all_namespaces", "with_secrets", "output"])]
+    #[arg(long, value_name = "DIR", conflicts_with_all = ["to", "all_namespaces", "with_secrets"])]
     compose: Option<PathBuf>,
 }
 
@@ -73,11 +73,15 @@ struct ExportedObjects {
 
 pub(super) async fn run(args: Export, client: &Client, out: &Output) -> Outcome {
     if let Some(folder) = &args.compose {
-        return project::run(&args.objects, folder, client, out).await;
+        let out = if args.output == DocumentFormat::Json { out.with_document() } else { out.clone() };
+        let exit = project::run(&args.objects, folder, client, &out).await?;
+        out.add_fields(json!({ "folder": folder.to_string_lossy() }));
+        out.print_document(false, false);
+        return Ok(exit);
     }
     let selection = match args.objects.is_empty() {
         true => None,
-        false => Some(parse_selection(&args.objects, client.namespace())?),
+        false => Some(client.select(&args.objects, true).await?),
     };
     let exported = match selection {
         Some(Selection::Objects(targets)) => export_objects(&args, targets, client).await?,

@@ -53,10 +53,12 @@ pub(super) async fn run(args: Expose, client: &Client, out: &Output) -> Outcome 
     let name = args.name.as_deref().unwrap_or("the dashboard");
     if args.off {
         withdraw(&args, &target, client).await?;
+        out.record(&target, "withdrawn");
         out.line(&format!("{name} is taken off the internet"));
         return Ok(Exit::Done);
     }
     expose(&args, &target, client, out).await?;
+    out.record(&target, "exposed");
     if prompt::is_interactive(out) {
         offer_approval(&target, client, out).await?;
     }
@@ -125,8 +127,9 @@ async fn show(client: &Client, out: &Output) -> Outcome {
     let domain = domain::find(client)
         .await?
         .filter(|it| it.status.as_ref().is_some_and(|it| it.certificate.is_some()));
+    out.answer(json!({ "items": [] }));
     let mut exit = Exit::Done;
-    for Exposure { spec, status, .. } in exposures {
+    for Exposure { metadata, spec, status } in exposures {
         let status = status.unwrap_or_default();
         let host = domain.as_ref().and_then(|domain| alias(&spec.host, &domain.spec.name));
         let problem = match (&domain, &host) {
@@ -134,7 +137,13 @@ async fn show(client: &Client, out: &Output) -> Outcome {
             _ => Some("The home has no domain with a certificate; see `hearth domain`".to_owned()),
         };
         let is_ready = problem.is_none() && status.approved.is_some();
-        out.line(&format!("{}: {}", host.unwrap_or(spec.host), if is_ready { "ready" } else { "not ready" }));
+        let (host, namespace) = (host.unwrap_or(spec.host), metadata.namespace.unwrap_or_default());
+        let target = Target::new(find_kind("exposure")?, &namespace, &metadata.name.unwrap_or_default());
+        out.record_fields(
+            &target,
+            json!({ "host": host, "isReady": is_ready, "problem": problem, "advice": status.advice }),
+        );
+        out.line(&format!("{host}: {}", if is_ready { "ready" } else { "not ready" }));
         problem.iter().for_each(|problem| out.line(&format!("  found: {problem}")));
         status.advice.iter().for_each(|advice| out.line(&format!("  to do: {advice}")));
         exit = if is_ready { exit } else { Exit::Unhealthy };

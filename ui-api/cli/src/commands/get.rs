@@ -9,21 +9,21 @@ use crate::complete;
 use crate::exit::{Exit, Outcome};
 use crate::output::Output;
 use crate::output::table::{Columns, Table};
-use crate::resource::{Selection, Target, collection, encode, parse_selection};
+use crate::resource::{Selection, Target, collection, encode};
 
 mod format;
 mod watch;
 
-pub(super) use format::{DocumentFormat, with_kind};
+pub(super) use format::{DocumentFormat, hide_details, with_kind};
 use format::{OutputFormat, list_of};
 
 /// List objects, with problems first.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth get apps\n  hearth get app/photos -o yaml\n  hearth get containers -A -o wide -w\n  hearth get apps -o jsonpath='{.items[*].status.url}'\n  hearth get all"
+    after_help = "Examples:\n  hearth get apps\n  hearth get photos -o yaml\n  hearth get containers -A -o wide -w\n  hearth get apps -o jsonpath='{.items[*].status.url}'\n  hearth get all"
 )]
 pub(super) struct Get {
-    /// KIND, KIND,KIND, all, KIND NAME..., or KIND/NAME...
+    /// Names of apps, KIND, KIND,KIND, all, KIND NAME..., or KIND/NAME...
     #[arg(required = true, value_name = "WHAT", add = complete::kinds_and_objects())]
     what: Vec<String>,
     /// List all namespaces.
@@ -48,12 +48,12 @@ pub(super) struct Get {
 
 impl Get {
     fn hide_details(&self, value: Value) -> Value {
-        format::hide_details(value, self.show_managed_fields, self.reveal)
+        hide_details(value, self.show_managed_fields, self.reveal)
     }
 }
 
 pub(super) async fn run(args: Get, client: &Client, out: &Output) -> Outcome {
-    let selection = parse_selection(&args.what, client.namespace())?;
+    let selection = client.select(&args.what, true).await?;
     if args.watch {
         return watch::watch(&args, selection, client, out).await;
     }

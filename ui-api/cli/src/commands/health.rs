@@ -69,6 +69,7 @@ pub(super) async fn run(args: Health, client: &Client, out: &Output) -> Outcome 
     let target = Target::new(find_kind("healthissue")?, "", &name);
     client.get_existing(&target).await?;
     client.patch(&target, &json!({ "spec": { "snoozedUntil": until } })).await?;
+    out.record_fields(&target, json!({ "snoozedUntil": until }));
     out.note(&until.map_or_else(
         || format!("{name} is not snoozed"),
         |until| format!("{name} is snoozed until {until}"),
@@ -78,6 +79,7 @@ pub(super) async fn run(args: Health, client: &Client, out: &Output) -> Outcome 
 
 async fn list(with_resolved: bool, client: &Client, out: &Output) -> Outcome {
     let Overview { issues, .. } = parse_answer(&client.get(overview::PATH).await?)?;
+    out.answer(json!({ "items": issues }));
     if issues.is_empty() {
         out.line(&paint(Style::Success, &format!("{} nothing needs you", out.symbol("✓"))));
     }
@@ -88,6 +90,9 @@ async fn list(with_resolved: bool, client: &Client, out: &Output) -> Outcome {
     }
     if with_resolved {
         let List::<HealthIssue> { items } = parse_answer(&client.get(ISSUES_PATH).await?)?;
+        let is_solved =
+            |issue: &&HealthIssue| issue.status.as_ref().is_some_and(|it| it.resolved_at.is_some());
+        out.add_fields(json!({ "solved": Vec::from_iter(items.iter().filter(is_solved)) }));
         let lines = items.iter().filter_map(|issue| {
             let status = issue.status.as_ref()?;
             Some(format!(

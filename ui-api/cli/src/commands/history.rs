@@ -19,7 +19,7 @@ const MAX_DIFFERENCES: usize = 5;
     after_help = "Examples:\n  hearth history\n  hearth history app/photos\n  hearth history app/photos --full"
 )]
 pub(super) struct History {
-    /// Object, as KIND/NAME; it may be deleted already [default: all objects in all namespaces that you may read].
+    /// Name of an app, or any object as KIND/NAME; it may be deleted already [default: all objects in all namespaces that you may read].
     #[arg(value_name = "KIND/NAME", add = complete::objects())]
     object: Vec<String>,
     /// Number of changes to show without an object.

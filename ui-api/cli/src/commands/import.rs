@@ -70,6 +70,7 @@ pub(super) fn run(args: &Import, out: &Output) -> Outcome {
     });
     let folder = args.output.clone().unwrap_or_else(|| outcome.report.name.clone().into());
     print_report(&outcome.report, out);
+    out.add_fields(json!({ "report": outcome.report }));
     let Some(mut package) = outcome.package else {
         return Err(Failure::new(
             Exit::Rejected,
@@ -88,6 +89,7 @@ pub(super) fn run(args: &Import, out: &Output) -> Outcome {
     add_to_import_report(&mut report, &json!(package.file.spec));
     files.insert("report.json".to_owned(), format!("{report:#}\n").into_bytes());
     write_package(&folder, &files)?;
+    out.add_fields(json!({ "folder": folder.to_string_lossy() }));
     // Without `./`, the name could be that of a package in the catalogue.
     let path = Path::new(".").join(&folder);
     out.note(&format!(

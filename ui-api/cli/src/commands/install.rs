@@ -72,7 +72,9 @@ pub(super) struct Install {
 ///
 /// The data is deleted only with --data, or if spec.dataPolicy of the app is Delete.
 #[derive(Debug, Args)]
-#[command(after_help = "Examples:\n  hearth uninstall photos\n  hearth uninstall photos --data --yes")]
+#[command(
+    after_help = "Examples:\n  hearth uninstall photos\n  hearth uninstall photos --data --dry-run\n  hearth uninstall photos --data --yes"
+)]
 pub(super) struct Uninstall {
     /// Names of the apps.
     #[arg(required = true, value_name = "NAME", add = complete::names_of("app"))]
@@ -221,15 +223,20 @@ pub(super) async fn install(args: Install, client: &Client, out: &Output) -> Out
         let next = format!("change it with `hearth upgrade {}`, or choose another name", target.name);
         return Err(Failure::new(Exit::Conflict, format!("{target} is already installed")).hint(next));
     }
-    let manifests = Manifests::from_object(&app, &target.to_string(), client.namespace())?;
-    apply::apply_manifests(
-        &manifests,
-        &args.options,
-        Precondition::Absent,
-        client,
-        &progress_output(args.show, out),
-    )
-    .await
+    let suggest_conversion = |failure: Failure| match &args.source.compose {
+        Some(file) if failure.exit == Exit::Rejected && failure.hint.is_empty() => failure.hint(format!(
+            "--compose takes the file as it is; `hearth install {} --name {}` converts it first",
+            file.display(),
+            target.name
+        )),
+        _ => failure,
+    };
+    let manifests =
+        Manifests::from_object(&app, &target.to_string(), client.namespace()).map_err(suggest_conversion)?;
+    let out = &progress_output(args.show, out);
+    apply::apply_manifests(&manifests, &args.options, Precondition::Absent, client, out)
+        .await
+        .map_err(suggest_conversion)
 }
 
 /// With `--show`, standard output contains only the manifest.

@@ -96,6 +96,7 @@ pub(super) async fn run(args: Login, connection: &ConnectionOptions<'_>, out: &O
         namespace: &namespace,
     })?;
     file.write()?;
+    out.add_fields(json!({ "context": name, "server": server, "user": user, "namespace": namespace }));
     out.line(&format!(
         "Logged in to {server} as {user}, namespace {namespace}. Saved context {name} in {}",
         file.path().display()

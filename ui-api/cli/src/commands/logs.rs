@@ -6,7 +6,7 @@ use clap::Args;
 use futures::future::try_join_all;
 use hearth_meta::Timestamp;
 use hearth_server::log_query::parse_time;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::client::{Client, ClientError};
 use crate::complete;
@@ -20,10 +20,10 @@ const RETRY_INTERVAL: Duration = Duration::from_secs(1);
 /// Show the logs of an app or a container.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth logs app/photos --tail 50\n  hearth logs app/photos -f --service web\n  hearth logs container/photos-web --since 5m\n  hearth logs app/photos --since 2h --until 1h --search error"
+    after_help = "Examples:\n  hearth logs photos --tail 50\n  hearth logs photos -f --service web\n  hearth logs container/photos-web --since 5m\n  hearth logs photos --since 2h --until 1h --search error"
 )]
 pub(super) struct Logs {
-    /// App or container, as app/NAME or container/NAME.
+    /// Name of an app, or container/NAME.
     #[arg(required = true, value_name = "app/NAME", add = complete::objects())]
     object: Vec<String>,
     /// Keep running and show new lines.
@@ -68,6 +68,7 @@ struct LogLine {
 pub(super) async fn run(args: Logs, client: &Client, out: &Output) -> Outcome {
     let target = parse_one(&args.object, client.namespace())?;
     let sources = log_sources(&args, &target, client).await?;
+    out.begin_json_lines();
     if args.follow {
         let followed = sources.iter().map(|source| follow(&args, source, client, out));
         try_join_all(followed).await?;
@@ -85,7 +86,7 @@ pub(super) async fn run(args: Logs, client: &Client, out: &Output) -> Outcome {
     // A stable sort keeps the order of lines with the same time.
     lines.sort_by_key(|(at, ..)| *at);
     for (at, number, text) in lines {
-        out.log_line(&prefix(&args, &sources[number], at), &text);
+        print_line(&args, &sources[number], at, &text, out);
     }
     if !missing.is_empty() {
         out.note(&format!("no log yet, because the container was not created: {}", missing.join(", ")));
@@ -202,7 +203,7 @@ async fn follow(args: &Logs, source: &LogSource, client: &Client, out: &Output) 
                         continue;
                     }
                     last = line.at.or(last);
-                    out.log_line(&prefix(args, source, line.at), &line.text);
+                    print_line(args, source, line.at, &line.text, out);
                     if out.is_closed() {
                         return Ok(());
                     }
@@ -230,6 +231,13 @@ impl LogLine {
                 Err(_) => Self { at: None, text: line },
             },
         }
+    }
+}
+
+fn print_line(args: &Logs, source: &LogSource, at: Option<Timestamp>, text: &str, out: &Output) {
+    match out.is_json() {
+        true => out.json_line(&json!({ "time": at, "service": source.service, "text": text })),
+        false => out.log_line(&prefix(args, source, at), text),
     }
 }
 

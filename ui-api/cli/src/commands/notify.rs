@@ -161,6 +161,7 @@ pub(super) async fn run(args: Notify, client: &Client, out: &Output) -> Outcome 
     };
     let path = format!("/hearth/v1/notifications/{}/{}/test", encode(client.namespace()), encode(&name));
     let TestResult { failure } = parse_answer(&client.send(Method::POST, &path, JSON, &json!({})).await?)?;
+    out.add_fields(json!({ "name": name, "isDelivered": failure.is_none(), "failure": failure }));
     if let Some(failure) = failure {
         let flag = namespace_flag(Some(client.namespace()), hearth_kinds::HOUSEHOLD);
         let hint = format!(

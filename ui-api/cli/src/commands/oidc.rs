@@ -86,6 +86,7 @@ async fn disable(app: &Target, client: &Client, out: &Output) -> Outcome {
     if client.get_existing(app).await?["spec"]["oidc"].is_object() {
         client.patch(app, &json!({ "spec": { "oidc": { "enabled": false } } })).await?;
     }
+    out.record(app, "disabled");
     out.line(&format!("The sign-in with Hearth is off for {app}"));
     Ok(Exit::Done)
 }
@@ -99,6 +100,7 @@ fn show(values: &OidcClient, out: &Output) -> Outcome {
                 .hint("`hearth oidc enable` creates a new one"));
         }
     };
+    out.answer(json!(values));
     out.line(&format!("Issuer:         {}", values.issuer));
     out.line(&format!("Client ID:      {}", values.client_id));
     out.line(&format!("Client secret:  {secret}"));

@@ -7,7 +7,7 @@ use hearth_charts::package::{PACKAGE_FILE, lint};
 use hearth_meta::Problem;
 use hearth_server::apps::catalog::source::{index_of, read_package_files};
 use hearth_server::apps::install::{Files, Package};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, caret};
@@ -62,7 +62,11 @@ struct Folders {
 pub(super) async fn run(args: &PackageCommand, out: &Output) -> Outcome {
     match &args.action {
         Action::Lint(folders) => {
-            for (folder, _) in folders.read(|files| lint(files).and_then(|_| example_objects(files)))? {
+            let packages = folders.read(|files| lint(files).and_then(|_| example_objects(files)))?;
+            let entry =
+                |(folder, _): &(PathBuf, _)| json!({ "folder": folder.to_string_lossy(), "result": "valid" });
+            out.answer(json!({ "items": Vec::from_iter(packages.iter().map(entry)) }));
+            for (folder, _) in packages {
                 out.line(&format!("{} is valid", folder.display()));
             }
         }
@@ -72,8 +76,11 @@ pub(super) async fn run(args: &PackageCommand, out: &Output) -> Outcome {
             out.json(&index_of(dir).map_err(|message| Failure::new(Exit::Rejected, message))?)
         }
         Action::Pin(folders) => {
+            let mut items = Vec::new();
             for folder in folders.dirs.iter().flat_map(|dir| package_folders(dir)) {
-                pin::run(&folder, out).await?;
+                let digests = pin::run(&folder, out).await?;
+                items.push(json!({ "folder": folder.to_string_lossy(), "digests": digests }));
+                out.add_fields(json!({ "items": items }));
             }
         }
         Action::Save { file, .. } if !offline::is_saved_app(&file.to_string_lossy()) => {

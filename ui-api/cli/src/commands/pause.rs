@@ -23,7 +23,7 @@ use crate::resource::{Target, find_kind, parse_one};
     after_help = "Examples:\n  hearth pause app/photos --for 30m\n  hearth pause namespace/ana --for 1d\n  hearth pause --all --for 2h\n  hearth resume --all"
 )]
 pub(super) struct Pause {
-    /// Object, as KIND/NAME; a namespace includes all objects in it.
+    /// Name of an app, or any object as KIND/NAME; a namespace includes all objects in it.
     #[arg(required_unless_present = "all", conflicts_with = "all", value_name = "KIND/NAME")]
     object: Vec<String>,
     /// Pause everything on this server.
@@ -41,7 +41,7 @@ pub(super) struct Pause {
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:\n  hearth resume app/photos\n  hearth resume --all")]
 pub(super) struct Resume {
-    /// Object, as KIND/NAME.
+    /// Name of an app, or any object as KIND/NAME.
     #[arg(required_unless_present = "all", conflicts_with = "all", value_name = "KIND/NAME")]
     object: Vec<String>,
     /// End the pause of everything; objects that were paused individually stay paused.
@@ -63,6 +63,7 @@ pub(super) async fn pause(args: Pause, client: &Client, out: &Output) -> Outcome
         out.data(&yaml::to_string(&patch_as_manifest(&target, &change)));
     }
     client.patch(&target, &change).await?;
+    out.record_fields(&target, json!({ "result": "paused", "pausedUntil": until }));
     let (name, end) = display_names(&target);
     out.note(&format!(
         "{name} is paused for {} (until {until}); no automatic changes until then",
@@ -95,6 +96,7 @@ pub(super) async fn resume(args: Resume, client: &Client, out: &Output) -> Outco
     let object = client.get_existing(&target).await?;
     let (name, _) = display_names(&target);
     if object["metadata"]["annotations"][PAUSED_UNTIL].is_null() {
+        out.record(&target, "unchanged");
         out.note(&format!("{name} is not paused"));
         return Ok(Exit::Done);
     }
@@ -103,6 +105,7 @@ pub(super) async fn resume(args: Resume, client: &Client, out: &Output) -> Outco
         out.data(&yaml::to_string(&patch_as_manifest(&target, &change)));
     }
     client.patch(&target, &change).await?;
+    out.record(&target, "resumed");
     out.note(&format!("{name} is resumed"));
     Ok(Exit::Done)
 }

@@ -66,6 +66,7 @@ pub(super) async fn run(args: Person, client: &Client, out: &Output) -> Outcome 
         PersonCommand::SecondFactor(SecondFactor { remove: true }) => {
             let request = json!({ "currentPassword": prompt::read_hidden("Password:", out).await? });
             client.send(Method::POST, &format!("{SECOND_FACTOR_PATH}/remove"), JSON, &request).await?;
+            out.add_fields(json!({ "hasSecondFactor": false }));
             out.line("You have no second factor, so your password works only at home");
             Ok(Exit::Done)
         }
@@ -80,6 +81,7 @@ async fn add_second_factor(client: &Client, out: &Output) -> Outcome {
     let new =
         NewSecondFactor { secret, code, current_password: prompt::read_hidden("Password:", out).await? };
     client.send(Method::POST, SECOND_FACTOR_PATH, JSON, &json!(new)).await?;
+    out.add_fields(json!({ "hasSecondFactor": true }));
     out.line("From now on, signing in with your password also asks for a code");
     Ok(Exit::Done)
 }
@@ -90,6 +92,7 @@ async fn print_link(invite: Invite, client: &Client, out: &Output) -> Outcome {
     ensure_user(&invite, client, out).await?;
     let link =
         client.send(Method::POST, &format!("/hearth/v1/users/{name}/invite"), JSON, &json!({})).await?;
+    out.answer(link.clone());
     out.line(link["url"].as_str().ok_or_else(|| Failure::new(Exit::Bug, "the server sent no link"))?);
     out.note(&format!(
         "Give this link to {name} only. It works once, within 7 days, and sets their password."

@@ -1,8 +1,9 @@
-//! `hearth start` and `hearth stop`: set `spec.state` of an app.
+//! `hearth start` and `hearth stop` set `spec.state` of an app, and `hearth restart` an annotation.
 
 use clap::Args;
 use hearth_charts::yaml;
 use hearth_meta::Summary;
+use hearth_meta::labels::RESTART_REQUESTED_AT;
 use serde_json::json;
 
 use super::install::parse_app;
@@ -16,7 +17,7 @@ use crate::wait::{self, Goal};
 /// Start or stop an app.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth stop app/photos\n  hearth start app/photos --wait\n  hearth stop app/photos --show"
+    after_help = "Examples:\n  hearth stop photos\n  hearth start photos --wait\n  hearth stop photos --show"
 )]
 pub(super) struct Power {
     /// App, as NAME or app/NAME.
@@ -30,36 +31,80 @@ pub(super) struct Power {
     wait: bool,
 }
 
-pub(super) async fn run(args: Power, state: &str, client: &Client, out: &Output) -> Outcome {
-    let target = match args.object.as_slice() {
+/// Stop an app and start it again; its data is kept.
+///
+/// The server carries it out, also if this command ends or the server restarts meanwhile. An update or a pause of the app
+/// ends first. An app that is stopped is started.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth restart photos\n  hearth restart photos --wait")]
+pub(super) struct Restart {
+    /// App, as NAME or app/NAME.
+    #[arg(required = true, value_name = "app/NAME", add = complete::objects())]
+    object: Vec<String>,
+    /// Print the change as a manifest.
+    #[arg(long)]
+    show: bool,
+    /// Wait until the app is ready again (at most 2 minutes, see --timeout).
+    #[arg(long)]
+    wait: bool,
+}
+
+fn parse_target(words: &[String], client: &Client) -> Result<Target, Failure> {
+    let target = match words {
         [name] if !name.contains('/') => parse_app(name, client)?,
         words => parse_one(words, client.namespace())?,
     };
     if target.kind.kind != "App" {
         return Err(Failure::usage(format!("{target} is not an app; only apps can be started and stopped")));
     }
+    Ok(target)
+}
+
+pub(super) async fn restart(args: Restart, client: &Client, out: &Output) -> Outcome {
+    let target = parse_target(&args.object, client)?;
+    let is_stopped = client.get_existing(&target).await?["spec"]["state"] == "Stopped";
+    let mut change =
+        json!({ "metadata": { "annotations": { RESTART_REQUESTED_AT: client.now().to_string() } } });
+    if is_stopped {
+        change["spec"] = json!({ "state": "Running" });
+    }
+    if args.show {
+        out.data(&yaml::to_string(&patch_as_manifest(&target, &change)));
+    }
+    client.patch(&target, &change).await?;
+    let result = if is_stopped { "starting" } else { "restarting" };
+    out.record(&target, result);
+    out.note(&format!("{target} is {result}"));
+    wait_if(args.wait, target, client, out).await
+}
+
+async fn wait_if(is_requested: bool, target: Target, client: &Client, out: &Output) -> Outcome {
+    if !is_requested {
+        return Ok(Exit::Done);
+    }
+    let (goal, timeout) = (Goal::Summary(Summary::Ready), client.wait_timeout(wait::DEFAULT_TIMEOUT));
+    wait::wait_for_all(client, out, &[target], &goal, timeout).await
+}
+
+pub(super) async fn run(args: Power, state: &str, client: &Client, out: &Output) -> Outcome {
+    let target = parse_target(&args.object, client)?;
     let before = client.get_existing(&target).await?;
     if args.show {
         out.data(&yaml::to_string(&patch_as_manifest(&target, &json!({ "spec": { "state": state } }))));
     }
     let is_unchanged = before["spec"]["state"].as_str().unwrap_or("Running") == state;
     client.patch(&target, &json!({ "spec": { "state": state } })).await?;
-    out.note(&match (is_unchanged, state) {
-        (true, _) => format!("{target}: the state is already {state}"),
-        (false, "Running") => format!("{target} is starting"),
-        (false, _) => format!("{target} is stopping"),
+    let result = match (is_unchanged, state) {
+        (true, _) => "unchanged",
+        (false, "Running") => "starting",
+        (false, _) => "stopping",
+    };
+    out.record(&target, result);
+    out.note(&match is_unchanged {
+        true => format!("{target}: the state is already {state}"),
+        false => format!("{target} is {result}"),
     });
-    if args.wait {
-        return wait::wait_for_all(
-            client,
-            out,
-            &[target],
-            &Goal::Summary(Summary::Ready),
-            client.wait_timeout(wait::DEFAULT_TIMEOUT),
-        )
-        .await;
-    }
-    Ok(Exit::Done)
+    wait_if(args.wait, target, client, out).await
 }
 
 /// The manifest that contains only the changed fields, for `--show`.

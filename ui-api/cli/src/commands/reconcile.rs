@@ -22,7 +22,7 @@ const CONTROLLERS_PATH: &str = "/hearth/v1/controllers";
 #[derive(Debug, Args)]
 #[command(after_help = "Examples:\n  hearth reconcile app/photos\n  hearth reconcile --all")]
 pub(super) struct Reconcile {
-    /// Object, as KIND/NAME.
+    /// Name of an app, or any object as KIND/NAME.
     #[arg(required_unless_present = "all", conflicts_with = "all", value_name = "KIND/NAME")]
     object: Vec<String>,
     /// Reconcile everything and wait until it is done.
@@ -48,6 +48,7 @@ pub(super) async fn run(args: Reconcile, client: &Client, out: &Output) -> Outco
         out.data(&yaml::to_string(&patch_as_manifest(&target, &change)));
     }
     client.patch(&target, &change).await?;
+    out.record(&target, "requested");
     out.note(&format!("{target}: reconcile requested; see `hearth describe {target}`"));
     Ok(Exit::Done)
 }
@@ -57,6 +58,7 @@ async fn reconcile_all(client: &Client, out: &Output) -> Outcome {
         .with_minimum_timeout(RECONCILE_ALL_TIMEOUT)
         .send(Method::POST, CONTROLLERS_PATH, JSON, &json!({}))
         .await?;
+    out.add_fields(response.clone());
     let number = |field: &str| response[field].as_u64().unwrap_or_default();
     let summary = format!(
         "{} reconciles and {} steps in {} ms",

@@ -46,11 +46,21 @@ enum RecoverCommand {
     /// Approve the restored store and enable automatic changes again.
     Accept,
     /// Remove containers and other resources that belong to no object.
-    RemoveOrphans(Orphans),
+    RemoveOrphans {
+        #[command(flatten)]
+        orphans: Orphans,
+        /// Only show what would be deleted; change nothing.
+        #[arg(long)]
+        dry_run: bool,
+    },
     /// Keep such resources and do not ask again.
     KeepOrphans(Orphans),
     /// Delete objects whose files were removed from the manifests folder.
-    RemoveUndeclared,
+    RemoveUndeclared {
+        /// Only show what would be deleted; change nothing.
+        #[arg(long)]
+        dry_run: bool,
+    },
     /// Keep such objects until the list changes.
     KeepUndeclared,
     /// Take over apps and data that exist on this machine but not in the store.
@@ -76,7 +86,7 @@ enum OutputFormat {
 
 #[derive(Debug, Args)]
 struct Adopt {
-    /// What to take over: app/NAME, app/NAMESPACE/NAME, volume/NAME, the uid of an instance, or "system".
+    /// What to take over: the name of an app, app/NAMESPACE/NAME, volume/NAME, the uid of an instance, or "system".
     #[arg(value_name = "ITEM", required_unless_present = "all")]
     items: Vec<String>,
     /// Take over everything except deleted apps.
@@ -128,31 +138,22 @@ pub(super) async fn run(args: Recover, connection: &ConnectionOptions<'_>, out: 
             let is_healthy = status.observe_only.is_none() && status.disk.is_none() && !needs_decision;
             Ok(if is_healthy { Exit::Done } else { Exit::Unhealthy })
         }
-        RecoverCommand::Accept => {
-            let client = connect(connection).await?;
-            let before = client.get(RECOVER_PATH).await?;
-            if before["observeOnly"].is_null() {
-                out.note("automatic changes are already enabled; there is nothing to accept");
-                return Ok(Exit::Done);
-            }
-            client.send(Method::POST, RECOVER_PATH, JSON, &json!({})).await?;
-            let tokens = before["tokens"].as_array().into_iter().flatten().filter_map(Value::as_str);
-            let tokens = tokens.collect::<Vec<_>>().join(", ");
-            if !tokens.is_empty() {
-                out.note(&format!(
-                    "these tokens are valid again: {tokens}; revoke unwanted ones with `hearth token revoke NAME`"
-                ));
-            }
-            out.note("accepted; automatic changes are enabled again, see `hearth get all -A`");
-            Ok(Exit::Done)
+        RecoverCommand::Accept => accept(&connect(connection).await?, out).await,
+        RecoverCommand::RemoveOrphans { orphans, dry_run: true } => {
+            orphans::preview(&orphans, &connect(connection).await?, out).await
         }
-        RecoverCommand::RemoveOrphans(args) => {
-            orphans::decide(&args, "Remove", &connect(connection).await?, out).await
+        RecoverCommand::RemoveOrphans { orphans, .. } => {
+            orphans::decide(&orphans, "Remove", &connect(connection).await?, out).await
         }
         RecoverCommand::KeepOrphans(args) => {
             orphans::decide(&args, "Keep", &connect(connection).await?, out).await
         }
-        RecoverCommand::RemoveUndeclared => manifests::decide(true, &connect(connection).await?, out).await,
+        RecoverCommand::RemoveUndeclared { dry_run: true } => {
+            manifests::preview(&connect(connection).await?, out).await
+        }
+        RecoverCommand::RemoveUndeclared { .. } => {
+            manifests::decide(true, &connect(connection).await?, out).await
+        }
         RecoverCommand::KeepUndeclared => manifests::decide(false, &connect(connection).await?, out).await,
         RecoverCommand::Adopt(args) => {
             let client = connect(connection).await?;
@@ -166,6 +167,26 @@ pub(super) async fn run(args: Recover, connection: &ConnectionOptions<'_>, out: 
     }
 }
 
+async fn accept(client: &Client, out: &Output) -> Outcome {
+    let before = client.get(RECOVER_PATH).await?;
+    if before["observeOnly"].is_null() {
+        out.add_fields(json!({ "result": "unchanged" }));
+        out.note("automatic changes are already enabled; there is nothing to accept");
+        return Ok(Exit::Done);
+    }
+    client.send(Method::POST, RECOVER_PATH, JSON, &json!({})).await?;
+    out.add_fields(json!({ "result": "accepted", "tokens": before["tokens"] }));
+    let tokens = before["tokens"].as_array().into_iter().flatten().filter_map(Value::as_str);
+    let tokens = tokens.collect::<Vec<_>>().join(", ");
+    if !tokens.is_empty() {
+        out.note(&format!(
+            "these tokens are valid again: {tokens}; revoke unwanted ones with `hearth token revoke NAME`"
+        ));
+    }
+    out.note("accepted; automatic changes are enabled again, see `hearth get all -A`");
+    Ok(Exit::Done)
+}
+
 async fn print_offline_status(dir: &Path, output: Option<OutputFormat>, out: &Output) -> Outcome {
     let condition = check_store(dir).await;
     match output {
@@ -176,6 +197,7 @@ async fn print_offline_status(dir: &Path, output: Option<OutputFormat>, out: &Ou
 }
 
 fn print_adoption(answer: &Value, out: &Output) -> Exit {
+    out.answer(answer.clone());
     let texts = |field: &str| answer[field].as_array().into_iter().flatten().cloned().collect::<Vec<_>>();
     for item in texts("adopted") {
         out.line(&format!("{} adopted", item.as_str().unwrap_or_default()));
@@ -209,6 +231,9 @@ async fn rebuild_store(args: Rebuild, out: &Output) -> Outcome {
 }
 
 fn print_rebuild(report: &RebuildReport, was_written: bool, config: &Config, out: &Output) {
+    let RebuildReport { lineage, apps, missing, aside, .. } = report;
+    let aside = aside.as_ref().map(|folder| folder.to_string_lossy());
+    out.answer(json!({ "lineage": lineage, "apps": apps, "missing": missing, "oldFiles": aside, "isWritten": was_written }));
     let (verb, dir) = (if was_written { "Restored" } else { "Would restore" }, config.data_dir.display());
     out.line(&format!("Store {} with {} apps", report.lineage, report.apps.len()));
     report.apps.iter().for_each(|app| out.line(&format!("  {verb}: app {app}")));

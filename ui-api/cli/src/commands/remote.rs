@@ -100,6 +100,7 @@ pub(super) async fn run(args: RemoteArgs, client: &Client, out: &Output) -> Outc
     if let Some(access) = follow(client, out).await? {
         return Ok(show(&access, out));
     }
+    out.add_fields(json!({ "result": "off" }));
     out.line("Remote access is off");
     Ok(Exit::Done)
 }
@@ -170,6 +171,7 @@ async fn follow(client: &Client, out: &Output) -> Result<Option<RemoteAccess>, F
 }
 
 fn show(access: &RemoteAccess, out: &Output) -> Exit {
+    out.answer(json!(access));
     let status = access.status.clone().unwrap_or_default();
     if access.spec.wireguard.is_some() {
         out.line(if status.public_key.is_some() { "WireGuard: on" } else { "WireGuard: not running" });

@@ -9,6 +9,7 @@ use hearth_engine::store::{CopyFile, CopyInfo, Replacement};
 use hearth_engine::{Clock, SystemClock};
 use hearth_meta::Timestamp;
 use hearth_server::recover::backup::unpack;
+use serde_json::json;
 
 mod installed;
 
@@ -76,6 +77,7 @@ pub(super) async fn run(args: &Restore, out: &Output) -> Outcome {
     }
     let why = format!("Restored from a {source_type} of {at}");
     let aside = replacement.install(&why, SystemClock::start().now()).await.map_err(store_error)?;
+    out.add_fields(json!({ "result": "restored", "time": at, "oldFiles": aside.is_dir().then(|| aside.to_string_lossy()) }));
     out.line(&format!("restored {} from the {source_type} of {at}", data_dir.display()));
     if aside.is_dir() {
         out.note(&format!("the previous files were moved to {}", aside.display()));

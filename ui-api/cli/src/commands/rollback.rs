@@ -79,9 +79,11 @@ pub(super) async fn run(args: Rollback, client: &Client, out: &Output) -> Outcom
     desired["metadata"] = json!({ "name": target.name, "namespace": target.namespace });
     let change = preview_change(&target, &desired, client).await?;
     if change.differences.is_empty() {
+        out.record(&target, "unchanged");
         out.note(&format!("{target} already matches generation {generation}"));
         return Ok(Exit::Done);
     }
+    out.record_fields(&target, json!({ "differences": change.differences, "effects": change.effects }));
     change_lines(&change, out).iter().for_each(|line| out.line(line));
     if is_app {
         out.note("the data of the app is not rolled back");
@@ -94,6 +96,7 @@ pub(super) async fn run(args: Rollback, client: &Client, out: &Output) -> Outcom
         return Ok(Exit::Differs);
     }
     let written = write_spec(&target, object.clone(), spec, client).await?;
+    out.record(&target, "changed");
     let new_generation = &written["metadata"]["generation"];
     out.line(&format!("{target} rolled back to generation {generation} (now generation {new_generation})"));
     if let Some(undo_hint) = undo_hint(&target, client, &object, &written) {

@@ -5,7 +5,7 @@ use std::time::Duration;
 use clap::Args;
 use hearth_kinds::{add_editor_metadata, json_schemas};
 use hearth_server::VERSION;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::version::server_version;
 use crate::client::{Client, ConnectionOptions};
@@ -50,6 +50,9 @@ pub(super) async fn run(args: Schema, connection: &ConnectionOptions<'_>, out: &
 }
 
 fn list(out: &Output) -> Exit {
+    let mut names = Vec::from_iter(json_schemas().into_iter().map(|(name, _)| name));
+    names.extend(cfg!(feature = "simulation").then(|| TEST_CASE.to_owned()));
+    out.answer(json!({ "items": names }));
     let mut table = Table::new(&["kind", "for"]);
     for (name, schema) in json_schemas() {
         table.push(vec![name, format!("kind: {}", schema["title"].as_str().unwrap_or_default())]);

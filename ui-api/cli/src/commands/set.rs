@@ -38,7 +38,7 @@ const MAX_ATTEMPTS: usize = 10;
     after_help = "Examples:\n  hearth set app/photos state=Stopped\n  hearth set app/photos 'values[TZ].value=Europe/Paris' mainPort-\n  hearth set app/photos permissions.apps=films,music --dry-run\n  hearth set app/photos 'metadata.labels[example.com/room]=attic' --show"
 )]
 pub(super) struct Set {
-    /// Object, as KIND/NAME, and the fields.
+    /// Name of an app or KIND/NAME, and the fields.
     #[arg(required = true, num_args = 1.., value_name = "KIND/NAME PATH=VALUE", add = complete::objects())]
     words: Vec<String>,
     /// Show the changes without applying them.
@@ -73,6 +73,11 @@ pub(super) async fn run(args: Set, client: &Client, out: &Output) -> Outcome {
     }
     // Standard output then holds only the object.
     let out = &if args.show { out.data_to_stderr() } else { out.clone() };
+    let result = if change.differences.is_empty() { "unchanged" } else { "changed" };
+    out.record_fields(&target, json!({ "differences": change.differences, "effects": change.effects }));
+    if args.dry_run || change.differences.is_empty() {
+        out.record(&target, result);
+    }
     if change.differences.is_empty() {
         out.note(&format!("{target} is unchanged"));
         return wait_if_requested(&args, target, client, out).await;
@@ -88,12 +93,16 @@ pub(super) async fn run(args: Set, client: &Client, out: &Output) -> Outcome {
     match write(&target, before, desired, &assignments, client).await? {
         Some(WrittenObject { before, after }) => {
             let generation = after["metadata"]["generation"].as_i64().unwrap_or(1);
+            out.record(&target, "changed");
             out.line(&format!("{target} changed (generation {generation})"));
             if let Some(undo_hint) = undo_hint(&target, client, &before, &after) {
                 out.note(&undo_hint);
             }
         }
-        None => out.note(&format!("{target} is unchanged; somebody else just set the same values")),
+        None => {
+            out.record(&target, "unchanged");
+            out.note(&format!("{target} is unchanged; somebody else just set the same values"));
+        }
     }
     wait_if_requested(&args, target, client, out).await
 }

@@ -115,6 +115,10 @@ pub(super) async fn run(args: Share, client: &Client, out: &Output) -> Outcome {
         let path = format!("{}?fieldManager=hearth", collection(&target.kind, target.namespace.as_deref()));
         client.send(Method::POST, &path, "application/json", &manifest).await?;
     }
+    out.record_fields(
+        &target,
+        json!({ "result": if before.is_null() { "created" } else { "changed" }, "spec": spec }),
+    );
     out.note(&format!(
         "{target} is saved; `hearth get {target}{}` shows its address",
         target.namespace_flag(HOUSEHOLD)

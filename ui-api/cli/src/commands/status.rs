@@ -8,7 +8,7 @@ use hearth_api::overview::{Issue, Overview};
 use hearth_meta::Summary;
 use hearth_server::diagnose::overview;
 use hearth_server::resource::namespace_flag;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::describe::section;
 use super::why::name_of;
@@ -17,7 +17,7 @@ use crate::client::{Client, ClientError, JSON};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, Style, display_width, paint};
 use crate::resource::{Target, find_kind, kinds};
-use crate::wait::progress::state_of;
+use crate::wait::progress::{state_entry, state_of};
 use crate::wait::{current_summary, status_text};
 
 const MAX_LISTED: usize = 8;
@@ -52,6 +52,8 @@ pub(super) async fn run(_: Status, client: &Client, out: &Output) -> Outcome {
     };
     // These checks only repeat the objects and the root causes below.
     checks.retain(|check| !["objects", "controllers", "issue"].contains(&check.name.as_str()));
+    let is_healthy = unhealthy.is_empty() && checks.iter().all(|check| check.status != CheckStatus::Failure);
+    out.answer(json!({ "isHealthy": is_healthy, "notReady": entries(&unhealthy), "counts": counts, "checks": checks }));
     out.line(&headline(&unhealthy, &checks, out));
     if !unhealthy.is_empty() {
         out.line("");
@@ -70,7 +72,7 @@ pub(super) async fn run(_: Status, client: &Client, out: &Output) -> Outcome {
         out.line("");
         doctor::lines(&shown, out).iter().for_each(|line| out.line(line));
     }
-    super::backup::status_line(client).await.iter().for_each(|line| out.line(&format!("\n{line}")));
+    super::backup::status_line(client, out).await.iter().for_each(|line| out.line(&format!("\n{line}")));
     let totals: Vec<String> = counts.iter().map(|(summary, count)| format!("{count} {summary}")).collect();
     out.line(&format!("\nObjects: {}", if totals.is_empty() { "none".into() } else { totals.join(", ") }));
     if let Some(first) = unhealthy.first() {
@@ -91,6 +93,7 @@ async fn print_causes(client: &Client, out: &Output) -> Result<(), ClientError> 
         out.note("the root causes cannot be read; compare the versions with `hearth version`");
         return Ok(());
     };
+    out.add_fields(json!({ "issues": issues }));
     let lines: Vec<String> =
         issues.iter().filter_map(|issue| cause_line(issue, client.namespace())).collect();
     if !lines.is_empty() {
@@ -109,6 +112,14 @@ async fn print_updates(client: &Client, out: &Output) -> Result<(), Failure> {
         listings => listings?,
     };
     let apps = listings.iter().flat_map(|listing| listing["items"].as_array().into_iter().flatten());
+    let entry = |app: &Value| {
+        let mut entry = state_entry(app);
+        entry["url"] = app["status"]["url"].clone();
+        entry["available"] = app["status"]["available"].clone();
+        entry["awaitsSetup"] = confirm_setup::reminder(app, client.namespace()).is_some().into();
+        entry
+    };
+    out.add_fields(json!({ "apps": Vec::from_iter(apps.clone().map(entry)) }));
     let reminders = apps.clone().filter_map(|app| confirm_setup::reminder(app, client.namespace()));
     section("Waiting for their setup:", reminders.collect(), out);
     let mut lines: Vec<String> =
@@ -188,6 +199,10 @@ fn severity(object: &Value) -> u8 {
         Some(Summary::Waiting) => 3,
         _ => 4,
     }
+}
+
+pub(super) fn entries(unhealthy: &[UnhealthyObject]) -> Vec<Value> {
+    unhealthy.iter().map(|entry| state_entry(&entry.object)).collect()
 }
 
 pub(super) fn lines(unhealthy: &[UnhealthyObject], out: &Output) -> Vec<String> {

@@ -6,7 +6,7 @@ use clap::{Args, Subcommand};
 use hearth_api::doctor::CheckStatus;
 use hearth_server::diagnose::support::{Bundle, LOG_LINES, file_name};
 use hearth_server::private_file;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::{doctor, status};
 use crate::client::{Client, ConnectionOptions};
@@ -67,6 +67,7 @@ async fn bundle(args: BundleArgs, connection: &ConnectionOptions<'_>, out: &Outp
         prompt::confirm("this writes the bundle", "add --yes to confirm", out).await?;
     }
     write(&bundle, &file)?;
+    out.answer(json!({ "file": file.to_string_lossy(), "manifest": bundle.manifest }));
     out.line(&file.display().to_string());
     out.note("only you can read this file; check its contents before you share it");
     Ok(Exit::Done)
@@ -146,6 +147,7 @@ async fn open(file: &Path, out: &Output) -> Outcome {
         .map_err(|error| Failure::new(Exit::Rejected, format!("cannot read {}: {error:#}", file.display())))?
         .manifest;
     let client = Client::from_bundle(file, None)?;
+    out.answer(json!({ "manifest": manifest }));
     let (server, host, user) = (&manifest.server, &manifest.host, &manifest.made_by);
     out.line(&format!("Server with hearth {server} on {host} at {}, collected by {user}", manifest.made_at));
     for missing in &manifest.missing {
@@ -153,6 +155,7 @@ async fn open(file: &Path, out: &Output) -> Outcome {
     }
     if let Ok(response) = client.get("/hearth/v1/doctor").await {
         let mut checks = doctor::checks(&response)?;
+        out.add_fields(json!({ "checks": checks }));
         let all = checks.len();
         checks.retain(|check| check.status != CheckStatus::Ok);
         out.line(&format!(
@@ -162,6 +165,7 @@ async fn open(file: &Path, out: &Output) -> Outcome {
         doctor::lines(&checks, out).iter().for_each(|line| out.line(&format!("  {line}")));
     }
     let (unhealthy, _) = status::list_unhealthy(&client).await?;
+    out.add_fields(json!({ "notReady": status::entries(&unhealthy) }));
     out.line(&format!(
         "\n{}",
         paint(Style::Bold, &format!("Objects that are not Ready: {}", unhealthy.len()))

@@ -3,6 +3,7 @@
 use std::path::{Path, PathBuf};
 
 use clap::{Args, ValueEnum};
+use hearth_charts::package::PACKAGE_FILE;
 use hearth_simulation::cases::{self, Check, Outcome, Suite, SuiteError};
 
 use super::why::answer_why;
@@ -74,7 +75,7 @@ pub(super) fn run(args: &Test, out: &Output) -> CommandOutcome {
             if let Some(path) = &args.junit {
                 write(path, &junit::invalid_suite(&args.dir, &error))?;
             }
-            return Err(suite_failure(error));
+            return Err(suggest_package_test(suite_failure(error), &args.dir));
         }
     };
     if let Some(text) = &args.filter {
@@ -142,6 +143,7 @@ pub(super) fn run_packages(packages: &[(PathBuf, Vec<serde_json::Value>)], out: 
                 outcomes.push(outcome);
             }
         }
+        out.add_fields(report::json(&outcomes));
         out.line(&report::totals(&outcomes));
         Ok(exit_of(&outcomes))
     })
@@ -248,6 +250,17 @@ fn write(path: &Path, text: &str) -> Result<(), Failure> {
     std::fs::write(path, text).map_err(|error| {
         Failure::new(Exit::Rejected, format!("{} cannot be written: {error}", path.display()))
     })
+}
+
+/// The folder that `hearth import` writes is a package, which has no objects to apply.
+fn suggest_package_test(failure: Failure, dir: &Path) -> Failure {
+    if !dir.join(PACKAGE_FILE).is_file() {
+        return failure;
+    }
+    failure.hint(format!(
+        "this is a package; test it with `hearth package test {}`",
+        quoted(&dir.display().to_string())
+    ))
 }
 
 fn suite_failure(error: SuiteError) -> Failure {

@@ -13,6 +13,7 @@ use hearth_server::duration;
 use http::Method;
 use serde_json::{Value, json};
 
+use super::get::hide_details;
 use crate::client::{Client, JSON, TABLE};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
@@ -42,6 +43,9 @@ enum TokenCommand {
         /// Names of the tokens.
         #[arg(required = true, value_name = "NAME")]
         names: Vec<String>,
+        /// Only show which tokens would be revoked; change nothing.
+        #[arg(long)]
+        dry_run: bool,
     },
 }
 
@@ -101,7 +105,7 @@ where
     match args.command {
         TokenCommand::Create(args) => create_token(args, namespace, connect, out).await,
         TokenCommand::List => list(&connect().await?, out).await,
-        TokenCommand::Revoke { names } => revoke(&names, &connect().await?, out).await,
+        TokenCommand::Revoke { names, dry_run } => revoke(&names, dry_run, &connect().await?, out).await,
     }
 }
 
@@ -134,6 +138,7 @@ where
     let name = &args.name;
     match &args.write_kubeconfig {
         None => {
+            out.answer(json!({ "name": name, "token": token }));
             out.line(&token);
             out.note(&format!(
                 "Save this token now; it cannot be shown again. Revoke it with `hearth token revoke {name}`."
@@ -159,6 +164,7 @@ where
                 )
                 .hint(format!("revoke it with `hearth token revoke {name}`, then try again"))
             })?;
+            out.add_fields(json!({ "name": name, "file": file.to_string_lossy() }));
             out.note(&format!(
                 "{} gives access to everybody who can read it. Revoke the token with `hearth token revoke {name}`.",
                 file.display()
@@ -242,7 +248,12 @@ fn token_target(name: &str) -> Result<Target, Failure> {
 }
 
 async fn list(client: &Client, out: &Output) -> Outcome {
-    let served = client.read(&collection(&token_target("")?.kind, None), TABLE).await?;
+    let path = collection(&token_target("")?.kind, None);
+    if out.is_json() {
+        out.answer(json!({ "items": hide_details(client.list(&path, JSON).await?, false, false)["items"] }));
+        return Ok(Exit::Done);
+    }
+    let served = client.read(&path, TABLE).await?;
     let mut table = Table::default();
     table.add_rows(&served, &Columns { wide: false, namespaces: false, kinds: None }, Timestamp::now());
     if table.is_empty() {
@@ -253,11 +264,16 @@ async fn list(client: &Client, out: &Output) -> Outcome {
     Ok(Exit::Done)
 }
 
-async fn revoke(names: &[String], client: &Client, out: &Output) -> Outcome {
+async fn revoke(names: &[String], is_dry_run: bool, client: &Client, out: &Output) -> Outcome {
+    let (options, remark) =
+        if is_dry_run { (json!({ "dryRun": ["All"] }), " (dry run)") } else { (json!({}), "") };
     for name in names {
         let target = token_target(name)?;
-        match client.send(Method::DELETE, &target.path(), JSON, &json!({})).await {
-            Ok(_) => out.note(&format!("{target} revoked")),
+        match client.send(Method::DELETE, &target.path(), JSON, &options).await {
+            Ok(_) => {
+                out.record(&target, "deleted");
+                out.note(&format!("{target} revoked{remark}"));
+            }
             Err(error) if error.is_not_found() => return Err(client.not_found(&target).await),
             Err(error) => return Err(error.into()),
         }

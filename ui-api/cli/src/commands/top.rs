@@ -26,7 +26,7 @@ const SAMPLE_INTERVAL: Duration = Duration::from_secs(1);
     after_help = "Examples:\n  hearth top\n  hearth top app/photos\n  hearth top -A --sort memory\n  hearth top -A --last day\n  hearth top app/photos --last month"
 )]
 pub(super) struct Top {
-    /// Show only this app or container, as KIND/NAME.
+    /// Show only the app of this name, or container/NAME.
     #[arg(value_name = "KIND/NAME", add = complete::objects())]
     object: Vec<String>,
     /// Show containers of all namespaces.

@@ -11,9 +11,9 @@ use crate::wait::tree::load_tree;
 
 /// Show an object and its dependents as a tree.
 #[derive(Debug, Args)]
-#[command(after_help = "Examples:\n  hearth tree app/photos")]
+#[command(after_help = "Examples:\n  hearth tree photos")]
 pub(super) struct Tree {
-    /// Object, as KIND/NAME.
+    /// Name of an app, or any object as KIND/NAME.
     #[arg(required = true, value_name = "KIND/NAME", add = complete::objects())]
     object: Vec<String>,
 }
@@ -21,6 +21,8 @@ pub(super) struct Tree {
 pub(super) async fn run(args: Tree, client: &Client, out: &Output) -> Outcome {
     let target = parse_one(&args.object, client.namespace())?;
     let object = client.get_existing(&target).await?;
-    load_tree(client, object).await?.lines(out).iter().for_each(|line| out.line(line));
+    let tree = load_tree(client, object).await?;
+    out.answer(tree.to_json());
+    tree.lines(out).iter().for_each(|line| out.line(line));
     Ok(Exit::Done)
 }

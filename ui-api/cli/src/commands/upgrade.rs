@@ -82,6 +82,7 @@ async fn upgrade_all(args: &Upgrade, client: &Client, out: &Output) -> Outcome {
         let result = upgrade_app(&target, args, client, out).await.unwrap_or_else(|failure| {
             failure.details.iter().for_each(|line| out.message(line));
             out.message(&failure.message);
+            out.record_fields(&target, json!({ "result": "failed", "error": failure.message }));
             out.note(&format!("  continue with `hearth upgrade {}`", status_text::argument(&target)));
             failure.exit
         });
@@ -103,6 +104,7 @@ async fn upgrade_app(target: &Target, args: &Upgrade, client: &Client, data: &Ou
         || available::check_one(target, &before, client, out).await?;
     let mut plan = send(target, &version.options, client).await?;
     if is_checked && !plan.has_changes && version.passwords.is_empty() {
+        out.record(target, "unchanged");
         match version.options.spec {
             Some(_) => out.note(&format!("{target}: no changes")),
             None => out.line(&format!("{target} is already up to date")),
@@ -116,6 +118,7 @@ async fn upgrade_app(target: &Target, args: &Upgrade, client: &Client, data: &Ou
         ask_decisions(&plan, &mut version.options, out).await?;
         plan = send(target, &version.options, client).await?;
     }
+    out.record_fields(target, json!({ "plan": plan }));
     version.passwords.iter().for_each(|password| out.line(&password.to_string()));
     plan_text::update_lines(target, &plan, &version.options, out).iter().for_each(|line| out.line(line));
     out.line("");
@@ -150,6 +153,7 @@ async fn start(
     version.save_secrets(client).await?;
     let plan = send(target, &UpdateOptions { dry_run: false, ..version.options }, client).await?;
     if !plan.is_update() || !status_text::has_run(&before) {
+        out.record(target, "changed");
         out.line(&format!("{target} changed"));
         let hint = undo_hint(target, client, &before, &client.get_existing(target).await?);
         hint.iter().for_each(|hint| out.note(&format!("  {hint}")));

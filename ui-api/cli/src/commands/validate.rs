@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::Args;
 use hearth_server::admission::check_compose;
+use serde_json::json;
 
 use crate::exit::{Exit, Outcome};
 use crate::manifest::{Manifest, Manifests};
@@ -30,6 +31,8 @@ pub(super) fn run(args: &Validate, namespace: Option<&str>, out: &Output) -> Out
     if !problems.is_empty() {
         return Err(manifests.rejection(problems, "nothing was changed"));
     }
+    out.answer(json!({ "items": [] }));
+    manifests.items.iter().for_each(|manifest| out.record(&manifest.target, "valid"));
     manifests.items.iter().for_each(|manifest| out.line(&format!("{} is valid", manifest.target)));
     Ok(Exit::Done)
 }

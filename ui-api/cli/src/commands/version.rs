@@ -1,7 +1,9 @@
 //! `hearth version` and `hearth api-resources`: the versions of client and server, and the kinds of the API.
 
+use std::sync::Arc;
+
 use clap::{Args, ValueEnum};
-use hearth_meta::Scope;
+use hearth_meta::{KindInfo, Scope};
 use hearth_server::VERSION;
 use serde_json::{Value, json};
 
@@ -67,6 +69,13 @@ pub(super) fn server_version(response: &Value) -> &str {
 pub(super) struct ApiResources {}
 
 pub(super) fn list(_: &ApiResources, out: &Output) -> Outcome {
+    let entry = |kind: &Arc<KindInfo>| {
+        json!({
+            "name": kind.plural, "shortNames": kind.short_names, "kind": kind.kind,
+            "apiVersion": kind.api_version(), "namespaced": kind.scope == Scope::Namespaced,
+        })
+    };
+    out.answer(json!({ "items": Vec::from_iter(readable_kinds().map(entry)) }));
     let mut table = Table::new(&["name", "short", "kind", "api", "namespaced"]);
     for kind in readable_kinds() {
         let namespaced = if kind.scope == Scope::Namespaced { "yes" } else { "no" };

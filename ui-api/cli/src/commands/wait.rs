@@ -17,7 +17,7 @@ use crate::wait::{DEFAULT_TIMEOUT, Goal, wait_for_all};
     after_help = "Examples:\n  hearth wait app/photos --for=ready --timeout 120s\n  hearth wait app/photos --for=deleted\n  hearth wait app/photos --for=condition=Healthy\n  hearth wait app/photos --for=NeedsYou"
 )]
 pub(super) struct Wait {
-    /// Object, as KIND/NAME.
+    /// Name of an app, or any object as KIND/NAME.
     #[arg(required = true, value_name = "KIND/NAME", add = complete::objects())]
     object: Vec<String>,
     /// State to wait for: ready, deleted, a summary such as Degraded, or condition=NAME[=STATUS].

@@ -11,7 +11,7 @@ use hearth_meta::{ObjectRef, Reason, ReasonClass, Timestamp};
 use hearth_server::diagnose::overview::causes::{Objects, Step};
 use hearth_server::duration;
 use hearth_server::resource::namespace_flag;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use super::describe::{differences, section, summary_line, time_until};
 use super::events;
@@ -28,9 +28,9 @@ const MAX_EVENTS: usize = 3;
 
 /// Explain why an object is not ready and what you can do.
 #[derive(Debug, Args)]
-#[command(after_help = "Examples:\n  hearth why app/photos")]
+#[command(after_help = "Examples:\n  hearth why photos")]
 pub(super) struct Why {
-    /// Object, as KIND/NAME.
+    /// Name of an app, or any object as KIND/NAME.
     #[arg(required = true, value_name = "KIND/NAME", add = complete::objects())]
     object: Vec<String>,
 }
@@ -53,6 +53,8 @@ pub(crate) async fn print_reason(object: &[String], client: &Client, out: &Outpu
         .iter()
         .filter(|step| step.depth == 0 || !step.is_ready() || std::ptr::eq(*step, root))
         .collect();
+    let causes = Vec::from_iter(relevant.iter().skip(1).map(|step| step_entry(step)));
+    out.answer(json!({ "object": step_entry(&steps[0]), "causes": causes, "rootCause": step_entry(root) }));
     out.line(&headline(&steps[0], root, out).unwrap_or_else(|| summary_line(&target, &object, out)));
     if relevant.len() > 1 {
         out.line("");
@@ -112,6 +114,18 @@ async fn load_causes(start: &ObjectRef, object: Value, client: &Client) -> Resul
 /// As `KIND/NAME`.
 pub(super) fn name_of(reference: &ObjectRef) -> String {
     format!("{}/{}", reference.kind.to_lowercase(), reference.name)
+}
+
+/// For `-o json`. `blockedByHidden` is an object that it waits for and that the caller may not read.
+fn step_entry(step: &Step<'_>) -> Value {
+    let mut entry = json!(step.reference);
+    entry["exists"] = step.object.is_some().into();
+    entry["summary"] = json!(step.summary());
+    for field in ["reason", "message", "differences", "nextTryAt"] {
+        entry[field] = step.object.map(|object| object.status()[field].clone()).unwrap_or_default();
+    }
+    entry["blockedByHidden"] = json!(step.hidden_cause);
+    entry
 }
 
 fn message_of(step: &Step<'_>) -> String {
@@ -198,13 +212,18 @@ fn row(step: &Step<'_>, branch_prefix: &str, root: &Step<'_>, out: &Output) -> (
     (format!("{}{}", paint(Style::Dim, branch_prefix), name_of(&step.reference)), format!("{state}{marker}"))
 }
 
+fn print_advice(advice: &str, out: &Output) {
+    out.add_fields(json!({ "advice": advice }));
+    out.line(&format!("\nYou can: {advice}"));
+}
+
 /// Differences, recent events and log of the root cause, and how to fix it.
 async fn print_details(root: &Step<'_>, client: &Client, out: &Output) -> Result<(), ClientError> {
     let Some(object) = &root.object.map(Object::to_value) else {
-        out.line(&format!(
-            "\nYou can: Create {}, or change the objects that refer to it",
-            name_of(&root.reference)
-        ));
+        print_advice(
+            &format!("Create {}, or change the objects that refer to it", name_of(&root.reference)),
+            out,
+        );
         return Ok(());
     };
     let now = client.now();
@@ -232,11 +251,11 @@ async fn print_details(root: &Step<'_>, client: &Client, out: &Output) -> Result
     };
     match (&root.hidden_cause, reason.map(Reason::fix).unwrap_or_default()) {
         (Some(hidden), _) => {
-            out.line(&format!("\nYou can: Ask an admin to run `hearth why {}`", object_name(hidden)));
+            print_advice(&format!("Ask an admin to run `hearth why {}`", object_name(hidden)), out);
         }
         (None, "") => {}
         (None, fix) => {
-            out.line(&format!("\nYou can: {}", fix.replace("KIND/NAME", &object_name(&root.reference))));
+            print_advice(&fix.replace("KIND/NAME", &object_name(&root.reference)), out);
         }
     }
     if let Some(time) = object["status"]["nextTryAt"].as_str() {

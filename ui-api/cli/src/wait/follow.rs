@@ -7,7 +7,7 @@ use hearth_api::update::Requests;
 use hearth_kinds::app::{UpdatePhase, UpdateStatus, UpdateTrigger};
 use hearth_meta::labels::{PULL_REQUESTED_AT, RECONCILE_REQUESTED_AT};
 use hearth_meta::{Reason, Summary};
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::time::Instant;
 
 use super::last_output::read_excerpts;
@@ -50,6 +50,7 @@ pub(crate) fn evaluate(requests: &Requests, app: &Value) -> Option<WaitResult> {
 }
 
 pub(crate) fn print_started(target: &Target, out: &Output) {
+    out.record(target, "requested");
     out.line(&format!(
         "{target}: requested; `hearth describe {}` shows the progress",
         status_text::argument(target)
@@ -70,15 +71,18 @@ pub(crate) async fn wait_for_result(
         app = show_progress(target, &goal, client, out) => app?,
         never = keep_failing_output(target, client, &mut output) => match never {},
     };
+    out.record_fields(target, json!({ "update": new_update(before, &app) }));
     check_not_failed(target, before, &app, client).map_err(|failure| failure.with_details(output))?;
     let Some(update) = new_update(before, &app) else {
         let pulled = status_of(&app).image_update.filter(|it| Some(&it.requested_at) == pull.as_ref());
         if let Some(error) = pulled.and_then(|pulled| pulled.error) {
             return Err(Failure::new(Exit::Unhealthy, format!("{target} keeps its images: {error}")));
         }
+        out.record(target, "unchanged");
         out.line(&format!("{target} is already up to date"));
         return Ok(());
     };
+    out.record(target, "changed");
     if update.phase.is_finished() {
         out.line(&format!("{target}: {}", status_text::outcome(&update)));
         status_text::next_step(target, &update, client.now())

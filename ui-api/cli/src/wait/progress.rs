@@ -3,11 +3,11 @@
 use std::cell::RefCell;
 
 use hearth_server::duration;
-use serde_json::Value;
+use serde_json::{Value, json};
 use tokio::time::Instant;
 
 use super::{Goal, WaitResult, current_summary};
-use crate::output::{Output, Style, paint};
+use crate::output::{Output, Style, identity, paint};
 use crate::resource::Target;
 
 /// One line for each object that a command waits for.
@@ -98,6 +98,7 @@ impl<'a> ProgressDisplay<'a> {
             Some(message) if !message.is_empty() => format!(": {message}"),
             _ => String::new(),
         };
+        self.record_result(target, &object, goal, result);
         match result {
             WaitResult::Reached if *goal == Goal::Deleted => self.out.line(&format!("{target} deleted")),
             WaitResult::Reached => {
@@ -120,6 +121,20 @@ impl<'a> ProgressDisplay<'a> {
         }
     }
 
+    fn record_result(&self, target: &Target, object: &Value, goal: &Goal, result: &WaitResult) {
+        let (wait, is_deleted) = match result {
+            WaitResult::Reached => ("reached", *goal == Goal::Deleted),
+            WaitResult::Deleted => ("deleted", true),
+            WaitResult::Unhealthy(_) => ("unhealthy", false),
+            WaitResult::TimedOut => ("timedOut", false),
+        };
+        self.out.record_fields(
+            target,
+            if is_deleted { json!({ "result": "deleted" }) } else { state_fields(object) },
+        );
+        self.out.record_fields(target, json!({ "wait": wait }));
+    }
+
     fn draw(&self) {
         let lines = self.lines.borrow();
         let mut drawn = self.drawn.borrow_mut();
@@ -130,6 +145,21 @@ impl<'a> ProgressDisplay<'a> {
             .collect();
         *drawn = self.out.draw(*drawn, &visible);
     }
+}
+
+/// The state of an object for JSON. The summary is null while the status is that of an earlier spec.
+pub(crate) fn state_fields(object: &Value) -> Value {
+    let status = &object["status"];
+    json!({ "summary": current_summary(object), "reason": status["reason"], "message": status["message"] })
+}
+
+/// The same with the kind, the namespace and the name of the object.
+pub(crate) fn state_entry(object: &Value) -> Value {
+    let mut entry = Target::from_object(object).map_or_else(|| json!({}), |target| identity(&target));
+    for (name, value) in state_fields(object).as_object().into_iter().flatten() {
+        entry[name] = value.clone();
+    }
+    entry
 }
 
 fn goal_text(goal: &Goal) -> String {

@@ -7,7 +7,7 @@ use hearth_meta::Summary;
 use serde_json::Value;
 
 use super::current_summary;
-use super::progress::state_of;
+use super::progress::{state_entry, state_of};
 use crate::client::{Client, ClientError, JSON};
 use crate::output::{Output, Style, display_width, paint};
 use crate::resource::{Target, collection, kinds};
@@ -66,6 +66,13 @@ impl ObjectTree {
     /// The direct dependents that are not healthy, or have a dependent that is not.
     fn unhealthy_dependents(&self) -> Vec<&Self> {
         self.dependents.iter().filter(|dependent| dependent.objects().into_iter().any(is_unhealthy)).collect()
+    }
+
+    /// The state of the object and of its dependents. It has no specs, so no value of a Secret.
+    pub(crate) fn to_json(&self) -> Value {
+        let mut entry = state_entry(&self.object);
+        entry["dependents"] = self.dependents.iter().map(Self::to_json).collect();
+        entry
     }
 
     pub(crate) fn lines(&self, out: &Output) -> Vec<String> {

@@ -33,6 +33,8 @@ mod cases;
 #[cfg(feature = "simulation")]
 mod golden;
 mod exits;
+mod every_command;
+mod everyday;
 
 use hearth_cli::exit::Exit;
 use test_server::TestServer;

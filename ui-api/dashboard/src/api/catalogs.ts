@@ -11,9 +11,17 @@ const REFRESH_MINUTES = 24 * 60;
 
 export const useCatalogs = () => useObjects<CatalogSource>('catalogsources');
 
-export function addCatalog(catalog: KnownCatalog): Promise<unknown> {
-  const [metadata, spec] = [{ name: catalog.toLowerCase() }, { catalog, refreshMinutes: REFRESH_MINUTES }];
-  const body = { apiVersion: 'hearth.dev/v1', kind: 'CatalogSource', metadata, spec };
+export const addCatalog = (catalog: KnownCatalog) =>
+  createCatalog(catalog.toLowerCase(), { catalog, refreshMinutes: REFRESH_MINUTES });
+
+/** The address is that of an archive in the format of another product, or of an index of Hearth's packages. */
+export function addCatalogAt(name: string, url: string): Promise<unknown> {
+  const isArchive = /\.(tar\.gz|tgz)$|\/tar\.gz\//.test(new URL(url).pathname);
+  return createCatalog(name, isArchive ? { archive: url, refreshMinutes: REFRESH_MINUTES } : { url });
+}
+
+function createCatalog(name: string, spec: Partial<CatalogSource['spec']>): Promise<unknown> {
+  const body = { apiVersion: 'hearth.dev/v1', kind: 'CatalogSource', metadata: { name }, spec };
   return request(collectionPath('catalogsources'), { method: 'POST', body });
 }
 

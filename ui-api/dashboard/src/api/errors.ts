@@ -1,3 +1,6 @@
+import { translate } from '../texts/server';
+import { t } from '../texts/texts';
+
 /** An answer of the server that is not a success, or no answer at all. */
 export class RequestError extends Error {
   constructor(
@@ -28,10 +31,19 @@ interface Status {
 export function parseError(status: number, text: string): RequestError {
   try {
     const body: Status = JSON.parse(text);
-    const causes = (body.details?.causes ?? []).map(({ field = '', message = '' }) => ({ field, message }));
-    return new RequestError(status, body.message ?? text, body.reason, causes, body.details?.retryAfterSeconds);
+    const causes = (body.details?.causes ?? []).map(({ field = '', message = '' }) => ({
+      field,
+      message: translate(message),
+    }));
+    return new RequestError(
+      status,
+      translate(body.message ?? text),
+      body.reason,
+      causes,
+      body.details?.retryAfterSeconds,
+    );
   } catch {
-    return new RequestError(status, text || `The server answered with ${status}.`);
+    return new RequestError(status, text || t.shell.answeredWith(status));
   }
 }
 

@@ -2,8 +2,16 @@
 
 import { useQuery } from '@tanstack/react-query';
 import { request, send } from './client';
-import type { FirstSignIn, Question } from './plan';
+import type { FirstSignIn, Grant, Question } from './plan';
 import type { App } from './resources';
+
+/** Access outside the sandbox that a package asks for. */
+export interface PermissionRequest {
+  reason: string;
+  need?: Grant['need'];
+}
+
+type RequestLists = Partial<Record<'folders' | 'devices' | 'ports' | 'capabilities' | 'apps', PermissionRequest[]>>;
 
 export interface Package {
   metadata: { name: string; labels?: Record<string, string>; annotations?: Record<string, string> };
@@ -12,6 +20,8 @@ export interface Package {
     title: string;
     summary: string;
     description: string;
+    notes?: string[];
+    releaseNotes?: string;
     icon: string;
     iconUrl?: string;
     screenshots?: string[];
@@ -22,7 +32,7 @@ export interface Package {
     /** `password` is the name of a value of the app. */
     firstSignIn?: FirstSignIn;
     /** Its requests, by kind. */
-    permissions?: Record<string, unknown>;
+    permissions?: RequestLists & { hostNetwork?: PermissionRequest; internet?: boolean };
   };
 }
 
@@ -31,8 +41,8 @@ const PACKAGES = {
   queryFn: async () => (await request<{ items: Package[] }>('/apis/hearth.dev/v1/packages')).items,
 };
 
-export function usePackages(enabled = true) {
-  return useQuery({ ...PACKAGES, staleTime: 0, enabled });
+export function usePackages(enabled = true, staleTime = 0) {
+  return useQuery({ ...PACKAGES, staleTime, enabled });
 }
 
 /** Loads the catalogue once, so that the Store opens without waiting for it. */
@@ -68,7 +78,11 @@ export const isFromOwnFile = (app: App) => labelOf(app) === 'own_file';
 /** The name of the package, if the app is from the catalogue. */
 export const catalogName = (app: App) => (isFromOwnFile(app) ? undefined : labelOf(app));
 
-export function usePackageOf(app: App): Package | undefined {
+/** Whether the app is from a CatalogSource, whose packages bring their own icons. */
+export const isFromOtherCatalog = ({ metadata }: App) =>
+  metadata.annotations?.['hearth.dev/package-origin']?.includes('"catalogSource"') === true;
+
+export function usePackageOf(app: App, staleTime = 0): Package | undefined {
   const name = catalogName(app);
-  return usePackages(name !== undefined).data?.find(({ metadata }) => metadata.name === name);
+  return usePackages(name !== undefined, staleTime).data?.find(({ metadata }) => metadata.name === name);
 }

@@ -1,5 +1,6 @@
 /** What installing an app would do, as the server answers `POST /hearth/v1/plan`. Nothing is written. */
 
+import { translate } from '../texts/server';
 import type { Requests, Responses } from './bodies';
 import { request } from './client';
 import type { App } from './resources';
@@ -12,13 +13,25 @@ export type Conflict = Responses['Conflict'];
 export type Question = Responses['Question'];
 export type Grant = Responses['Grant'];
 
+/** The plan with the server's sentences in the language of this person. */
+export function translatePlan<Plan extends { notes: string[]; warnings?: string[]; grants?: Grant[] }>(
+  plan: Plan,
+): Plan {
+  const grants = plan.grants?.map((grant) => ({
+    ...grant,
+    sentence: translate(grant.sentence),
+    obstacle: grant.obstacle && translate(grant.obstacle),
+  }));
+  return { ...plan, grants, notes: plan.notes.map(translate), warnings: plan.warnings?.map(translate) };
+}
+
 export function loadPlan(wanted: PlanRequest): Promise<InstallPlan> {
-  return request('/hearth/v1/plan', { method: 'POST', body: wanted });
+  return request<InstallPlan>('/hearth/v1/plan', { method: 'POST', body: wanted }).then(translatePlan);
 }
 
 /** The plan for a new version of an installed app. */
 export function loadUpgradePlan({ metadata: { name, namespace } }: App, source: PlanRequest): Promise<InstallPlan> {
-  return request('/hearth/v1/plan', { method: 'POST', body: { ...source, name, namespace, upgrade: true } });
+  return loadPlan({ ...source, name, namespace, upgrade: true });
 }
 
 /** Installs what was shown. The answer has the passwords that were stored. */

@@ -1,5 +1,6 @@
 /** Apps that were removed and left their data. */
 
+import { t } from '../texts/texts';
 import type { Responses } from './bodies';
 import { request } from './client';
 import { isMember } from './role';
@@ -7,6 +8,8 @@ import { isMember } from './role';
 export interface RemovedApp {
   /** `namespace/name`. */
   name: string;
+  /** Several removed apps can have one name. */
+  uid: string;
   folders: string[];
 }
 
@@ -16,13 +19,16 @@ export async function loadRemovedApps(): Promise<RemovedApp[]> {
   // A member gets the data back by installing the app again.
   if (isMember()) return [];
   const { instances = [] } = await request<Recovery>('/hearth/v1/recover');
-  return instances.flatMap(({ app, deleted, folders }) => (app && deleted ? [{ name: app, folders }] : []));
+  return instances.flatMap(({ name: uid, app, deleted, folders }) =>
+    app && deleted ? [{ name: app, uid, folders }] : [],
+  );
 }
 
-export async function bringBack({ name }: RemovedApp): Promise<void> {
+export async function bringBack({ uid }: RemovedApp): Promise<void> {
   const { refused } = await request<Responses['AdoptionReport']>('/hearth/v1/recover/adopt', {
     method: 'POST',
-    body: { items: [`app/${name}`] },
+    body: { items: [uid] },
   });
-  if (refused[0]) throw new Error(refused[0].reason);
+  const reason = refused[0]?.reason;
+  if (reason) throw new Error(reason.includes('exists already') ? t.app.deleteData.hasNamesake : reason);
 }

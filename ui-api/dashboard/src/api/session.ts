@@ -4,6 +4,7 @@ import { useQuery } from '@tanstack/react-query';
 import type { Responses } from './bodies';
 import { request } from './client';
 import { isStatus } from './errors';
+import { followLanguageOf } from './language';
 import { reconnect } from './live';
 import { rememberRole } from './role';
 import { isSessionRefused, saveSessionKey, setSessionRefused } from './session-key';
@@ -41,6 +42,7 @@ export async function whoAmI(): Promise<Person | null> {
   rememberRole(person);
   if (person && wasRefused) reconnect();
   if (person?.displayName) rememberPerson({ name: person.name, displayName: person.displayName });
+  if (person) await followLanguageOf(person);
   return person;
 }
 

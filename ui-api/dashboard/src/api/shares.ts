@@ -76,3 +76,11 @@ export function createFolder(metadata: Folder['metadata'], spec: Folder['spec'])
   const body = { apiVersion: API_VERSION, kind: 'Folder', metadata, spec };
   return request(collectionPath('folders', HOUSEHOLD), { method: 'POST', body });
 }
+
+/** The files stay on the machine. */
+export async function removeFolder(folder: Folder, shares: Share[]): Promise<void> {
+  const remove = (plural: string, { metadata }: Folder | Share) =>
+    request(objectPath(plural, metadata), { method: 'DELETE', body: { preconditions: { uid: metadata.uid } } });
+  await Promise.all(shares.map((share) => remove('shares', share)));
+  await remove('folders', folder);
+}

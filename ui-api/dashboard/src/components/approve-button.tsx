@@ -3,6 +3,7 @@ import { useDisclosure } from '@mantine/hooks';
 import { useId } from 'react';
 import { RequestError } from '../api/errors';
 import { applyFix, type FixRequest } from '../api/overview';
+import { translate } from '../texts/server';
 import { t } from '../texts/texts';
 import { Button } from '../ui/button';
 import { PasswordField } from '../ui/password-field';
@@ -54,7 +55,7 @@ export function ApproveButton({ request, grants, title, look }: ApproveButtonPro
           <p>{texts.why}</p>
           <ul>
             {[...new Set(grants.split('\n'))].map((sentence) => (
-              <li key={sentence}>{sentence}</li>
+              <li key={sentence}>{translate(sentence)}</li>
             ))}
           </ul>
           <PasswordField

@@ -4,6 +4,8 @@ import type { Fix, Issue, Overview, Subject } from '../api/overview';
 import { refKey } from '../api/resources';
 import { exact, memory } from '../lib/format';
 import { displayName } from '../lib/known-apps';
+import { plainMessage } from '../lib/plain-message';
+import { translate } from '../texts/server';
 import { t } from '../texts/texts';
 
 export const SEVERITY_MARKS = { Failed: 'fault', NeedsYou: 'need', Degraded: 'flaw' } as const;
@@ -34,7 +36,7 @@ export const findDisk = ({ cause }: Issue) =>
 export function issueTitle(issue: Issue): string {
   const { reason, affected, params, message, cause } = issue;
   if (isBackupApproval(issue)) return t.backups.approval[cause?.object.kind === 'Restore' ? 'Restore' : 'BackupTarget'];
-  if (reason === 'CheckFailed') return issue.title;
+  if (reason === 'CheckFailed') return translate(issue.title);
   const subject = affected[0] ? subjectName(affected[0]) : displayName(params.namespace ?? '');
   const name = findDisk(issue) ?? subject;
   const words = t.reasons[reason];
@@ -50,11 +52,13 @@ export function issueAdvice(issue: Issue): string {
 
 /** The one fact that explains it best, if there is one. */
 export function issueFact({ reason, params, fixes, message }: Issue): string | undefined {
-  if (reason === 'CheckFailed' && message) return `${message}.`;
+  if (reason === 'CheckFailed' && message) return `${plainMessage(message)}.`;
   const { image, restarts, memoryBytes, until } = params;
   const secrets = fixes.flatMap((fix) => (fix.id === 'SetSecret' && fix.params.name) || []);
   if (secrets.length > 0) return t.issues.missingSecrets(list(secrets));
   if (reason === 'ImageUnknown' && image) return t.issues.unknownImage(image);
+  const device = reason === 'DeviceMissing' && message?.match(/\/dev\/\S+/)?.[0];
+  if (device) return t.issues.missingDevice(device);
   if (reason === 'CrashLoopBackOff' && Number(restarts) > 1) return t.issues.crashed(`${restarts}`);
   if (reason === 'OutOfMemory' && memoryBytes) return t.issues.tooLittleMemory(memory(Number(memoryBytes)));
   return until && t.issues.pausedUntil(exact(new Date(until)));

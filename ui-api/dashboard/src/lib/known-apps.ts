@@ -112,7 +112,7 @@ function search(name: string, compose: string): KnownApp | undefined {
 /** The name that people know: `home-assistant` is Home Assistant. */
 export function displayName(name: string): string {
   const known = findKnownApp(name);
-  return known && name.replace(/[^a-z0-9]/g, '') === known.id ? known.name : readableName(name);
+  return known && [known.id, letters(known.name)].includes(letters(name)) ? known.name : readableName(name);
 }
 
 /** `my-recipes` as people write it: `My recipes`. */

@@ -12,6 +12,7 @@ import { form } from './en/form';
 import { friends } from './en/friends';
 import { home } from './en/home';
 import { issues } from './en/issues';
+import { languages } from './en/languages';
 import { machine } from './en/machine';
 import { notifications } from './en/notifications';
 import { oidc } from './en/oidc';
@@ -21,6 +22,7 @@ import { purposes } from './en/purposes';
 import { reach } from './en/reach';
 import { reasons } from './en/reasons';
 import { remote } from './en/remote';
+import { search } from './en/search';
 import { shares } from './en/shares';
 import { shell } from './en/shell';
 import { account, signIn } from './en/sign-in';
@@ -29,7 +31,7 @@ import { update } from './en/update';
 import { ownBackup, support, tokens } from './en/upkeep';
 import { usage } from './en/usage';
 
-/** Every text of the dashboard. Another language is a second object of this type, so the compiler finds gaps. */
+/** Every text of the dashboard. Another language is a `Translation` of it; `npm run texts` lists its gaps. */
 export const en = {
   language: 'en-GB',
   access,
@@ -45,6 +47,7 @@ export const en = {
   friends,
   home,
   issues,
+  languages,
   machine,
   notifications,
   oidc,
@@ -54,6 +57,7 @@ export const en = {
   purposes,
   reach,
   reasons,
+  search,
   shares,
   shell,
   signIn,

@@ -1,5 +1,7 @@
 /** What a panel shows instead of its content. */
 import { type ReactNode, useEffect, useState } from 'react';
+import { fieldName } from '../lib/field-name';
+import { plainMessage } from '../lib/plain-message';
 import { t } from '../texts/texts';
 import { Button } from './button';
 import { Mark } from './mark';
@@ -47,10 +49,16 @@ interface FailureProps {
   onRetry?: () => void;
 }
 
+/** The server refuses an object by its kind and the paths of its fields. People know the labels of those fields. */
+function messageOf({ message, causes = [] }: Error & { causes?: { field: string; message: string }[] }): string {
+  if (causes.length === 0 || !/^[\w.]+ ".*" is invalid: /.test(message)) return plainMessage(message);
+  return causes.map((cause) => `${fieldName(cause.field)}: ${cause.message}`).join('; ');
+}
+
 /** A panel that failed. It keeps its old content below. */
 export function Failure({ title, error, onRetry }: FailureProps) {
   const status = (error as { status?: number } | undefined)?.status;
-  const message = status === 0 ? t.shell.offline : error instanceof Error ? error.message : String(error);
+  const message = status === 0 ? t.shell.offline : error instanceof Error ? messageOf(error) : String(error);
   return (
     <div className="banner" role="alert">
       <Mark name="fault" />

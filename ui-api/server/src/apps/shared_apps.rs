@@ -18,6 +18,12 @@ pub(crate) fn access_of(object: &Object) -> Option<Access> {
     Option::deserialize(&object.spec()["access"]).ok().map(Option::unwrap_or_default)
 }
 
+/// The name of an App's package. One from a manifest is taken to be the package of its own name.
+pub(crate) fn package_of(app: &Object) -> Option<&str> {
+    let label = app.metadata.labels.as_ref().and_then(|all| all.get(labels::PACKAGE));
+    Some(label.map_or(app.name(), String::as_str)).filter(|name| *name != super::install::OWN_FILE)
+}
+
 fn has_right(caller: &Caller, verb: &str, namespace: &str) -> bool {
     caller.is_allowed(&AccessRequest::resource(verb, (labels::GROUP, "apps", ""), namespace, ""))
 }
@@ -73,6 +79,7 @@ fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp>
         namespace: key.namespace,
         name: key.name,
         display_name: app.annotation(DISPLAY_NAME).map(str::to_owned),
+        package: package_of(app).map(str::to_owned),
         url: app.status()["url"].as_str()?.to_owned(),
         domain_url: app.status()["domainUrl"].as_str().map(str::to_owned),
         port: app.status()["port"].as_u64(),

@@ -133,7 +133,7 @@ fn member_rules(namespace: &str) -> Vec<Rule> {
 fn overview_rule() -> Rule {
     Rule {
         verbs: vec!["get"],
-        paths: vec![crate::diagnose::overview::PATH, crate::paths::SHARE_CONNECTIONS],
+        paths: vec![crate::paths::OVERVIEW, crate::paths::SHARE_CONNECTIONS],
         ..Rule::default()
     }
 }

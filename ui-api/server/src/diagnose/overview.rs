@@ -33,7 +33,7 @@ pub(crate) mod records;
 mod title;
 mod updates;
 
-pub const PATH: &str = "/hearth/v1/overview";
+pub const PATH: &str = crate::paths::OVERVIEW;
 
 /// The state of the server that no status reports reliably.
 #[derive(Default)]
@@ -87,7 +87,14 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     issues.iter_mut().for_each(|issue| issue.title = title::of(issue));
     records::join(&mut issues, &server.open_issues, objects, caller);
     issues.sort_by_key(|issue| (issue.is_snoozed(), issue.severity, !issue.is_machine_wide));
-    Overview { sentence: sentence(objects, &issues, &work), issues, work, shared_apps: Vec::new() }
+    Overview {
+        sentence: sentence(objects, &issues, &work),
+        issues,
+        work,
+        shared_apps: Vec::new(),
+        tile_order: Vec::new(),
+        app_requests: Vec::new(),
+    }
 }
 
 fn is_unready(object: &Object) -> bool {

@@ -4,7 +4,7 @@
 use std::path::Path;
 
 use axum::middleware::{from_fn, from_fn_with_state};
-use axum::routing::{delete, get, post};
+use axum::routing::{delete, get, post, put};
 use axum::{Extension, Router};
 use hearth_backends::proxy::CHECK_PATH;
 use hearth_engine::Store;
@@ -139,6 +139,10 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/controllers", get(monitoring::controllers).post(resync::reconcile_all))
         // Derived from all objects, and different for each caller.
         .route("/hearth/v1/overview", get(overview::show))
+        // Annotations of a User, which its person may not update. The overview contains them.
+        .route("/hearth/v1/account/tiles", put(super::personal::order_tiles))
+        .route("/hearth/v1/app-requests", post(super::personal::ask))
+        .route("/hearth/v1/app-requests/{person}/{package}", delete(super::personal::remove_request))
         // Diagnosis runs on request; its result is not stored.
         .route("/hearth/v1/doctor", get(doctor::diagnose))
         .route("/hearth/v1/doctor/time", post(doctor::confirm_time))

@@ -100,6 +100,7 @@ async fn other_store_is_refused_and_deletes_nothing() {
     assert_eq!(agent.mirror.lineage().as_deref(), Some(empty.store.lineage()));
     assert_eq!(empty.mirror.state().unknown.len(), 3);
 
+    assert_eq!(agent.mirror.preview_prune().unwrap().len(), 3);
     assert_eq!(agent.mirror.prune().await.unwrap().len(), 3);
     eventually("the share is removed", async || host.machine.connect_to_share("films", "anna").is_none())
         .await;

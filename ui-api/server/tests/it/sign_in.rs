@@ -20,6 +20,7 @@ use super::test_server::{Answer, ApiClient, client};
 
 mod hosted;
 mod internet;
+mod personal;
 mod second_factor;
 
 const USERS: &str = "/apis/hearth.dev/v1/users";
@@ -360,4 +361,18 @@ async fn namesake_gets_no_app_data_events_or_history() {
             assert_eq!(ok(caller.get(path).await).to_string().contains("diary"), is_visible, "{path}");
         }
     }
+}
+
+#[tokio::test(flavor = "multi_thread")]
+async fn language_follows_the_person_to_other_sessions() {
+    let home = Household::start().await;
+    home.add_person("ben", "Member").await;
+    let (laptop, phone) = (home.log_in("ben", PASSWORD).await, home.log_in("ben", PASSWORD).await);
+    let choose = async |code: &str| laptop.merge("/hearth/v1/account", &json!({ "language": code })).await;
+    ok(choose("de").await);
+    let refused = choose("xx").await;
+    assert!(refused.code == 422 && refused.text.contains("one of en, de, fr, es"), "{}", refused.text);
+    assert_eq!(ok(phone.get(WHO_AM_I).await)["language"], "de");
+    ok(choose("").await);
+    assert_eq!(ok(phone.get(WHO_AM_I).await).get("language"), None);
 }

@@ -5,15 +5,17 @@ use hearth_agent_client::Client;
 use hearth_agent_client::approvals::{
     APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange, Grant, LIST_PATH, Listing,
 };
+use serde_json::json;
 
 use super::mirror::failure;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
+use crate::resource::is_bare_name;
 
 /// Show the grants that need approval, and approve them one by one.
 #[derive(Debug, Args)]
 pub(crate) struct Approve {
-    /// Only the grants of this object, as the list names it. The namespace may be left out.
+    /// Only the grants of this app, or of this object as the list names it. The namespace may be left out.
     #[arg(value_name = "KIND/NAME")]
     object: Option<String>,
     /// Approve the grants of that object without asking, except SSH keys.
@@ -33,14 +35,17 @@ pub(crate) struct Approver {
 
 pub(super) async fn approve(args: &Approve, agent: &Client, out: &Output) -> Outcome {
     let Listing { approved, mut pending, approvers } = agent.get(LIST_PATH).await.map_err(failure)?;
+    out.add_fields(json!({ "approved": approved, "pending": pending, "approvers": approvers }));
     out.line(&format!("Approvers: {}", [vec!["root".to_owned()], approvers].concat().join(", ")));
     for (state, grants) in [("Approved", &approved), ("Waiting", &pending)] {
         for grant in grants {
             out.line(&format!("{state}: {}", describe(grant)));
         }
     }
-    if let Some(object) = &args.object {
-        pending = select(object, pending, &approved)?;
+    match &args.object {
+        Some(app) if is_bare_name(app) => pending = select_of_app(app, pending, args.yes)?,
+        Some(object) => pending = select(object, pending, &approved)?,
+        None => {}
     }
     if pending.is_empty() {
         out.note("Nothing to approve.");
@@ -62,6 +67,9 @@ pub(super) async fn approve(args: &Approve, agent: &Client, out: &Output) -> Out
         }
         let approval = Approval { grants: vec![grant], password: None };
         agent.post::<_, ()>(APPROVE_PATH, &approval).await.map_err(failure)?;
+        if out.is_json() {
+            out.add_fields(agent.get(LIST_PATH).await.map_err(failure)?);
+        }
         out.line(&format!("Approved: {description}"));
     }
     Ok(Exit::Done)
@@ -74,12 +82,29 @@ pub(super) async fn change_approver(args: &Approver, agent: &Client, out: &Outpu
         change.password = Some(line.trim_end_matches(['\r', '\n']).to_owned());
     }
     agent.post::<_, ()>(APPROVER_PATH, &change).await.map_err(failure)?;
+    out.add_fields(json!({ "name": args.name, "isApprover": !args.remove }));
     out.line(&format!(
         "{} the approval password of {}",
         if args.remove { "Removed" } else { "Set" },
         args.name
     ));
     Ok(Exit::Done)
+}
+
+/// The agent knows containers, not apps, and `photos-old-web` may belong to another app than `photos`. So a person has to
+/// confirm each of these.
+fn select_of_app(app: &str, mut pending: Vec<Grant>, is_confirmed: bool) -> Result<Vec<Grant>, Failure> {
+    pending.retain(|Grant { object, .. }| match object.kind.as_str() {
+        "Container" => object.name.strip_prefix(app).is_some_and(|rest| rest.starts_with('-')),
+        kind => kind == "Exposure" && object.name == app,
+    });
+    match pending.first() {
+        None => Err(Failure::new(Exit::NotFound, format!("no grant of the app {app} waits for approval"))
+            .hint("name one of the objects that the list shows as waiting")),
+        Some(grant) if is_confirmed => Err(Failure::usage("--yes approves one object, not a whole app")
+            .hint(format!("leave out --yes, or name it as the list does, such as {}", object_name(grant)))),
+        Some(_) => Ok(pending),
+    }
 }
 
 /// The waiting grants of the object that a person named, with or without its namespace.

@@ -1,15 +1,18 @@
 //! `hearth agent status`, `adopt` and `prune`. They work without the server.
 
-use hearth_agent_client::mirror::messages::{ADOPT, Copies, Heartbeat, PRUNE, STATUS};
+use hearth_agent_client::mirror::messages::{ADOPT, Copies, Heartbeat, PRUNE, PRUNE_PREVIEW, STATUS};
 use hearth_agent_client::{BackendError, Client};
 use hearth_meta::Timestamp;
 use hearth_server::duration;
+use serde_json::json;
 
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
+use crate::resource::Target;
 
 pub(super) async fn status(client: &Client, out: &Output) -> Outcome {
     let agent: Heartbeat = client.post(STATUS, &()).await.map_err(failure)?;
+    out.answer(json!(agent));
     let ago = |time: Option<Timestamp>| match time {
         Some(time) => format!("{} ago", duration::format(agent.at.as_second() - time.as_second())),
         None => "not since the agent started".to_owned(),
@@ -27,14 +30,17 @@ pub(super) async fn status(client: &Client, out: &Output) -> Outcome {
 
 pub(super) async fn adopt(client: &Client, out: &Output) -> Outcome {
     let () = client.post(ADOPT, &()).await.map_err(failure)?;
+    out.add_fields(json!({ "result": "adopted" }));
     out.line("The agent follows the server's store from now on. Nothing was deleted.");
     out.note("`hearth doctor` lists objects that only the agent has.");
     Ok(Exit::Done)
 }
 
-pub(super) async fn prune(client: &Client, out: &Output) -> Outcome {
-    let pruned: Copies = client.post(PRUNE, &()).await.map_err(failure)?;
-    pruned.values().for_each(|object| out.line(&format!("{object} deleted")));
+pub(super) async fn prune(is_dry_run: bool, client: &Client, out: &Output) -> Outcome {
+    let (path, remark) = if is_dry_run { (PRUNE_PREVIEW, " (dry run)") } else { (PRUNE, "") };
+    let pruned: Copies = client.post(path, &()).await.map_err(failure)?;
+    pruned.values().filter_map(Target::from_reference).for_each(|target| out.record(&target, "deleted"));
+    pruned.values().for_each(|object| out.line(&format!("{object} deleted{remark}")));
     if pruned.is_empty() {
         out.line("Nothing is left over from `hearth agent adopt`.");
     }

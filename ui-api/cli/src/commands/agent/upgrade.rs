@@ -4,6 +4,7 @@ use std::path::PathBuf;
 
 use clap::{Args, Subcommand};
 use hearth_agent::upgrade;
+use serde_json::json;
 
 use super::Agent;
 use crate::exit::Exit;
@@ -52,11 +53,13 @@ pub(super) async fn run(agent: &Agent, args: &Upgrade, out: &Output) -> anyhow::
                 out.line("Waiting for Hearth to start...");
             }
             let (text, works) = upgrade::status(&config, &args.installed, wait).await?;
+            out.answer(json!({ "works": works, "message": text }));
             text.lines().for_each(|line| out.line(line));
             return Ok(if works { Exit::Done } else { Exit::Unhealthy });
         }
         UpgradeCommand::Retry { force } => {
             upgrade::retry(&config.data_dir, force)?;
+            out.add_fields(json!({ "result": "requested" }));
             out.line("The agent tries that version again when it has finished its work.");
         }
         UpgradeCommand::Prepare => out.line(&upgrade::prepare(&config, args.installed.clone()).await?),

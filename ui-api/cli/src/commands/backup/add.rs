@@ -202,6 +202,7 @@ pub(super) async fn run(Add { name, mut place }: Add, client: &Client, out: &Out
     };
     let spec = place.spec(out).await?.ok_or_else(missing)?;
     place.create(&name, spec, client, out).await?;
+    out.add_fields(json!({ "target": name }));
     if wait_until_tested(&name, client, out).await? == Tested::NeedsKey {
         key::enter(&name, client, out).await?;
         out.line(&format!("added the backup target {name}, with the backups that it holds"));

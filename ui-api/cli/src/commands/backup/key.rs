@@ -30,12 +30,14 @@ pub(super) async fn run(args: Key, client: &Client, out: &Output) -> Outcome {
     let name = args.target.resolve(client).await?;
     if args.enter {
         enter(&name, client, out).await?;
+        out.add_fields(json!({ "target": name, "result": "opened" }));
         out.line(&format!("opened the backups of {name}"));
     } else if args.confirm {
         let key = prompt::read_hidden("Last two groups of the key", out).await?;
         client
             .send(Method::POST, &target_path(&name, "key/confirm"), JSON, &json!(BackupKey { key }))
             .await?;
+        out.add_fields(json!({ "target": name, "result": "confirmed" }));
         out.line("confirmed the key; Hearth asks again in half a year");
     } else {
         return show(&name, client, out).await;
@@ -54,7 +56,9 @@ pub(super) async fn show(name: &str, client: &Client, out: &Output) -> Outcome {
         }
         answer => answer?,
     };
-    out.line(&parse_answer::<BackupKey>(&answer)?.key);
+    let BackupKey { key } = parse_answer(&answer)?;
+    out.answer(json!({ "target": name, "key": key }));
+    out.line(&key);
     out.note("Print this key or write it down, and keep it away from this machine. Without it, the backups cannot be opened.");
     out.note(&format!("Then run `hearth backup key --target {name} --confirm`."));
     Ok(Exit::Done)

@@ -11,7 +11,7 @@ use http::Method;
 use serde_json::{Value, json};
 
 use super::add::{PlaceOptions, Tested, wait_until_tested};
-use super::{KINDS_PATH, TargetChoice, key, size};
+use super::{KINDS_PATH, TargetChoice, key, parse_item, show, size};
 use crate::client::{Client, JSON, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
@@ -25,7 +25,7 @@ const ADDED_TARGET: &str = "restored";
 #[command(after_help = "Examples:\n  hearth backup now\n  hearth backup now app/immich folder/photos")]
 pub(super) struct Now {
     /// Only these items [default: everything].
-    #[arg(value_name = "ITEM")]
+    #[arg(value_name = "ITEM", value_parser = parse_item)]
     items: Vec<Item>,
     #[command(flatten)]
     target: TargetChoice,
@@ -43,8 +43,8 @@ pub(super) struct Now {
     after_help = "Examples:\n  hearth backup restore folder/photos 2026/beach.jpg\n  hearth backup restore app/immich --backup usb-20261224-033000\n  hearth backup restore app/immich --as immich-old\n  hearth backup restore app/immich --test\n  sudo hearth backup restore home --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13"
 )]
 pub(super) struct Restore {
-    /// What to restore: app/NAME, folder/NAME, folder/PERSON/files, or home.
-    #[arg(value_name = "ITEM")]
+    /// What to restore: the name of an app, folder/NAME, folder/PERSON/files, or home.
+    #[arg(value_name = "ITEM", value_parser = parse_item)]
     item: Item,
     /// Only these files or directories, as `hearth backup show` lists them.
     #[arg(value_name = "PATH")]
@@ -61,6 +61,9 @@ pub(super) struct Restore {
     /// Replace files that were changed since, instead of keeping them beside the restored ones.
     #[arg(long)]
     replace_changed: bool,
+    /// Only show the backup that would be used and what it replaces; change nothing.
+    #[arg(long, conflicts_with = "location")]
+    dry_run: bool,
     /// Do not ask for confirmation.
     #[arg(long)]
     yes: bool,
@@ -95,7 +98,7 @@ pub(super) async fn restore(mut args: Restore, client: &Client, out: &Output) ->
     };
     let replaces_app =
         matches!(args.item, Item::App { .. }) && args.paths.is_empty() && args.copy.is_none() && !args.test;
-    if !args.yes && (replaces_app || args.replace_changed) {
+    if !args.yes && !args.dry_run && (replaces_app || args.replace_changed) {
         let effect = match replaces_app {
             true => format!(
                 "this returns {} to the backup, and keeps the State that it replaces for 7 days",
@@ -114,7 +117,26 @@ pub(super) async fn restore(mut args: Restore, client: &Client, out: &Output) ->
         changed_files: if args.replace_changed { ChangedFiles::Replace } else { ChangedFiles::Keep },
         test: args.test,
     };
+    if args.dry_run {
+        return preview_restore(spec, replaces_app, client, out).await;
+    }
     start(("Restore", "restore-"), json!(spec), args.no_wait, client, out).await
+}
+
+/// Lets the server check the Restore, and finds the backup that it would read.
+async fn preview_restore(spec: RestoreSpec, replaces_app: bool, client: &Client, out: &Output) -> Outcome {
+    let object = json!({ "apiVersion": "hearth.dev/v1", "kind": "Restore", "metadata": { "generateName": "restore-" }, "spec": spec });
+    client.send(Method::POST, &format!("{KINDS_PATH}/restores?dryRun=All"), JSON, &object).await?;
+    let backups = show::list_backups(&spec.target, client).await?;
+    let backup = show::find_backup(&backups, spec.backup.as_deref().unwrap_or("latest"), Some(&spec.item))?;
+    out.add_fields(json!({ "spec": spec, "backup": backup.name, "time": backup.time }));
+    let effect = match spec.changed_files {
+        _ if replaces_app => "its present State would be kept for 7 days",
+        ChangedFiles::Replace => "files that were changed since would be overwritten",
+        ChangedFiles::Keep => "files that were changed since would be kept",
+    };
+    out.line(&format!("{} would be restored from {}; {effect} (dry run)", spec.item, backup.name));
+    Ok(Exit::Done)
 }
 
 async fn start(
@@ -131,11 +153,13 @@ async fn start(
     out.note(&format!(
         "started {kind}/{name}; it goes on without this command, and `hearth delete {kind}/{name}` cancels it"
     ));
+    out.add_fields(json!({ "kind": created["kind"], "name": name }));
     if no_wait {
         return Ok(Exit::Done);
     }
     loop {
         let status = client.get(&format!("{KINDS_PATH}/{kind}s/{name}")).await?["status"].take();
+        out.add_fields(json!({ "status": status }));
         let (run, common) = if status.is_null() {
             Default::default()
         } else {

@@ -6,8 +6,9 @@ use hearth_api::backups::{BackupDisk, SavedBackup, SavedDirectory};
 use hearth_kinds::backup::Item;
 use hearth_meta::Timestamp;
 use hearth_server::resource::encode;
+use serde_json::json;
 
-use super::{TargetChoice, size, target_path};
+use super::{TargetChoice, parse_item, size, target_path};
 use crate::client::{Client, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
@@ -23,7 +24,7 @@ pub(super) struct Show {
     #[arg(value_name = "BACKUP")]
     backup: Option<String>,
     /// Item of that backup, such as folder/photos.
-    #[arg(value_name = "ITEM")]
+    #[arg(value_name = "ITEM", value_parser = parse_item)]
     item: Option<Item>,
     /// Directory in that item.
     #[arg(value_name = "PATH")]
@@ -34,9 +35,9 @@ pub(super) struct Show {
 
 pub(super) async fn run(args: Show, client: &Client, out: &Output) -> Outcome {
     let target = args.target.resolve(client).await?;
-    let List::<SavedBackup> { items: backups } =
-        parse_answer(&client.get(&target_path(&target, "backups")).await?)?;
+    let backups = list_backups(&target, client).await?;
     let Some(name) = &args.backup else {
+        out.answer(json!({ "items": backups }));
         let row = |it: &SavedBackup| {
             let (bytes, maker) = (
                 it.items.iter().map(|item| item.bytes).sum(),
@@ -47,18 +48,9 @@ pub(super) async fn run(args: Show, client: &Client, out: &Output) -> Outcome {
         return print(&["BACKUP", "TIME", "ITEMS", "SIZE", "MADE BY"], backups.iter().map(row), out);
     };
     let item = args.item.map(|item| item.to_string());
-    let has_item = |backup: &&SavedBackup| {
-        item.as_ref().is_none_or(|item| backup.items.iter().any(|it| it.item == *item))
-    };
-    let backup =
-        backups.iter().filter(has_item).find(|backup| *name == backup.name || name == "latest").ok_or_else(
-            || {
-                let with = item.as_ref().map(|item| format!(" with {item}")).unwrap_or_default();
-                Failure::new(Exit::NotFound, format!("there is no backup {name}{with}"))
-                    .hint("list them with `hearth backup show`")
-            },
-        )?;
+    let backup = find_backup(&backups, name, item.as_ref())?;
     let Some(item) = backup.items.iter().find(|it| Some(&it.item) == item.as_ref()) else {
+        out.answer(json!(backup));
         let rows = backup.items.iter().map(|it| {
             vec![it.item.clone(), it.files.to_string(), size(it.bytes), it.snapshot.chars().take(8).collect()]
         });
@@ -67,6 +59,7 @@ pub(super) async fn run(args: Show, client: &Client, out: &Output) -> Outcome {
     let query =
         format!("files?snapshot={}&path={}", encode(&item.snapshot), encode(&args.path.unwrap_or_default()));
     let directory: SavedDirectory = parse_answer(&client.get(&target_path(&target, &query)).await?)?;
+    out.answer(json!(directory));
     if directory.is_truncated {
         out.note("the directory has more entries than are listed");
     }
@@ -77,8 +70,28 @@ pub(super) async fn run(args: Show, client: &Client, out: &Output) -> Outcome {
     print(&["CHANGED", "SIZE", "NAME"], rows, out)
 }
 
+pub(super) async fn list_backups(target: &str, client: &Client) -> Result<Vec<SavedBackup>, Failure> {
+    Ok(parse_answer::<List<SavedBackup>>(&client.get(&target_path(target, "backups")).await?)?.items)
+}
+
+/// The backup of this name, or for `latest` the newest one, if it has the item.
+pub(super) fn find_backup<'a>(
+    backups: &'a [SavedBackup],
+    name: &str,
+    item: Option<&String>,
+) -> Result<&'a SavedBackup, Failure> {
+    let has_item =
+        |backup: &&SavedBackup| item.is_none_or(|item| backup.items.iter().any(|it| it.item == *item));
+    backups.iter().filter(has_item).find(|backup| name == backup.name || name == "latest").ok_or_else(|| {
+        let with = item.map(|item| format!(" with {item}")).unwrap_or_default();
+        Failure::new(Exit::NotFound, format!("there is no backup {name}{with}"))
+            .hint("list them with `hearth backup show`")
+    })
+}
+
 pub(super) async fn disks(client: &Client, out: &Output) -> Outcome {
     let List::<BackupDisk> { items } = parse_answer(&client.get("/hearth/v1/disks").await?)?;
+    out.answer(json!({ "items": items }));
     if items.is_empty() {
         out.note("no further disk with a file system was found; plug one in, or format it");
         return Ok(Exit::Done);

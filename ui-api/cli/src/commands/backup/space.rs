@@ -75,6 +75,7 @@ pub(super) async fn code(Code { name }: Code, client: &Client, out: &Output) -> 
     let space = wait_until_receiving(&Target::new(find_kind("backupspace")?, "", &name), client, out).await?;
     let path = format!("/hearth/v1/backup-spaces/{name}/code");
     let BackupSpaceCode { code } = parse_answer(&client.send(Method::POST, &path, JSON, &json!({})).await?)?;
+    out.answer(json!({ "name": name, "code": code }));
     out.line(&code);
     out.note(
         "Send this code to your friend in private. They enter it with `hearth backup add NAME --friend`.",

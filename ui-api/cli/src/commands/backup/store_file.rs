@@ -9,7 +9,7 @@ use hearth_engine::store::{CopyInfo, OpenError, copy_offline, verify};
 use hearth_engine::{Clock, SystemClock};
 use hearth_meta::Timestamp;
 use hearth_server::recover::backup::{self, BackupArchive, Manifest, RestoreSource, file_name, unpack};
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::client::Client;
 use crate::exit::{Exit, Failure, Outcome};
@@ -156,6 +156,7 @@ async fn verify_backup(file: &Path) -> Result<(Manifest, CopyInfo), Failure> {
 }
 
 fn print_summary(file: &Path, manifest: &Manifest, info: &CopyInfo, out: &Output) {
+    out.answer(json!({ "file": file.to_string_lossy(), "manifest": manifest }));
     out.line(&format!(
         "{} is valid: store {} at version {}, created {} by hearth {}",
         file.display(),
@@ -167,6 +168,8 @@ fn print_summary(file: &Path, manifest: &Manifest, info: &CopyInfo, out: &Output
 }
 
 fn list(sources: &[RestoreSource], out: &Output) -> Outcome {
+    let entry = |RestoreSource { path, at, kind, resource_version, bytes }: &RestoreSource| json!({ "file": path.to_string_lossy(), "time": at, "kind": kind, "resourceVersion": resource_version, "bytes": bytes });
+    out.answer(json!({ "items": Vec::from_iter(sources.iter().map(entry)) }));
     if sources.is_empty() {
         out.note("no backups found");
         return Ok(Exit::Done);

@@ -1,7 +1,7 @@
 //! `hearth disk add`, `combine`, `erase` and `replace`: the commands that give Hearth drives.
 
 use clap::Args;
-use hearth_api::storage::{self, EraseRequest};
+use hearth_api::storage::{self, Drive, EraseRequest};
 use hearth_kinds::disk::mount_point;
 use hearth_kinds::erasure::ErasedDrive;
 use hearth_kinds::{Disk, DiskSpec};
@@ -54,6 +54,9 @@ pub(super) struct Erase {
     /// Encrypt it with LUKS2.
     #[arg(long)]
     encrypt: bool,
+    /// Only show what would be erased; change nothing.
+    #[arg(long)]
+    dry_run: bool,
 }
 
 /// Erase a drive, and put it in the place of the one that a mirror has lost.
@@ -65,6 +68,9 @@ pub(super) struct Replace {
     /// The new drive. The end of its serial number is asked for, or read from a pipe.
     #[arg(value_name = "DEVICE")]
     device: String,
+    /// Only show what would be erased; change nothing.
+    #[arg(long)]
+    dry_run: bool,
 }
 
 async fn create(name: &str, spec: DiskSpec, client: &Client) -> Result<(), Failure> {
@@ -140,13 +146,21 @@ pub(super) async fn combine(Combine { disk, parts }: Combine, client: &Client, o
     until_mounted(&disk, client, out).await.map(|()| Exit::Done)
 }
 
-pub(super) async fn erase(Erase { disk, devices, encrypt }: Erase, client: &Client, out: &Output) -> Outcome {
+pub(super) async fn erase(
+    Erase { disk, devices, encrypt, dry_run }: Erase,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
     if client.find(&disk.target(client)?).await?.is_some() {
         let failure = Failure::new(Exit::Conflict, format!("the disk {} exists", disk.name()?));
         return Err(failure
             .hint(format!("choose another name, or continue with `hearth disk mount {}`", disk.name()?)));
     }
-    let drives = confirm(&devices, None, client, out).await?;
+    let drives = find_erasable(&devices, None, client).await?;
+    if dry_run {
+        return preview(&drives, out);
+    }
+    let drives = confirm(&drives, out).await?;
     send(
         &disk,
         EraseRequest { disk: disk.name()?.into(), drives, encrypted: encrypt, replacement: false },
@@ -158,9 +172,17 @@ pub(super) async fn erase(Erase { disk, devices, encrypt }: Erase, client: &Clie
     Ok(Exit::Done)
 }
 
-pub(super) async fn replace(Replace { disk, device }: Replace, client: &Client, out: &Output) -> Outcome {
+pub(super) async fn replace(
+    Replace { disk, device, dry_run }: Replace,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
     client.get_existing(&disk.target(client)?).await?;
-    let drives = confirm(&[device], Some(disk.name()?), client, out).await?;
+    let drives = find_erasable(&[device], Some(disk.name()?), client).await?;
+    if dry_run {
+        return preview(&drives, out);
+    }
+    let drives = confirm(&drives, out).await?;
     send(
         &disk,
         EraseRequest { disk: disk.name()?.into(), drives, encrypted: false, replacement: true },
@@ -176,21 +198,35 @@ async fn send(disk: &DiskName, request: EraseRequest, client: &Client, out: &Out
     until_mounted(disk, client, out).await
 }
 
-/// Shows each drive, and asks for the end of its serial number.
-async fn confirm(
+/// The drives of these devices, if nothing prevents erasing them. `mirror` is the disk for which they are a replacement.
+async fn find_erasable(
     devices: &[String],
     mirror: Option<&str>,
     client: &Client,
-    out: &Output,
-) -> Result<Vec<ErasedDrive>, Failure> {
-    let (drives, mut confirmed) = (list::load(client).await?.drives, Vec::new());
-    for device in devices {
+) -> Result<Vec<Drive>, Failure> {
+    let drives = list::load(client).await?.drives;
+    let find = |device: &String| {
         let drive = drives.iter().find(|drive| drive.device == *device).ok_or_else(|| not_listed(device))?;
-        if let Some(obstacle) =
-            drive.obstacle.as_ref().filter(|_| mirror.is_none() || drive.former_mirror.as_deref() != mirror)
+        match drive.obstacle.as_ref().filter(|_| mirror.is_none() || drive.former_mirror.as_deref() != mirror)
         {
-            return Err(Failure::usage(obstacle));
+            Some(obstacle) => Err(Failure::usage(obstacle)),
+            None => Ok(drive.clone()),
         }
+    };
+    devices.iter().map(find).collect()
+}
+
+fn preview(drives: &[Drive], out: &Output) -> Outcome {
+    out.answer(json!({ "drives": drives }));
+    drives.iter().flat_map(list::describe).for_each(|line| out.line(&line));
+    out.line("All of this would be erased (dry run).");
+    Ok(Exit::Done)
+}
+
+/// Shows each drive, and asks for the end of its serial number.
+async fn confirm(drives: &[Drive], out: &Output) -> Result<Vec<ErasedDrive>, Failure> {
+    let mut confirmed = Vec::new();
+    for drive in drives {
         list::describe(drive).iter().for_each(|line| out.message(line));
         let proof = if drive.serial.is_some() {
             "the last four characters of its serial number"
@@ -203,7 +239,7 @@ async fn confirm(
             return Err(Failure::usage("nothing was erased"));
         }
         confirmed.push(ErasedDrive {
-            device: device.clone(),
+            device: drive.device.clone(),
             fingerprint: drive.fingerprint.clone(),
             serial_end,
         });

@@ -98,6 +98,7 @@ pub(super) async fn create_folder(
     };
     check_mounted(disk, client).await?;
     create(&target, spec, client).await?;
+    out.record(&target, "created");
     let goal = Goal::Summary(Summary::Ready);
     wait::wait_for_all(client, out, &[target], &goal, client.wait_timeout(wait::DEFAULT_TIMEOUT)).await
 }
@@ -114,6 +115,7 @@ pub(super) async fn move_files(args: Move, client: &Client, out: &Output) -> Out
         _ => return Err(Failure::usage("only a folder, or an app with or without --path, can be moved")),
     };
     client.patch(&moved, &json!({ "spec": { "storage": args.disk } })).await?;
+    out.record(&moved, "changed");
     out.note("The move continues if this command ends.");
     until_ready(&moved, client, out).await
 }

@@ -43,6 +43,10 @@ pub(super) async fn until_mounted(disk: &DiskName, client: &Client, out: &Output
             answered.is_some_and(|(reason, at)| reason == status.reason && at.elapsed() < SETTLING_TIME);
         match (status.reason, status.summary) {
             _ if is_mounted && erasure.is_none() => {
+                out.record_fields(
+                    &disk.target(client)?,
+                    json!({ "result": "mounted", "mountPoint": object["status"]["mountPoint"] }),
+                );
                 out.line(&format!("disk/{name} is mounted at {}", hearth_kinds::disk::mount_point(name)));
                 return Ok(());
             }
@@ -87,7 +91,13 @@ async fn unlock(name: &str, client: &Client, out: &Output) -> Result<(), Failure
 
 async fn confirm_key(disk: &Disk, client: &Client, out: &Output) -> Result<(), Failure> {
     let name = disk.metadata.name.as_deref().unwrap_or_default();
-    out.line(&parse_answer::<DiskKey>(&post(name, "key/show", &json!({}), client).await?)?.key);
+    let shown = parse_answer::<DiskKey>(&post(name, "key/show", &json!({}), client).await?)?.key;
+    // The document comes too late for the question below, and `--quiet` must not hide the key.
+    if out.is_json() {
+        out.message(&shown)
+    } else {
+        out.line(&shown)
+    }
     out.message("This is the recovery key. Print it or write it down, and keep it away from this machine; it is not shown again.");
     let again = |failure: Failure| {
         failure.hint(format!("run `hearth disk mount {name}` before the machine restarts"))

@@ -2,6 +2,7 @@
 
 use hearth_api::storage::{Drive, Partition, Storage};
 use hearth_kinds::Disk;
+use serde_json::json;
 
 use super::{KINDS_PATH, size};
 use crate::client::{Client, parse_answer};
@@ -16,6 +17,7 @@ pub(super) async fn load(client: &Client) -> Result<Storage, Failure> {
 pub(super) async fn run(client: &Client, out: &Output) -> Outcome {
     let storage = load(client).await?;
     let disks: Vec<Disk> = parse_answer(&client.get(&format!("{KINDS_PATH}/disks")).await?["items"])?;
+    out.answer(json!({ "items": disks, "space": storage.disks, "drives": storage.drives }));
     let mut table = Table::new(&["DISK", "STATUS", "LAYOUT", "FREE", "ON", "WHY"]);
     for Disk { metadata, spec, status } in disks {
         let (name, status) = (metadata.name.unwrap_or_default(), status.unwrap_or_default());

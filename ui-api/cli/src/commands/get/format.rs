@@ -109,7 +109,7 @@ fn items_of(document: &Value) -> &[Value] {
 }
 
 /// Removes `managedFields` and the values of secrets from an object or a list.
-pub(super) fn hide_details(mut document: Value, managed_fields: bool, reveal: bool) -> Value {
+pub(in super::super) fn hide_details(mut document: Value, managed_fields: bool, reveal: bool) -> Value {
     let clean = |object: &mut Value| {
         if !managed_fields && let Some(metadata) = object.get_mut("metadata").and_then(Value::as_object_mut) {
             metadata.remove("managedFields");

@@ -58,6 +58,7 @@ pub(super) async fn run(
 ) -> Outcome {
     let List::<ListedOriginal> { items } = parse_answer(&client.get("/hearth/v1/originals").await?)?;
     let Some(word) = word else {
+        out.answer(json!({ "items": items }));
         items
             .iter()
             .for_each(|original| out.line(&format!("{:<24} {}", original.name, original.description)));
@@ -221,6 +222,7 @@ async fn follow_to_end(target: &Target, client: &Client, out: &Output) -> Outcom
     let mut shown = None;
     loop {
         let (spec, ImportStatus { common, phase, failure, .. }) = observe(target, client).await?;
+        out.record_fields(target, json!({ "phase": phase, "app": spec.plan.as_ref().map(|plan| &plan.app) }));
         let app = spec.plan.as_ref().map(|plan| plan.app.as_str()).unwrap_or_default();
         match phase {
             ImportPhase::Done if !spec.undo => {

@@ -7,7 +7,7 @@ use hearth_api::usage::Capacity;
 use hearth_charts::package::{Need, PACKAGE_FILE, Question, QuestionType};
 use hearth_kinds::access::{Access, Audience};
 use hearth_meta::quantity::parse_bytes;
-use serde_json::Value;
+use serde_json::{Value, json};
 
 use crate::exit::Failure;
 use crate::output::{Output, Style, one_line, paint, prompt};
@@ -18,6 +18,7 @@ const MAX_PROMPTS: usize = 7;
 
 /// Each decision is printed with the flag that changes it.
 pub(crate) fn print_plan(plan: &InstallPlan, request: &PlanRequest, out: &Output) {
+    out.add_fields(json!({ "plan": without_passwords(plan) }));
     let memory = plan.memory.as_ref().map(|memory| format!(" (needs {memory} of memory)"));
     out.line(&format!("{}{}", plan.title, memory.unwrap_or_default()));
     let section = |title: &str, lines: Vec<String>| {
@@ -44,6 +45,14 @@ pub(crate) fn print_plan(plan: &InstallPlan, request: &PlanRequest, out: &Output
     let notes = plan.notes.iter().filter(|note| !plan.warnings.contains(note));
     section("Notes:", notes.cloned().chain(files_note(request)).collect());
     section("Warnings:", plan.warnings.clone());
+}
+
+/// The plan for `-o json`, which ends up in the logs of scripts.
+fn without_passwords(plan: &InstallPlan) -> InstallPlan {
+    let mut plan = InstallPlan { secrets: Vec::new(), first_sign_in: None, ..plan.clone() };
+    let passwords = plan.questions.iter_mut().filter(|question| question.r#type == QuestionType::Password);
+    passwords.for_each(|question| question.default.clear());
+    plan
 }
 
 fn access_line(access: &Access) -> String {
@@ -108,6 +117,9 @@ pub(crate) fn grant_lines(grant: &Grant) -> [String; 2] {
 
 /// The address and the first sign-in.
 pub(super) fn print_first_steps(plan: &InstallPlan, status: &Value, out: &Output) {
+    out.add_fields(
+        json!({ "url": status["url"], "port": status["port"], "firstSignIn": plan.first_sign_in }),
+    );
     let first = plan.first_sign_in.clone().unwrap_or_default();
     let ports: Vec<String> =
         plan.app.spec.permissions.ports.iter().map(|port| port.host_port.to_string()).collect();

@@ -22,7 +22,7 @@ use crate::wait::{Goal, wait_for_all};
 
 pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> Outcome {
     let out = &progress_output(args.show, data);
-    let (mut request, mut plan) = first_plan(args, client).await?;
+    let (mut request, mut plan) = first_plan(args, client, out).await?;
     if let Some(taken) = plan.conflicts.iter().find(|conflict| conflict.kind == ConflictKind::Name) {
         let failure = Failure::new(Exit::Conflict, format!("{} is already installed", taken.holder));
         return Err(failure.hint(format!(
@@ -43,6 +43,7 @@ pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> O
     }
     let target = parse_app(plan.app.metadata.name.as_deref().unwrap_or_default(), client)?;
     if args.options.is_dry_run() {
+        out.record(&target, "created");
         out.line(&format!("{target} created (dry run)"));
         return Ok(args.options.exit_for(true));
     }
@@ -59,6 +60,7 @@ pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> O
         offline::load_images(Path::new(&args.app)).await?;
     }
     let plan = send("install", &request, client).await?;
+    out.record(&target, "created");
     out.line(&format!("{target} created"));
     let mut outcome = Ok(Exit::Done);
     if !args.no_wait {
@@ -74,7 +76,11 @@ pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> O
 }
 
 /// A plain name means the catalogue, and a file or folder only if the catalogue has no such package.
-async fn first_plan(args: &Install, client: &Client) -> Result<(PlanRequest, InstallPlan), Failure> {
+async fn first_plan(
+    args: &Install,
+    client: &Client,
+    out: &Output,
+) -> Result<(PlanRequest, InstallPlan), Failure> {
     let mut request = decisions(args, client)?;
     let (word, path) = (args.app.as_str(), Path::new(&args.app));
     let is_path = word.contains('/') || [".", ".yml", ".yaml", ".json"].iter().any(|end| word.ends_with(end));
@@ -92,7 +98,12 @@ async fn first_plan(args: &Install, client: &Client) -> Result<(PlanRequest, Ins
     } else {
         let from_catalog = PlanRequest { package: Some(word.to_owned()), ..request.clone() };
         match send("plan", &from_catalog, client).await {
-            Ok(plan) => return Ok((from_catalog, plan)),
+            Ok(plan) => {
+                if path.exists() {
+                    out.message(&format!("this is {word} of the catalogue; for the one in this folder, run `hearth install ./{word}`"));
+                }
+                return Ok((from_catalog, plan));
+            }
             Err(failure) if failure.exit != Exit::NotFound => return Err(failure),
             Err(_) if path.exists() => add_files(&mut request, path)?,
             Err(failure) => {

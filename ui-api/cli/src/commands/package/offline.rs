@@ -59,6 +59,9 @@ pub(super) async fn save(package: &Path, file: &Path, out: &Output) -> Result<()
         writer.flush().and_then(|()| writer.get_ref().sync_all()).map_err(unwritable)
     };
     saving.await.inspect_err(|_| drop(std::fs::remove_file(file)))?;
+    out.add_fields(
+        json!({ "name": description.metadata.name, "file": file.to_string_lossy(), "images": references }),
+    );
     out.line(&format!("Saved {} with {}", description.metadata.name, references.join(", ")));
     out.note(&format!("at the server, install it with `sudo hearth install {}`", file.display()));
     Ok(())

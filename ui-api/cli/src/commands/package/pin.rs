@@ -11,8 +11,8 @@ use super::offline::connect;
 use crate::exit::{Exit, Failure};
 use crate::output::Output;
 
-/// Changes nothing unless every registry answers.
-pub(super) async fn run(folder: &Path, out: &Output) -> Result<(), Failure> {
+/// Returns the digests by image. Changes nothing unless every registry answers.
+pub(super) async fn run(folder: &Path, out: &Output) -> Result<BTreeMap<String, String>, Failure> {
     let mut files = read_package_files(folder).map_err(|message| Failure::new(Exit::NotFound, message))?;
     let [description, compose] =
         [PACKAGE_FILE, COMPOSE_FILE].map(|name| String::from_utf8_lossy(&files[name]).into_owned());
@@ -40,7 +40,7 @@ pub(super) async fn run(folder: &Path, out: &Output) -> Result<(), Failure> {
     written
         .map_err(|error| Failure::new(Exit::Usage, format!("cannot write {}: {error}", path.display())))?;
     digests.iter().for_each(|(image, digest)| out.line(&format!("{image} {digest}")));
-    Ok(())
+    Ok(digests)
 }
 
 /// Replaces the field in the text, so that the author's comments stay.

@@ -29,7 +29,22 @@ pub(super) async fn decide(remove: bool, client: &Client, out: &Output) -> Outco
     };
     client.send(Method::POST, MANIFESTS_PATH, JSON, &json!({ "id": id, "remove": remove })).await?;
     let result = if remove { "deletion requested" } else { "kept" };
+    out.add_fields(
+        json!({ "items": removal["objects"], "result": if remove { "deleting" } else { "kept" } }),
+    );
     names_in(&removal["objects"]).for_each(|name| out.line(&format!("{name} {result}")));
+    Ok(Exit::Done)
+}
+
+/// Lists the objects that a removal would delete.
+pub(super) async fn preview(client: &Client, out: &Output) -> Outcome {
+    let folder = load_status(client).await?;
+    let names = Vec::from_iter(names_in(&folder["pendingRemoval"]["objects"]));
+    out.answer(json!({ "items": names }));
+    names.iter().for_each(|name| out.line(&format!("{name} deleted (dry run)")));
+    if names.is_empty() {
+        out.note("all objects of the manifests folder are still declared");
+    }
     Ok(Exit::Done)
 }
 

@@ -2,6 +2,7 @@
 
 use clap::Args;
 use hearth_api::recover::RecoveryStatus;
+use hearth_meta::KindInfo;
 use http::Method;
 use serde_json::{Value, json};
 
@@ -66,16 +67,43 @@ fn text(value: &Value) -> &str {
     value.as_str().unwrap_or_default()
 }
 
-pub(super) async fn decide(args: &Orphans, decision: &str, client: &Client, out: &Output) -> Outcome {
-    let kind = find_kind(&args.kind)?;
+/// The set that a decision applies to. Says so if there is none.
+async fn find_set(kind: &KindInfo, client: &Client, out: &Output) -> Result<Option<Value>, Failure> {
     let status: RecoveryStatus = parse_answer(&client.get(RECOVER_PATH).await?)?;
     let group = status.questions.iter().find(|group| group["kind"] == kind.kind);
     // Without undecided orphans, the decision about the kept ones can be changed.
-    let sets = group.into_iter().flat_map(|group| [&group["undecided"], &group["kept"]]);
-    let Some(current) = sets.into_iter().find(|set| !set.is_null()) else {
+    let set =
+        group.into_iter().flat_map(|group| [&group["undecided"], &group["kept"]]).find(|set| !set.is_null());
+    if set.is_none() {
         out.note(&format!("there are no orphaned {}", kind.plural));
-        return Ok(Exit::Done);
-    };
+    }
+    Ok(set.cloned())
+}
+
+/// Lists the resources that a removal would delete.
+pub(super) async fn preview(args: &Orphans, client: &Client, out: &Output) -> Outcome {
+    let kind = find_kind(&args.kind)?;
+    let Some(current) = &find_set(&kind, client, out).await? else { return Ok(Exit::Done) };
+    let id = text(&current["id"]);
+    if let Some(other) = args.set.as_ref().filter(|set| *set != id) {
+        return Err(Failure::new(
+            Exit::Conflict,
+            format!("set {other} has changed; the current set is {id}"),
+        )
+        .hint("review it with `hearth recover status`"));
+    }
+    out.answer(json!({ "set": id, "items": current["items"] }));
+    items(current).iter().for_each(|line| out.line(line));
+    out.line(&format!(
+        "These {} would be removed (dry run); add --set {id} to remove exactly these.",
+        kind.plural
+    ));
+    Ok(Exit::Done)
+}
+
+pub(super) async fn decide(args: &Orphans, decision: &str, client: &Client, out: &Output) -> Outcome {
+    let kind = find_kind(&args.kind)?;
+    let Some(current) = &find_set(&kind, client, out).await? else { return Ok(Exit::Done) };
     let id = text(&current["id"]);
     if args.set.is_none() {
         items(current).iter().for_each(|line| out.line(line));
@@ -91,6 +119,8 @@ pub(super) async fn decide(args: &Orphans, decision: &str, client: &Client, out:
     let request = json!({ "kind": kind.kind, "decision": decision, "set": set });
     let path = format!("{RECOVER_PATH}/orphans");
     let response = client.send(Method::POST, &path, JSON, &request).await.map_err(Failure::from)?;
+    let result = if decision == "Remove" { "deleting" } else { "kept" };
+    out.add_fields(json!({ "set": set, "items": response["items"], "result": result }));
     let count = response["items"].as_array().map_or(0, Vec::len);
     match decision {
         "Remove" => out.note(&format!("removing {count} {}; see `hearth events -A`", kind.plural)),

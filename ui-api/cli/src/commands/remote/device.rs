@@ -55,6 +55,10 @@ fn render(connection: &Connection, private_key: &str) -> Option<String> {
 }
 
 fn print(settings: &str, out: &Output) {
+    if out.is_json() {
+        // At once, because the device needs them while this command waits for it.
+        return out.json(&json!({ "settings": settings }));
+    }
     match QrCode::with_error_correction_level(settings, EcLevel::L).ok().filter(|_| out.width().is_some()) {
         // Most terminals are dark, so the characters draw the light parts.
         Some(code) => {

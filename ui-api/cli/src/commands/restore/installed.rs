@@ -9,6 +9,7 @@ use std::time::Duration;
 
 use hearth_server::config::{Config, ServeOptions};
 use hearth_server::installation::run_step;
+use serde_json::json;
 
 use super::Restore;
 use crate::exit::{Exit, Failure, Outcome};
@@ -59,6 +60,7 @@ pub(super) async fn run(args: &Restore, server_dir: &Path, out: &Output) -> Outc
     step(&[&hearth, "agent", "adopt"])
         .and_then(|_| step(&[&hearth, "recover", "accept"]))
         .map_err(by_hand)?;
+    out.add_fields(json!({ "result": "restored" }));
     out.line("the server runs with the restored store");
     out.note(
         "check the tokens with `hearth token list`, and see what else was found with `hearth recover status`",

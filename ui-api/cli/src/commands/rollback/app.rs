@@ -32,6 +32,7 @@ pub(super) async fn roll_back(args: Rollback, target: &Target, client: &Client, 
         keep_data: args.keep_data,
     };
     let plan = send(target, &options, client).await?;
+    out.record_fields(target, json!({ "plan": plan }));
     let hint = format!(
         "to undo a change of its settings, pass a generation of `hearth history {}` to --to",
         status_text::argument(target)

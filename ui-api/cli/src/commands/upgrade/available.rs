@@ -104,9 +104,14 @@ pub(super) async fn find_outdated(client: &Client, out: &Output) -> Result<(Vec<
 
 pub(super) async fn list(client: &Client, out: &Output) -> Outcome {
     let apps = check_all(client, out).await?;
+    out.answer(json!({ "items": [] }));
     let mut table = Table::new(&["name", "available", "policy", "last update"]);
     for CheckedApp { target, app, error } in &apps {
         let status = status_of(app);
+        out.record_fields(
+            target,
+            json!({ "available": status.available, "update": status.update, "error": error }),
+        );
         let otherwise = if error.is_some() { "unknown" } else { "up to date" };
         let available = status_text::available(&status).or_else(|| status_text::held(&status));
         table.push(vec![

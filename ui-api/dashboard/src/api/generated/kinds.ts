@@ -514,6 +514,8 @@ export interface components {
                  * @enum {string|null}
                  */
                 reason?: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "ImportFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent" | null;
+                /** @description The last value of the annotation `hearth.dev/restart-requested-at` for which all services were stopped. */
+                restartedFor?: string | null;
                 /** @description Name of the Revision that was applied last. */
                 revision?: string | null;
                 /** @description State of each service. */
@@ -6900,6 +6902,8 @@ export interface components {
                  * @default true
                  */
                 enabled?: boolean;
+                /** @description The language of their dashboard: `en`, `de`, `fr` or `es`. Without it, each browser's language is used. */
+                language?: string;
                 /**
                  * @description What the person may do in Hearth. No role includes `sudo`.
                  * @default Member

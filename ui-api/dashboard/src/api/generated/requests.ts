@@ -20,6 +20,8 @@ export interface components {
         /** @description `PATCH /hearth/v1/account` */
         AccountChange: {
             displayName?: string | null;
+            /** @description `en`, `de`, `fr` or `es`. The empty text removes the choice, so that each browser's language is used. */
+            language?: string | null;
             sshKeys?: string[] | null;
         };
         /** @description Whether visitors must sign in, and as whom. */
@@ -88,6 +90,10 @@ export interface components {
             s3?: components["schemas"]["S3Location"] | null;
             /** @description A directory of an SFTP server. */
             sftp?: components["schemas"]["SftpLocation"] | null;
+        };
+        /** @description `POST /hearth/v1/app-requests` */
+        NewAppRequest: {
+            package: string;
         };
         /** @description `POST /hearth/v1/account/second-factor` */
         NewSecondFactor: {
@@ -268,6 +274,11 @@ export interface components {
             port?: number | null;
             /** @description Name of the account. */
             user: string;
+        };
+        /** @description `PUT /hearth/v1/account/tiles` */
+        TileOrder: {
+            /** @description At most 200 apps, each as `namespace/name`. Other apps follow them. */
+            order: string[];
         };
         /** @description By default an update takes what is new in the catalogue and behind the tags, or else the version that is held back. */
         UpdateOptions: {

@@ -30,6 +30,14 @@ export interface components {
             /** @description The directory as the compose file mounts it, such as `./config`. */
             path: string;
         };
+        /** @description An app that a member has asked an admin for, and cannot open yet. */
+        AppRequest: {
+            askedAt: string;
+            displayName: string;
+            package: string;
+            /** @description The name of their User. */
+            person: string;
+        };
         /** @description An item of `GET /hearth/v1/usage/apps?period=PERIOD&namespace=NAMESPACE&name=NAME`. */
         AppUsage: {
             /** @description Over the steps of the period that were measured. */
@@ -362,6 +370,8 @@ export interface components {
             displayName?: string;
             /** @description Not so for root and for tokens. */
             hasAccount: boolean;
+            /** @description The language that the person has chosen, such as `de`. */
+            language?: string;
             name: string;
             /** @description `*` means all. */
             namespaces: string[];
@@ -611,11 +621,15 @@ export interface components {
             orphans: number;
         };
         Overview: {
+            /** @description For an admin those of all members, and for a member their own. The oldest is first. */
+            appRequests?: components["schemas"]["AppRequest"][];
             /** @description Each root cause once, the worst first. */
             issues: components["schemas"]["Issue"][];
             sentence: components["schemas"]["Sentence"];
             /** @description The apps of others that the caller may open. */
             sharedApps?: components["schemas"]["SharedApp"][];
+            /** @description The order in which the caller wants their apps on Home, each as `namespace/name`. */
+            tileOrder?: string[];
             /** @description What Hearth is setting up or removing. */
             work: components["schemas"]["Subject"][];
         };
@@ -966,6 +980,8 @@ export interface components {
             name: string;
             nameUnpublished: boolean;
             namespace: string;
+            /** @description The name of its package, or its own name if a manifest declares it. None for a person's own file. */
+            package?: string;
             /** Format: uint64 */
             port: number | null;
             secureContext: boolean;

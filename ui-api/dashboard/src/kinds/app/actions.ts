@@ -1,14 +1,12 @@
 /** What people ask of an app. Each writes the object; Hearth does the rest and the live objects show it. */
 
 import { request } from '../../api/client';
-import { type App, type Container, objectPath } from '../../api/resources';
+import { type App, objectPath } from '../../api/resources';
 import { serverNow } from '../../lib/clock';
 import { t } from '../../texts/texts';
 
 const MERGE = 'application/merge-patch+json';
 const MAX_ATTEMPTS = 5;
-const STOP_TIMEOUT_MS = 180_000;
-const STOP_POLL_MS = 500;
 
 export function patchApp(app: App, change: object): Promise<App> {
   return request(objectPath('apps', app.metadata), { method: 'PATCH', body: change, contentType: MERGE });
@@ -17,39 +15,11 @@ export function patchApp(app: App, change: object): Promise<App> {
 export const startApp = (app: App) => patchApp(app, { spec: { state: 'Running' } });
 export const stopApp = (app: App) => patchApp(app, { spec: { state: 'Stopped' } });
 
-/** The API has no restart. If the page is closed in between, the app stays stopped and says so. */
-export async function restartApp(app: App): Promise<void> {
-  await stopApp(app);
-  try {
-    await waitUntilStopped(app);
-  } finally {
-    await startApp(app);
-  }
-}
-
-async function waitUntilStopped(app: App): Promise<void> {
-  const deadline = performance.now() + STOP_TIMEOUT_MS;
-  while (performance.now() < deadline) {
-    const { spec, status } = await request<App>(objectPath('apps', app.metadata));
-    // Somebody else has started it already.
-    if (spec.state !== 'Stopped') return;
-    // The parts decide: an app whose download failed keeps reporting that.
-    const parts = (status?.services ?? []).map(({ container }) => isRunning(app, container));
-    if (!(await Promise.all(parts)).includes(true)) return;
-    await new Promise((resolve) => setTimeout(resolve, STOP_POLL_MS));
-  }
-  throw new Error(t.app.restart.notStopped);
-}
-
-async function isRunning(app: App, name?: string | null): Promise<boolean> {
-  if (!name) return false;
-  try {
-    const { status } = await request<Container>(objectPath('containers', { ...app.metadata, name }));
-    return status?.state === 'running' || status?.state === 'restarting';
-  } catch (error) {
-    if ((error as { status?: number }).status === 404) return false;
-    throw error;
-  }
+/** The server stores the request and does the rest, so the page may be closed at once. */
+export function restartApp(app: App): Promise<App> {
+  return patchApp(app, {
+    metadata: { annotations: { 'hearth.dev/restart-requested-at': serverNow().toISOString() } },
+  });
 }
 
 /** Without an end the pause is lifted. */

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { useState } from 'react';
 import { type Change, loadHistory } from '../../api/history';
+import { usePeopleNames } from '../../api/people';
 import type { App } from '../../api/resources';
 import { FieldDifference } from '../../components/field-difference';
 import { useConnectionReason } from '../../components/use-action';
@@ -58,7 +59,7 @@ function ChangeRow({ change, isCurrent, onPutBack }: ChangeRowProps) {
   const [isOpen, setOpen] = useState(false);
   return (
     <li>
-      <b>{describeChange(change)}</b>
+      <b>{describeChange(change, usePeopleNames())}</b>
       <Time at={change.at} />
       <div className="acts">
         <Button look="link" aria-expanded={isOpen} onClick={() => setOpen(!isOpen)}>

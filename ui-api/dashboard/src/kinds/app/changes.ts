@@ -8,15 +8,20 @@ import { t } from '../../texts/texts';
 /** Written by the server itself and of no interest. */
 const IGNORED = ['spec.preferredSlugs'];
 
-export function describeChange({ actor, verb, source, differences }: Omit<Change, 'spec'>): string {
+/** Display names by the name of the account. */
+export type Names = Map<string, string>;
+
+export function describeChange({ actor, verb, source, differences }: Omit<Change, 'spec'>, names: Names): string {
   const texts = t.details.changes;
   const isBack = source === 'adopt' || verb === 'restore';
-  return texts.by(authorName(actor), isBack ? texts.broughtBack : actionOf(verb, differences));
+  return texts.by(authorName(actor, names), isBack ? texts.broughtBack : actionOf(verb, differences));
 }
 
-export function authorName(actor: string): string {
+export function authorName(actor: string, names: Names): string {
   const isHearth = actor.startsWith('controller/') || actor === 'system';
-  return isHearth ? t.details.changes.hearth : capitalise(actor.replace(/ \(token .*\)$/, ''));
+  const account = actor.replace(/ \(token .*\)$/, '');
+  const name = names.get(account) ?? account;
+  return isHearth ? t.details.changes.hearth : name === account ? capitalise(name) : name;
 }
 
 function actionOf(verb: Change['verb'], all: Difference[]): string {
@@ -39,6 +44,9 @@ function actionOf(verb: Change['verb'], all: Difference[]): string {
   const { field, desired } = first;
   if (field === 'spec.state') return desired === 'Stopped' ? texts.stopped : texts.started;
   if (field.includes('paused-until')) return desired ? texts.paused : texts.resumed;
+  if (field.includes('first-steps-done')) return t.home.steps.finished;
+  if (field.includes('tile-order')) return t.home.arrange.changed;
+  if (field.includes('app-requests')) return t.home.requests.changed;
   if (field.includes('reconcile-requested')) return texts.checked;
   if (field === 'spec.resources.memoryLimit' && desired) return texts.memory(memory(parseBytes(desired)));
   return texts.changedField(fieldName(field));

@@ -1,7 +1,7 @@
 /** Events of an app and its parts in words. Pure. */
 import type { Event } from '../../api/resources';
 import { t } from '../../texts/texts';
-import { partName } from './parts';
+import { describeMessage, partName } from './parts';
 
 /** Steps of Hearth that tell a person nothing. They are in the generic pages. */
 const INTERNAL = [
@@ -28,7 +28,7 @@ export function describeEvent({ involvedObject, reason, message, type }: Event, 
     return undefined;
   const texts = t.details.events;
   const phrase = kind === 'Container' ? texts[reason as keyof typeof texts] : undefined;
-  return phrase ? phrase(partName(name, app)) : message;
+  return phrase ? phrase(partName(name, app)) : describeMessage(message, app);
 }
 
 /** What somebody who was away wants to know: problems, updates, and repairs after changes from outside. */

@@ -4,6 +4,7 @@ import { exact } from '../../lib/format';
 import type { LogLine } from '../../lib/log-lines';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
+import { serviceName } from './parts';
 import type { LogPage } from './use-logs';
 
 const { logs: texts } = t.details;
@@ -105,7 +106,7 @@ const Line = memo(({ line: { at, part, text }, previous = '', search, hasPart }:
       {isNewDay && <p>{DAY.format(date)}</p>}
       <div>
         <time dateTime={at}>{at && TIME.format(date)}</time>
-        {hasPart && <b>{part}</b>}
+        {hasPart && <b title={part}>{serviceName(part)}</b>}
         <span>{highlight(text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text, search)}</span>
       </div>
     </>

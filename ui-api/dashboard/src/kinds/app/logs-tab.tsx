@@ -5,13 +5,13 @@ import { Download } from 'lucide-react';
 import { useEffect, useState } from 'react';
 import { openedBundle } from '../../api/bundle';
 import { loadLog } from '../../api/logs';
-import { readableName } from '../../lib/known-apps';
 import { mergeLines, sortableTime } from '../../lib/log-lines';
 import { saveFile } from '../../lib/save-file';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Failure, Loading } from '../../ui/states';
 import { LogLines } from './log-lines';
+import { serviceName } from './parts';
 import { useExistingApp } from './use-app';
 import { type LogView, useLogs } from './use-logs';
 import '../../ui/field.css';
@@ -100,7 +100,7 @@ function PartSelect({ parts, value, onChange }: InputProps & { parts: string[] }
       <option value="">{texts.all}</option>
       {parts.map((name) => (
         <option key={name} value={name}>
-          {readableName(name)}
+          {serviceName(name)}
         </option>
       ))}
     </select>

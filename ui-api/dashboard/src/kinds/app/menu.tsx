@@ -67,11 +67,9 @@ function UsedMenu({ app, hasDetails = true }: AppMenuProps) {
               {menu.details}
             </Menu.Item>
           )}
-          {hasDetails && (
-            <Menu.Item disabled={off} onClick={() => setDialog('update')} leftSection={<Download className="i" />}>
-              {t.update.update}
-            </Menu.Item>
-          )}
+          <Menu.Item disabled={off} onClick={() => setDialog('update')} leftSection={<Download className="i" />}>
+            {t.update.update}
+          </Menu.Item>
           {!isStopped && !isPaused && (
             <Menu.Item disabled={off} onClick={() => setDialog('restart')} leftSection={<RotateCw className="i" />}>
               {menu.restart}

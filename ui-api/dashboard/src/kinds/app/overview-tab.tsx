@@ -3,6 +3,8 @@ import { useState } from 'react';
 import { useMachineAddress } from '../../api/addresses';
 import { type Change, loadHistory } from '../../api/history';
 import { useHomeNetwork } from '../../api/home-network';
+import { catalogName } from '../../api/packages';
+import { usePeopleNames } from '../../api/people';
 import type { App, Container, Revision, Route, Volume } from '../../api/resources';
 import { useMemoryOf } from '../../api/usage';
 import { useConnectionReason } from '../../components/use-action';
@@ -10,6 +12,7 @@ import { useNow } from '../../lib/clock';
 import { memory, parseBytes } from '../../lib/format';
 import { imagesOf, parseImage } from '../../lib/images';
 import { canVisit, paths } from '../../paths';
+import { translate } from '../../texts/server';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { CopyButton } from '../../ui/copy-button';
@@ -17,6 +20,7 @@ import { Fact, Facts } from '../../ui/facts';
 import { QrCode } from '../../ui/qr-code';
 import { Failure } from '../../ui/states';
 import { Time } from '../../ui/time';
+import { AboutFact } from './about-fact';
 import { AccessFact } from './access';
 import { openUrl } from './address';
 import { isAtHomeOnly } from './at-home';
@@ -101,7 +105,7 @@ function AppFacts({ app }: { app: App }) {
       {status?.granted && (
         <Fact label={facts.granted} action={change(facts.granted)}>
           {[...new Set(status.granted)].map((sentence) => (
-            <div key={sentence}>{sentence}</div>
+            <div key={sentence}>{translate(sentence)}</div>
           ))}
         </Fact>
       )}
@@ -126,13 +130,20 @@ function AppFacts({ app }: { app: App }) {
       )}
       {canVisit(paths.backups) && <BackupFact app={app} />}
       <VersionFact app={app} />
-      {status?.warnings?.map((warning) => (
+      <AboutFact app={app} />
+      {warningsOf(app).map((warning) => (
         <Fact key={warning} label={facts.warning}>
           {warning}
         </Fact>
       ))}
     </Facts>
   );
+}
+
+/** Only the author of a compose file can act on a note about one of its lines. */
+function warningsOf(app: App): string[] {
+  const all = app.status?.warnings ?? [];
+  return catalogName(app) ? all.filter((warning) => !/^(compose\.yaml:|services\.)/.test(warning)) : all;
 }
 
 function PortFact({ port }: { port: number }) {
@@ -147,7 +158,10 @@ function PortFact({ port }: { port: number }) {
 
 /** After a rollback the app runs other images than its spec names. */
 function VersionFact({ app }: { app: App }) {
-  const running = imagesOfRevision(useParts<Revision>(app, 'revisions').items, app.status?.revision);
+  const revisions = useParts<Revision>(app, 'revisions').items;
+  // The version of an app from the Store is that of its main program, not of its database.
+  const main = catalogName(app) ? app.spec.mainService : undefined;
+  const running = imagesOfRevision(revisions, app.status?.revision, main);
   const images = running.length > 0 ? running : [...new Set(imagesOf(app.spec.compose))];
   const now = useNow();
   if (images.length === 0) return null;
@@ -157,7 +171,7 @@ function VersionFact({ app }: { app: App }) {
     <Fact label={texts.facts.version} note={news && <a href={paths.app(app.metadata, 'updates')}>{news.title}</a>}>
       {images.map(parseImage).map(({ name, tag }) => (
         <div key={name + tag}>
-          {tag} <span className="faint">{name}</span>
+          {tag} {!(main && running.length > 0) && <span className="faint">{name}</span>}
         </div>
       ))}
     </Fact>
@@ -177,6 +191,7 @@ function LatestChanges({ app }: { app: App }) {
     queryFn: () => loadHistory<App['spec']>('apps', app.metadata),
   });
   const unavailable = useConnectionReason();
+  const names = usePeopleNames();
   const [chosen, setChosen] = useState<Change<App['spec']>>();
   const [latest, before] = data;
   const canUndo = latest?.verb === 'update' && before && before.generation !== latest.generation;
@@ -187,7 +202,7 @@ function LatestChanges({ app }: { app: App }) {
       <ul className="log">
         {data.slice(0, 3).map((change) => (
           <li key={change.resourceVersion}>
-            <span>{describeChange(change)}</span>
+            <span>{describeChange(change, names)}</span>
             {change === latest && canUndo && (
               <Button look="link" unavailable={unavailable} onClick={() => setChosen(before)}>
                 {texts.changes.undo}

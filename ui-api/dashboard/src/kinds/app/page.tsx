@@ -18,10 +18,11 @@ import { Empty, Forbidden, Loading } from '../../ui/states';
 import { startApp } from './actions';
 import { openUrl } from './address';
 import { AppMenu } from './menu';
+import { describeMessage } from './parts';
 import { AppPicture } from './picture';
 import { appName, appState } from './status';
 import { UpdateButton } from './updates/buttons';
-import { updateProgress } from './updates/status';
+import { hasOffer, updateProgress } from './updates/status';
 import { useApp } from './use-app';
 import { useTrouble } from './use-home';
 import './app.css';
@@ -89,7 +90,7 @@ function Head({ app }: { app: App }) {
         <p className="soft">{issue ? issueDetail(issue) : subtitle(app, mark, now)}</p>
       </div>
       <div className="acts">
-        <UpdateButton app={app} />
+        {hasOffer(app) && <UpdateButton app={app} />}
         {canOpen && openUrl(app) && (
           <a className="btn main" href={openUrl(app)} target="_blank" rel="noreferrer">
             {t.details.open}
@@ -116,5 +117,5 @@ function subtitle(app: App, mark: string, now: Date): string {
   if (mark === 'paused') return t.details.pausedHint;
   const since = status?.conditions?.find(({ type }) => type === 'Ready')?.lastTransitionTime;
   if (mark === 'ready' && since) return t.details.workedFor(duration(now.getTime() - new Date(since).getTime()));
-  return status?.message ?? '';
+  return describeMessage(status?.message ?? '', app.metadata.name);
 }

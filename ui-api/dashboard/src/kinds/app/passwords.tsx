@@ -39,6 +39,20 @@ export function PasswordsButton({ app }: { app: App }) {
   const [isOpen, setOpen] = useState(false);
   const first = useFirstSignIn(app);
   const namespace = app.metadata.namespace ?? HOUSEHOLD;
+  const all = app.spec.values?.filter(({ valueFrom }) => valueFrom) ?? [];
+  // Beside the password for signing in, that of a database would look like another one to change.
+  const others = first?.password ? all.filter(({ name }) => name !== first.password) : [];
+  const rows = (values: typeof all) =>
+    values.map(
+      ({ name, valueFrom }) =>
+        valueFrom && (
+          <Password
+            key={name}
+            label={name === first?.password ? texts.password : name}
+            place={{ namespace, ...valueFrom.secretKeyRef }}
+          />
+        ),
+    );
   return (
     <>
       <Button look="link" onClick={() => setOpen(true)}>
@@ -52,17 +66,15 @@ export function PasswordsButton({ app }: { app: App }) {
       >
         <Facts>
           {first?.user && <Fact label={texts.user}>{first.user}</Fact>}
-          {app.spec.values?.map(
-            ({ name, valueFrom }) =>
-              valueFrom && (
-                <Password
-                  key={name}
-                  label={name === first?.password ? texts.password : name}
-                  place={{ namespace, ...valueFrom.secretKeyRef }}
-                />
-              ),
-          )}
+          {rows(all.filter((value) => !others.includes(value)))}
         </Facts>
+        {others.length > 0 && (
+          <details className="exact-changes">
+            <summary>{t.app.otherPasswords.title}</summary>
+            <p className="small soft">{t.app.otherPasswords.hint}</p>
+            <Facts>{rows(others)}</Facts>
+          </details>
+        )}
       </Sheet>
     </>
   );

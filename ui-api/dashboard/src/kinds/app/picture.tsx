@@ -1,4 +1,4 @@
-/** The drawing of an app: its own mark, else a drawing of its purpose. */
+/** The picture of an app, in its own colours: the icon of its catalogue, else its mark, else a drawing of its purpose. */
 import {
   AppWindow,
   Bell,
@@ -16,7 +16,10 @@ import {
   Rss,
   Search,
 } from 'lucide-react';
+import type { CSSProperties } from 'react';
+import { isFromOtherCatalog, type Package, usePackageOf, usePicture } from '../../api/packages';
 import type { App } from '../../api/resources';
+import { APP_COLOURS } from '../../design/app-colours';
 import marks from '../../design/app-marks.svg?url';
 import { findKnownApp } from '../../lib/known-apps';
 
@@ -43,17 +46,36 @@ interface PictureProps {
 
 export function Picture({ name, compose }: PictureProps) {
   const known = findKnownApp(name, compose ?? '');
+  const colour = APP_COLOURS[known?.id ?? ''];
+  const look = colour ? 'i pic coloured' : 'i pic';
+  const style = { '--own-colour': colour } as CSSProperties;
   if (known?.hasMark) {
     return (
-      <svg className="i pic filled" viewBox="0 0 24 24" aria-hidden="true">
+      <svg className={`${look} filled`} style={style} viewBox="0 0 24 24" aria-hidden="true">
         <use href={`${marks}#${known.id}`} />
       </svg>
     );
   }
   const Drawing = DRAWINGS[known?.id ?? ''] ?? AppWindow;
-  return <Drawing className="i pic" aria-hidden="true" />;
+  return <Drawing className={look} style={style} aria-hidden="true" />;
 }
 
 export function AppPicture({ app }: { app: App }) {
-  return <Picture name={app.metadata.name} compose={app.spec.compose} />;
+  const drawing = { name: app.metadata.name, compose: app.spec.compose };
+  return isFromOtherCatalog(app) ? <CatalogPicture app={app} {...drawing} /> : <Picture {...drawing} />;
+}
+
+function CatalogPicture({ app, ...drawing }: PictureProps & { app: App }) {
+  const item = usePackageOf(app, Number.POSITIVE_INFINITY);
+  return item ? <PackagePicture item={item} {...drawing} /> : <Picture {...drawing} />;
+}
+
+/** The drawing takes the place of an icon that is missing or not loaded yet. */
+export function PackagePicture({
+  item,
+  isSeen = true,
+  ...drawing
+}: PictureProps & { item: Package; isSeen?: boolean }) {
+  const url = usePicture(item, 'icon', isSeen && Boolean(item.spec.iconUrl));
+  return url ? <img className="pic" src={url} alt="" /> : <Picture {...drawing} />;
 }

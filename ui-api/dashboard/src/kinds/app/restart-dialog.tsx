@@ -10,21 +10,18 @@ import { appName } from './status';
 export function RestartDialog({ app, onClose }: { app: App; onClose: () => void }) {
   const texts = t.app.restart;
   const restart = useAction(() => restartApp(app), onClose);
+  const unavailable = restart.unavailable || (restart.isAsked && t.configuration.wait);
   return (
     <Sheet isOpen onClose={onClose} title={texts.title(appName(app))} subtitle={texts.text}>
       {restart.error && <Failure title={t.app.menu.failed} error={restart.error} />}
-      {restart.isAsked ? (
-        <p role="status">{texts.stopping}</p>
-      ) : (
-        <div className="acts">
-          <Button look="main" unavailable={restart.unavailable} onClick={() => restart.run()}>
-            {texts.action(appName(app))}
-          </Button>
-          <Button look="plain" onClick={onClose}>
-            {t.shell.keepIt}
-          </Button>
-        </div>
-      )}
+      <div className="acts">
+        <Button look="main" unavailable={unavailable} onClick={() => restart.run()}>
+          {texts.action(appName(app))}
+        </Button>
+        <Button look="plain" onClick={onClose}>
+          {t.shell.keepIt}
+        </Button>
+      </div>
     </Sheet>
   );
 }

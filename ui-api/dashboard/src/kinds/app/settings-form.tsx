@@ -18,12 +18,14 @@ import { Answer } from './plan-questions';
 import { RequestedGrants } from './requested-grants';
 import { appName } from './status';
 
+const PartFields = lazy(() => import('./part-fields'));
+const FolderGrants = lazy(() => import('./folder-grants'));
 const UpdateSettings = lazy(() => import('./updates/settings'));
 
 const texts = t.configuration.form;
 const NAME = ['metadata', 'annotations', DISPLAY_NAME];
 const ACCESS = ['spec', 'access'];
-const GRANTS = ['folders', 'ports', 'devices', 'apps', 'capabilities', 'hostNetwork'];
+const GRANTS = ['ports', 'devices', 'apps', 'capabilities', 'hostNetwork'];
 const LIMITS = [
   {
     name: 'memoryLimit',
@@ -39,7 +41,6 @@ const useNames = (plural: string) => [...new Set(useObjects(plural).items.map(({
 
 export function SettingsForm({ app, form, spec }: { app: App; form: Form; spec: Schema }) {
   const suggestions = {
-    'spec.permissions.folders.folder': useNames('folders'),
     'spec.permissions.apps': useNames('apps').filter((name) => name !== app.metadata.name),
   };
   const access = (form.get(ACCESS) as Access | undefined) ?? app.spec.access;
@@ -57,6 +58,9 @@ export function SettingsForm({ app, form, spec }: { app: App; form: Form; spec: 
         value={String(form.get(NAME) ?? '')}
         onChange={({ target }) => form.set(NAME, target.value)}
       />
+      <Suspense>
+        <PartFields app={app} form={form} />
+      </Suspense>
       <Values app={app} form={form} />
       <h2>{t.access.title}</h2>
       <AccessFields
@@ -73,6 +77,9 @@ export function SettingsForm({ app, form, spec }: { app: App; form: Form; spec: 
       ) : (
         <>
           <RequestedGrants app={app} form={form} />
+          <Suspense>
+            <FolderGrants app={app} form={form} />
+          </Suspense>
           {GRANTS.map((name) => field('permissions', name))}
           <h2>{texts.addresses}</h2>
           {field('webPort')}

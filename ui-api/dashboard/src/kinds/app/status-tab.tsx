@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { loadHistory } from '../../api/history';
 import { useLastLines } from '../../api/logs';
+import { usePeopleNames } from '../../api/people';
 import type { App, Container } from '../../api/resources';
 import { Differences } from '../../components/differences';
 import { EventFeed } from '../../components/event-feed';
@@ -86,13 +87,14 @@ function Beginning({ app: { metadata }, at }: { app: App; at: string }) {
     queryKey: ['changes-before', metadata.uid, metadata.generation],
     queryFn: () => loadHistory('apps', metadata),
   });
+  const names = usePeopleNames();
   // The times of conditions are rounded down to the second.
   const end = Date.parse(at) + 1000;
   const change = changes?.find((change) => Date.parse(change.at) < end && Date.parse(change.at) > end - HOUR);
   return (
     <p className="beginning">
       {changes && !change && <span>{texts.nothingChanged}</span>}
-      {change && <a href={paths.app(metadata, 'changes')}>{texts.justBefore(describeChange(change))}</a>}
+      {change && <a href={paths.app(metadata, 'changes')}>{texts.justBefore(describeChange(change, names))}</a>}
       <a href={`${paths.app(metadata, 'logs')}?at=${encodeURIComponent(at)}`}>
         {texts.logsAround(clock(new Date(at)))}
       </a>

@@ -37,6 +37,11 @@ export function appPurpose(app: App): string | undefined {
   return known && t.purposes[known.id];
 }
 
+/** What the app or package of this name is for. */
+export function namedPurpose(name: string): string | undefined {
+  return t.purposes[findKnownApp(name)?.id ?? ''];
+}
+
 /** Whether the app's page answers now. */
 export function canOpen({ spec, status, metadata }: App): boolean {
   const services = status?.services ?? [];

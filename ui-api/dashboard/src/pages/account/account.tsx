@@ -1,6 +1,7 @@
 import { useMantineColorScheme } from '@mantine/core';
 import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { endSession, loadSessions, type Session, usePerson } from '../../api/session';
+import { LanguagePicker } from '../../components/language-picker';
 import { useAction } from '../../components/use-action';
 import { useTitle } from '../../components/use-title';
 import { readableName } from '../../lib/known-apps';
@@ -40,6 +41,13 @@ export default function AccountPage() {
       )}
       <NotificationsLine />
       <RemoteLine />
+      <section>
+        <h2>{t.languages.title}</h2>
+        <LanguagePicker hasAccount={person.hasAccount} hasAutomatic />
+        <p className="small soft">
+          {person.hasAccount && t.languages.follows} {t.languages.byMachine}
+        </p>
+      </section>
       <section>
         <h2>{texts.colours}</h2>
         <Choice label={texts.colours} options={SCHEMES} value={colorScheme} onChange={setColorScheme} />

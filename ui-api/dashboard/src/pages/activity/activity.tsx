@@ -2,6 +2,7 @@ import { useInfiniteQuery } from '@tanstack/react-query';
 import { useEffect, useState } from 'react';
 import { loadHomeHistory } from '../../api/history';
 import { useObjects } from '../../api/live';
+import { usePeopleNames } from '../../api/people';
 import type { App, Event, Resource } from '../../api/resources';
 import { FieldDifference } from '../../components/field-difference';
 import { useTitle } from '../../components/use-title';
@@ -24,12 +25,14 @@ export default function ActivityPage() {
   const { items: apps, isComplete } = useObjects<App>('apps');
   const events = useObjects<Event & Resource>('events').items;
   const { data, error, isPending, hasNextPage, fetchNextPage, refetch } = useHistory(apps);
+  const names = usePeopleNames();
   const [filter, setFilter] = useState<Filter>('everything');
   const [limit, setLimit] = useState(PAGE);
   useTitle(texts.title);
   if (!isComplete || isPending) return <Loading lines={8} />;
   const changes =
-    data?.pages.flatMap(({ items }) => items.filter(isByPerson).map((change) => entryOfChange(change, apps))) ?? [];
+    data?.pages.flatMap(({ items }) => items.filter(isByPerson).map((change) => entryOfChange(change, apps, names))) ??
+    [];
   const hasOlderChanges = hasNextPage && filter !== 'problems';
   // Older events wait for the changes of their time, so that the list has no gaps.
   const oldest = hasOlderChanges ? Date.parse(changes.at(-1)?.at ?? '') || 0 : 0;

@@ -5,17 +5,19 @@ import type { MountedDisk } from '../../api/storage';
 import { t } from '../../texts/texts';
 import { Field, Select } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
-import { networkName } from '../shares/new-folder-sheet';
+import { networkName, unusedName } from '../shares/new-folder-sheet';
+import { useEntries } from '../shares/use-entries';
 import { CredentialForm } from '../sign-in/credential-form';
 
 const texts = t.storage.folder;
 
 export function FolderSheet({ disk, mounted, onClose }: { disk: Disk; mounted: MountedDisk; onClose: () => void }) {
   const top = disk.status?.mountPoint ?? '';
+  const { entries } = useEntries();
   const send = async (value: (name: string) => string) => {
     const [title, path] = [value('title').trim(), value('path')];
-    if (!networkName(title)) throw new Error(t.shares.create.nameEmpty);
-    const metadata = { name: networkName(title), annotations: { [DISPLAY_NAME]: title } };
+    if (!title) throw new Error(t.shares.create.nameEmpty);
+    const metadata = { name: networkName(title) || unusedName(entries), annotations: { [DISPLAY_NAME]: title } };
     await createFolder(metadata, path ? { path } : { storage: mounted.name });
     onClose();
   };

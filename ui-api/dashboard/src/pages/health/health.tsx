@@ -1,4 +1,5 @@
 import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
 import { openedBundle } from '../../api/bundle';
 import { type Check, diagnose } from '../../api/doctor';
 import { isAwake, useOverview } from '../../api/overview';
@@ -6,10 +7,13 @@ import { IssueList } from '../../components/issue-list';
 import { useConnectionReason } from '../../components/use-action';
 import { useTitle } from '../../components/use-title';
 import { useNow } from '../../lib/clock';
+import { capitalise } from '../../lib/field-name';
 import { moment } from '../../lib/format';
+import { plainMessage } from '../../lib/plain-message';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
+import { Tick } from '../../ui/field';
 import { Mark } from '../../ui/mark';
 import { Failure, Loading } from '../../ui/states';
 import { NotificationsLine } from '../notifications/notifications-line';
@@ -39,6 +43,7 @@ export default function HealthPage() {
   });
   const unavailable = useConnectionReason();
   const now = useNow();
+  const [isExact, setExact] = useState(openedBundle() !== undefined);
   useTitle(texts.title);
   if (!issues) return <Loading lines={8} />;
   const repeated = issues.flatMap(({ reason, params }) => params.check ?? CHECKS_OF_ISSUE[reason] ?? []);
@@ -83,7 +88,7 @@ export default function HealthPage() {
         {!data && !error && <Loading lines={8} />}
         <ul className="checks">
           {problems.map((check) => (
-            <CheckRow key={check.name + check.message} check={check} />
+            <CheckRow key={check.name + check.message} check={check} isExact={isExact} />
           ))}
         </ul>
         {fine.length > 0 && (
@@ -91,9 +96,10 @@ export default function HealthPage() {
             <summary>{texts.allFine(fine.length)}</summary>
             <ul className="checks">
               {fine.map((check) => (
-                <CheckRow key={check.name + check.message} check={check} />
+                <CheckRow key={check.name + check.message} check={check} isExact={isExact} />
               ))}
             </ul>
+            <Tick label={texts.exact} checked={isExact} onChange={setExact} />
           </details>
         )}
       </section>
@@ -113,14 +119,15 @@ function HelpLink() {
   );
 }
 
-function CheckRow({ check: { name, status, message, next, isUnknown } }: { check: Check }) {
+function CheckRow({ check: { name, status, message, next, isUnknown }, isExact }: { check: Check; isExact: boolean }) {
+  const passed = status === 'Ok' && !isUnknown && texts.passed[name];
   const mark = isUnknown && status === 'Ok' ? 'wait' : MARKS[status];
   return (
     <li>
       <Mark name={mark} label={t.app.marks[mark]} />
       <b>{texts.names[name] ?? name}</b>
       <span>
-        {message.charAt(0).toUpperCase() + message.slice(1)}
+        {capitalise(isExact ? message : passed || plainMessage(message))}
         {next && (
           <>
             <br />

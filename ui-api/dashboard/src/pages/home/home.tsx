@@ -1,4 +1,4 @@
-import { Fragment } from 'react';
+import { Fragment, lazy, Suspense, useState } from 'react';
 import { openedBundle } from '../../api/bundle';
 import { isAwake, isOutage, useOverview } from '../../api/overview';
 import { IssueList } from '../../components/issue-list';
@@ -14,20 +14,25 @@ import { Forbidden, Loading } from '../../ui/states';
 import { AccountOffer } from '../account/account-offer';
 import { DiskSpace } from '../health/disk-space';
 import { Glance } from '../usage/glance';
+import { AppRequests } from './app-requests';
 import { BackupLine } from './backup-line';
 import { SetupReminders } from './setup-reminders';
-import { AddTile, AppTile, SharedTile } from './tile';
+import { InviteLine } from './suggestions';
 import { UpdateNews } from './update-news';
+import { Wall } from './wall';
 import './home.css';
+
+const PlanSheet = lazy(async () => ({ default: (await import('../store/plan-sheet')).PlanSheet }));
 
 export default function HomePage() {
   const home = useHome();
   const overview = useOverview();
   const now = useNow(60_000);
+  const [wanted, setWanted] = useState<string>();
   useTitle(t.home.title);
   if (home.denial) return <Forbidden />;
   if (!home.isComplete || !overview) return <Loading lines={6} />;
-  const { sharedApps = [] } = overview;
+  const { sharedApps = [], appRequests = [] } = overview;
   const issues = overview.issues.filter(isAwake);
   // Apps keep their last status while Docker or the proxy is down.
   const isMachineDown = overview.issues.some(isOutage);
@@ -36,6 +41,7 @@ export default function HomePage() {
   const updating = home.apps.filter(updateProgress).length;
   const isOnlyUpdating = overview.sentence.code === 'Working' && overview.sentence.count === updating;
   const sentence = isOnlyUpdating ? [t.update.page.running(updating)] : sentenceOf(overview);
+  const backups = canVisit(paths.backups) && <BackupLine now={now} />;
   return (
     <>
       <h1>
@@ -49,21 +55,16 @@ export default function HomePage() {
       {issues.length > 0 && <h2 className="sr">{t.home.issues}</h2>}
       {issues.length > 0 && <IssueList issues={issues} />}
       {issues.some(({ reason }) => reason === 'DiskFull') && <DiskSpace rows={5} />}
-      {canVisit(paths.backups) && <BackupLine now={now} />}
+      {total > 0 && backups}
+      {!openedBundle() && <AppRequests requests={appRequests} apps={home.apps} onInstall={setWanted} />}
       <SetupReminders apps={home.apps} />
       <UpdateNews apps={home.apps} now={now} />
-      <h2 className="sr">{t.home.apps}</h2>
-      <ul className="wall">
-        {home.apps.map((app) => (
-          <AppTile key={app.metadata.uid} app={app} now={now} />
-        ))}
-        {sharedApps.map((app) => (
-          <SharedTile key={app.url} app={app} />
-        ))}
-        {!openedBundle() && <AddTile />}
-      </ul>
+      <Wall apps={home.apps} overview={overview} now={now} onInstall={setWanted} />
+      {total === 0 && backups}
+      {canVisit(paths.people) && !openedBundle() && <InviteLine />}
       {canVisit(paths.usage) && !openedBundle() && <Glance />}
       <AccountOffer />
+      <Suspense>{wanted && <PlanSheet wanted={{ package: wanted }} onClose={() => setWanted(undefined)} />}</Suspense>
     </>
   );
 }

@@ -1,14 +1,14 @@
 import { Plus } from 'lucide-react';
 import { memo } from 'react';
 import type { SharedApp } from '../../api/overview';
-import { usePreloadedPackages } from '../../api/packages';
+import { catalogName, usePackages, usePreloadedPackages } from '../../api/packages';
 import { usePeopleNames } from '../../api/people';
 import { type App, HOUSEHOLD } from '../../api/resources';
 import { isMember } from '../../api/role';
 import { openUrl } from '../../kinds/app/address';
 import { AppMenu } from '../../kinds/app/menu';
 import { AppPicture, Picture } from '../../kinds/app/picture';
-import { appName, appPurpose, appState, sharedAppName } from '../../kinds/app/status';
+import { appName, appPurpose, appState, namedPurpose, sharedAppName } from '../../kinds/app/status';
 import { UpdateButton } from '../../kinds/app/updates/buttons';
 import { hasOffer, updateProgress } from '../../kinds/app/updates/status';
 import { readableName } from '../../lib/known-apps';
@@ -27,11 +27,13 @@ export const AppTile = memo(function AppTile({ app, now }: AppTileProps) {
   const { mark, short, detail, done, canOpen } = appState(app, now);
   const name = appName(app);
   const { namespace = HOUSEHOLD } = app.metadata;
-  const purpose = namespace === HOUSEHOLD || isMember() ? appPurpose(app) : <Owner name={namespace} />;
+  const known = appPurpose(app);
+  const summary = useSummary(known ? undefined : catalogName(app));
+  const purpose = namespace === HOUSEHOLD || isMember() ? (known ?? summary) : <Owner name={namespace} />;
   const content = (
     <>
       <AppPicture app={app} />
-      <strong>{name}</strong>
+      <strong title={name}>{name}</strong>
       {purpose && purpose !== name && <span className="purpose">{purpose}</span>}
       <Mark name={mark}>
         {short}
@@ -60,18 +62,31 @@ export const AppTile = memo(function AppTile({ app, now }: AppTileProps) {
   );
 });
 
+/** What the package of this name says about itself. */
+function useSummary(name?: string | null): string | undefined {
+  return usePackages(Boolean(name)).data?.find(({ metadata }) => metadata.name === name)?.spec.summary;
+}
+
 function Owner({ name }: { name: string }) {
   return t.access.belongsTo(usePeopleNames().get(name) ?? readableName(name));
 }
 
 /** While the app is not running, its address says why. */
 export function SharedTile({ app }: { app: SharedApp }) {
+  const known = namedPurpose(app.package ?? app.name);
+  const summary = useSummary(known ? undefined : app.package);
+  const name = sharedAppName(app);
   return (
     <li className={app.isServing ? 'tile' : 'tile off'}>
       <a href={openUrl({ spec: app, status: app })} target="_blank" rel="noreferrer">
-        <Picture name={app.name} />
-        <strong>{sharedAppName(app)}</strong>
-        <span className="purpose">{t.access.shared}</span>
+        <Picture name={app.package ?? app.name} />
+        <strong title={name}>{name}</strong>
+        <span className="purpose">{known ?? summary ?? t.access.shared}</span>
+        {app.namespace !== HOUSEHOLD && (
+          <span className="purpose">
+            <Owner name={app.namespace} />
+          </span>
+        )}
         <Mark name={app.isServing ? 'ready' : 'stopped'}>
           {app.isServing ? t.app.marks.ready : t.access.notServing}
         </Mark>

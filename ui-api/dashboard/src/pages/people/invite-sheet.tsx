@@ -55,6 +55,7 @@ export function InviteSheet({ onInvited, onClose }: { onInvited: () => void; onC
             required
             data-autofocus
             autoComplete="off"
+            maxLength={64}
             value={displayName}
             onChange={({ target }) => setDisplayName(target.value)}
           />

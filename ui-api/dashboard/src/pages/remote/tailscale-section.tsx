@@ -13,7 +13,7 @@ const texts = t.remote.tailscale;
 
 export function TailscaleSection({ access }: { access?: RemoteAccess }) {
   const { state, signInUrl, name, keyExpiresAt, advice } = access?.status?.tailscale ?? {};
-  const day = keyExpiresAt && new Date(keyExpiresAt).toLocaleDateString(undefined, { dateStyle: 'long' });
+  const day = keyExpiresAt && new Date(keyExpiresAt).toLocaleDateString(t.language, { dateStyle: 'long' });
   return (
     <section className="remote-section" aria-label={texts.title}>
       <h2>{texts.title}</h2>

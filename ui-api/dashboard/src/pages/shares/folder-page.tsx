@@ -9,6 +9,7 @@ import { Differences } from '../../components/differences';
 import { FixList } from '../../components/fix-list';
 import { issueTitle } from '../../components/issue-words';
 import { useTitle } from '../../components/use-title';
+import { GiveFolderButton } from '../../kinds/app/give-folder';
 import { AppPicture } from '../../kinds/app/picture';
 import { appName } from '../../kinds/app/status';
 import { paths } from '../../paths';
@@ -17,6 +18,7 @@ import { Mark } from '../../ui/mark';
 import { Empty, Failure, Forbidden, Loading } from '../../ui/states';
 import { Connect } from './connect';
 import { type Entry, peopleOf, stateOf } from './entries';
+import { RemoveFolderButton } from './remove-folder';
 import { Rights } from './rights';
 import { useEntries } from './use-entries';
 import './shares.css';
@@ -115,11 +117,13 @@ function Apps({ folder }: { folder: Folder }) {
           </li>
         ))}
       </ul>
+      {!isMember() && <GiveFolderButton folder={folder} except={apps} />}
     </section>
   );
 }
 
-function Objects({ entry: { source, share } }: { entry: Entry }) {
+function Objects({ entry }: { entry: Entry }) {
+  const { source, share } = entry;
   return (
     <section>
       <h2>{texts.place}</h2>
@@ -128,6 +132,7 @@ function Objects({ entry: { source, share } }: { entry: Entry }) {
         {source && <a href={paths.object('folders', source.metadata)}>{texts.editFolder}</a>}
         {source && !source.spec.path && <a href={paths.disks}>{t.storage.places.toOtherDisk}</a>}
         {share && <a href={paths.object('shares', share.metadata)}>{texts.editShare}</a>}
+        <RemoveFolderButton entry={entry} />
       </p>
     </section>
   );

@@ -23,11 +23,18 @@ export function networkName(title: string): string {
   return plain.match(/[a-z0-9]+/g)?.join('-') ?? '';
 }
 
+/** For a title in another script. Devices need Latin letters for the address. */
+export function unusedName(entries: Entry[]): string {
+  let number = 1;
+  while (entries.some(({ name, folder }) => [name, folder].includes(`folder-${number}`))) number++;
+  return `folder-${number}`;
+}
+
 export function NewFolderSheet({ entries, onClose }: { entries: Entry[]; onClose: () => void }) {
   const [title, setTitle] = useState('');
   const [path, setPath] = useState<string>();
   const [uid, setUid] = useState<string>();
-  const name = networkName(title);
+  const name = networkName(title) || (title.trim() && unusedName(entries));
   const { run, error, unavailable, isAsked } = useAction(async () => {
     const metadata = { name, annotations: { [DISPLAY_NAME]: title.trim() } };
     setUid((await createFolder(metadata, { path: path?.trim().replace(/(.)\/+$/, '$1') })).metadata.uid);
@@ -40,7 +47,7 @@ export function NewFolderSheet({ entries, onClose }: { entries: Entry[]; onClose
   }, [page, navigate]);
   const pathProblem =
     error instanceof RequestError ? error.causes.find(({ field }) => field === 'spec.path')?.message : undefined;
-  const nameProblem = title && !name ? texts.nameEmpty : isStatus(error, 409) ? texts.nameTaken : undefined;
+  const nameProblem = isStatus(error, 409) ? texts.nameTaken : undefined;
   const submit = (event: FormEvent) => {
     event.preventDefault();
     if (name) run();

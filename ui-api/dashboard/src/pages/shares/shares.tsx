@@ -32,7 +32,7 @@ export default function SharesPage() {
     <div className="shares">
       <header className="shares-head">
         <div>
-          <h1>{isHosted() ? texts.hosted.sentence : texts.sentence(entries.filter(isShared).length)}</h1>
+          <h1>{isHosted() ? texts.hosted.sentence : sentenceOf(entries)}</h1>
           <p className="soft">{isHosted() ? texts.hosted.lead : texts.lead}</p>
         </div>
         {!isMember() && (
@@ -65,6 +65,11 @@ export default function SharesPage() {
       {isAdding && <NewFolderSheet entries={entries} onClose={() => setAdding(false)} />}
     </div>
   );
+}
+
+function sentenceOf(entries: Entry[]): string {
+  const shared = entries.filter(isShared).length;
+  return shared > 0 && shared < entries.length ? texts.someShared(shared, entries.length) : texts.sentence(shared);
 }
 
 function FolderRow({ entry, nameOf }: { entry: Entry; nameOf: (person: string) => string }) {

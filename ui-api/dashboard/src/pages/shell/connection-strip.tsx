@@ -1,24 +1,14 @@
 import { WifiOff } from 'lucide-react';
-import { useEffect, useState } from 'react';
 import { reconnect, useConnection } from '../../api/live';
 import { clock } from '../../lib/format';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 
-/** Short interruptions are nobody's business. */
-const PATIENCE = 3000;
-
-export function ConnectionStrip() {
-  const { isLive, newest } = useConnection();
-  const [isVisible, setVisible] = useState(false);
-  useEffect(() => {
-    if (isLive) return setVisible(false);
-    const timer = setTimeout(() => setVisible(true), PATIENCE);
-    return () => clearTimeout(timer);
-  }, [isLive]);
+export function ConnectionStrip({ isAway }: { isAway: boolean }) {
+  const { newest } = useConnection();
   return (
     <div role="status">
-      {isVisible && (
+      {isAway && (
         <div className="strip">
           <WifiOff className="i" aria-hidden="true" />
           <span>{newest ? t.shell.reconnecting(clock(newest, true)) : t.shell.connecting}</span>
@@ -27,6 +17,16 @@ export function ConnectionStrip() {
           </Button>
         </div>
       )}
+    </div>
+  );
+}
+
+/** Takes the place of the page's own sentence, which may no longer be true. */
+export function AwayNotice() {
+  return (
+    <div className="away-notice">
+      <p>{t.shell.away.sentence}</p>
+      <p className="soft lead">{t.shell.away.hint}</p>
     </div>
   );
 }

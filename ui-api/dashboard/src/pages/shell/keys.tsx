@@ -19,7 +19,7 @@ export function Keys() {
     <>
       <Tick label={texts.single} hint={texts.singleHint} checked={isOn} onChange={setOn} />
       <dl className="keys">
-        {[['Ctrl K', texts.search], ...(isOn ? singleKeys() : [])].map(([key, title]) => (
+        {[[t.languages.searchKeys, texts.search], ...(isOn ? singleKeys() : [])].map(([key, title]) => (
           <div key={key}>
             <dt>
               <kbd>{key}</kbd>

@@ -5,12 +5,16 @@ import { useOverview } from '../../api/overview';
 import '@mantine/spotlight/styles.css';
 import { useNavigate } from '@tanstack/react-router';
 import { ArrowRight, ExternalLink, Search } from 'lucide-react';
+import { useState } from 'react';
 import type { App } from '../../api/resources';
 import { openUrl } from '../../kinds/app/address';
 import { AppPicture } from '../../kinds/app/picture';
 import { appName, appPurpose, canOpen, sharedAppName } from '../../kinds/app/status';
+import { keywordsOf } from '../../lib/search';
 import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
+import type { Entry } from '../shares/entries';
+import { FolderSource, filterActions, useFurtherActions } from './palette-search';
 import { ADVANCED, PLACES } from './places';
 
 const [store, palette] = createSpotlight();
@@ -20,6 +24,8 @@ const pathOf = (task: string) => paths[task as keyof typeof t.shell.tasks];
 export default function Palette({ apps }: { apps: App[] }) {
   const navigate = useNavigate();
   const { opened } = useSpotlight(store);
+  const [folders, setFolders] = useState<Entry[]>([]);
+  const further = useFurtherActions(opened, folders);
   const ofApp = (app: App): SpotlightActionData[] => {
     const [id, label, description] = [app.metadata.uid ?? app.metadata.name, appName(app), appPurpose(app)];
     const url = openUrl(app);
@@ -28,7 +34,7 @@ export default function Palette({ apps }: { apps: App[] }) {
       label,
       description,
       // A renamed app is still found by its first name.
-      keywords: app.metadata.name,
+      keywords: [app.metadata.name, keywordsOf(app.metadata.name, app.spec.compose), t.search.appTasks],
       leftSection: <AppPicture app={app} />,
       onClick: () => navigate({ to: paths.app(app.metadata) }),
     };
@@ -45,6 +51,7 @@ export default function Palette({ apps }: { apps: App[] }) {
   const shared = (useOverview()?.sharedApps ?? []).map((app) => ({
     id: app.url,
     label: t.app.openNamed(sharedAppName(app)),
+    keywords: keywordsOf(app.name),
     leftSection: <ExternalLink className="i" />,
     onClick: () => void window.open(openUrl({ spec: app, status: app })),
   }));
@@ -53,6 +60,7 @@ export default function Palette({ apps }: { apps: App[] }) {
     .map(({ path, title, Icon }) => ({
       id: path,
       label: title,
+      keywords: t.search.places[path],
       leftSection: <Icon className="i" />,
       onClick: () => navigate({ to: path }),
     }));
@@ -64,10 +72,11 @@ export default function Palette({ apps }: { apps: App[] }) {
       leftSection: <ArrowRight className="i" />,
       onClick: () => navigate({ to: pathOf(page) }),
     }));
-  return (
+  const spotlight = (
     <Spotlight
       store={store}
-      actions={opened ? [...apps.flatMap(ofApp), ...shared, ...places, ...tasks] : []}
+      actions={opened ? [...apps.flatMap(ofApp), ...shared, ...places, ...tasks, ...further] : []}
+      filter={filterActions}
       attributes={{ content: { 'aria-label': t.shell.search } }}
       shortcut={null}
       highlightQuery
@@ -84,5 +93,11 @@ export default function Palette({ apps }: { apps: App[] }) {
         'aria-label': t.shell.search,
       }}
     />
+  );
+  return (
+    <>
+      {opened && <FolderSource onChange={setFolders} />}
+      {spotlight}
+    </>
   );
 }

@@ -32,7 +32,7 @@ export function PhoneBar({ needed, person }: { needed: number; person: string })
             {t.shell.manual}
           </Menu.Item>
           <Menu.Item component="a" href={paths.account} leftSection={<CircleUser className="i" />}>
-            {person}
+            <span className="name">{person}</span>
           </Menu.Item>
         </Menu.Dropdown>
       </Menu>

@@ -21,7 +21,7 @@ export function Rail({ needed, person, onSearch }: RailProps) {
       <button type="button" className="find" onClick={onSearch}>
         <Search className="i" aria-hidden="true" />
         <span>{t.shell.search}</span>
-        <kbd>Ctrl K</kbd>
+        <kbd>{t.languages.searchKeys}</kbd>
       </button>
       {PLACES.map((place) => (
         <PlaceLink key={place.path} place={place} needed={place === HEALTH ? needed : 0} />
@@ -40,7 +40,7 @@ export function Rail({ needed, person, onSearch }: RailProps) {
         <span className="person" aria-hidden="true">
           {person.charAt(0).toUpperCase()}
         </span>
-        {person}
+        <span className="name">{person}</span>
       </Link>
     </nav>
   );

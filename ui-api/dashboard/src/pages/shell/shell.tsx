@@ -12,12 +12,13 @@ import { Button } from '../../ui/button';
 import { Sheet } from '../../ui/sheet';
 import { Forbidden } from '../../ui/states';
 import { Announcer } from './announcer';
-import { ConnectionStrip } from './connection-strip';
+import { AwayNotice, ConnectionStrip } from './connection-strip';
 import { Keys } from './keys';
 import { Logo } from './logo';
 import { PhoneBar } from './phone-bar';
 import { Rail } from './rail';
 import { Tray } from './tray';
+import { useAway } from './use-away';
 import { useCurrentVersion } from './use-current-version';
 import { useInternalLinks } from './use-internal-links';
 import { useSingleKeys } from './use-single-keys';
@@ -32,6 +33,7 @@ export function Shell({ person }: { person: string }) {
   useInternalLinks();
   useCurrentVersion();
   useHotkeys([['mod+K', search]]);
+  const isAway = useAway();
   const home = useHome();
   const overview = useOverview();
   const { issues = [], work = [] } = overview ?? {};
@@ -46,7 +48,7 @@ export function Shell({ person }: { person: string }) {
       <a className="skip" href="#main">
         {t.shell.skip}
       </a>
-      <ConnectionStrip />
+      <ConnectionStrip isAway={isAway} />
       <header className="top">
         <Logo />
         {t.shell.product}
@@ -57,6 +59,7 @@ export function Shell({ person }: { person: string }) {
       <div className="frame">
         <Rail needed={needed} person={person} onSearch={search} />
         <main className="page" id="main" tabIndex={-1} ref={main}>
+          {isAway && <AwayNotice />}
           {canVisit(pathname) ? <Outlet /> : <Forbidden />}
         </main>
       </div>

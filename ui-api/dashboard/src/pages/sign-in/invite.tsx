@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { isStatus } from '../../api/errors';
 import { acceptInvite, loadInvite, reloadWithoutCode } from '../../api/sign-in';
+import { LanguagePicker } from '../../components/language-picker';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Field } from '../../ui/field';
@@ -48,6 +49,7 @@ export default function Invite({ code }: { code: string }) {
           </>
         )}
       </CredentialForm>
+      <LanguagePicker />
     </SignInFrame>
   );
 }

@@ -9,6 +9,7 @@ import {
   rememberPerson,
   signInWithPassword,
 } from '../../api/sign-in';
+import { LanguagePicker } from '../../components/language-picker';
 import { accountName } from '../../lib/account-name';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -70,6 +71,7 @@ export default function SignIn({ isExpired }: { isExpired: boolean }) {
           </p>
         </>
       )}
+      <LanguagePicker />
     </SignInFrame>
   );
 }

@@ -1,13 +1,14 @@
 import { useQueryClient } from '@tanstack/react-query';
 import { Library } from 'lucide-react';
 import { useEffect } from 'react';
-import { addCatalog, KNOWN_CATALOGS, type KnownCatalog, removeCatalog, useCatalogs } from '../../api/catalogs';
+import { addCatalog, KNOWN_CATALOGS, removeCatalog, useCatalogs } from '../../api/catalogs';
 import type { CatalogSource } from '../../api/resources';
 import { useAction } from '../../components/use-action';
-import { paths } from '../../paths';
+import { readableName } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Failure } from '../../ui/states';
+import { CatalogueForm } from './catalogue-form';
 
 const texts = t.add.catalogues;
 
@@ -28,17 +29,26 @@ export function Catalogues() {
       <ul className="shelf">
         {KNOWN_CATALOGS.map((catalog) => {
           const source = items.find(({ spec }) => spec.catalog === catalog);
-          return <Catalogue key={catalog} catalog={catalog} source={source} />;
+          return (
+            <Catalogue key={catalog} name={texts.names[catalog]} source={source} add={() => addCatalog(catalog)} />
+          );
         })}
+        {items
+          .filter(({ spec }) => !spec.catalog)
+          .map((source) => (
+            <Catalogue key={source.metadata.uid} name={readableName(source.metadata.name)} source={source} />
+          ))}
       </ul>
-      <a href={paths.kind('catalogsources')}>{t.add.sources}</a>
+      <details>
+        <summary>{t.add.sources}</summary>
+        <CatalogueForm />
+      </details>
     </section>
   );
 }
 
-function Catalogue({ catalog, source }: { catalog: KnownCatalog; source?: CatalogSource }) {
-  const action = useAction(() => (source ? removeCatalog(source) : addCatalog(catalog)));
-  const name = texts.names[catalog];
+function Catalogue({ name, source, add }: { name: string; source?: CatalogSource; add?: () => Promise<unknown> }) {
+  const action = useAction(async () => (source ? removeCatalog(source) : add?.()));
   const { summary, packages, message } = source?.status ?? {};
   return (
     <li>

@@ -1,16 +1,20 @@
+import { useMachineAddress } from '../../api/addresses';
 import type { InstallPlan } from '../../api/plan';
+import { InstallProgress } from '../../kinds/app/first-steps';
 import { awaitsSetup } from '../../kinds/app/status';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { CopyButton } from '../../ui/copy-button';
 import { Fact, Facts } from '../../ui/facts';
 import { Sheet } from '../../ui/sheet';
+import { Warnings } from './plan-facts';
 
 const texts = t.add.signIn;
 
 /** Shown after the installation has begun. */
 export function FirstSignIn({ plan, onClose }: { plan: InstallPlan; onClose: () => void }) {
   const { user, password, note } = plan.firstSignIn ?? {};
+  const address = useMachineAddress();
   const foot = (
     <>
       <p className="small soft">{password && texts.keep}</p>
@@ -22,6 +26,7 @@ export function FirstSignIn({ plan, onClose }: { plan: InstallPlan; onClose: () 
   return (
     <Sheet isOpen onClose={onClose} title={texts.title(plan.title)} subtitle={texts.lead} foot={foot}>
       <Facts>
+        <Warnings plan={plan} />
         {user && <Fact label={texts.user}>{user}</Fact>}
         {password && (
           <Fact label={texts.password} action={<CopyButton text={password} label={texts.password} />}>
@@ -29,7 +34,13 @@ export function FirstSignIn({ plan, onClose }: { plan: InstallPlan; onClose: () 
           </Fact>
         )}
         {note && <Fact label={texts.note}>{note}</Fact>}
+        {plan.app.spec.permissions?.ports?.length ? (
+          <Fact label={texts.server} action={<CopyButton text={address} label={texts.server} />}>
+            {address}
+          </Fact>
+        ) : null}
         {awaitsSetup(plan.app) && <Fact label={t.access.setup.label}>{t.access.setup.afterInstall}</Fact>}
+        <InstallProgress planned={plan.app} />
       </Facts>
     </Sheet>
   );

@@ -10,6 +10,7 @@ import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Fact, Facts } from '../../ui/facts';
 import { Field } from '../../ui/field';
+import { Mark } from '../../ui/mark';
 import { PlanCapacity } from './plan-capacity';
 
 const texts = t.add.plan;
@@ -32,22 +33,30 @@ function Lines({ label, lines }: { label: string; lines: string[] }) {
   );
 }
 
+export function Warnings({ plan: { warnings } }: { plan: InstallPlan }) {
+  if (warnings.length === 0) return null;
+  return (
+    <Fact label={texts.warnings}>
+      {[...new Set(warnings)].map((warning) => (
+        <div key={warning}>
+          <Mark name="flaw">{warning}</Mark>
+        </div>
+      ))}
+    </Fact>
+  );
+}
+
 export function PlanFacts({ plan, onRename, onGrant, onAccess }: PlanFactsProps) {
   const { spec } = plan.app;
   const kinds = [...new Set(plan.grants.map(kindOf))];
-  const ports = plan.conflicts.filter(({ kind }) => kind === 'Port');
   return (
     <Facts>
+      <Warnings plan={plan} />
       <Address plan={plan} onRename={onRename} />
-      <Lines label={texts.warnings} lines={plan.warnings} />
       <Lines label={texts.notes} lines={plan.notes.filter((note) => !plan.warnings.includes(note))} />
       {hasPages(plan.app) && <Audience app={plan.app} onAccess={onAccess} />}
       {kinds.map((kind) => (
-        <Fact
-          key={kind}
-          label={texts.grants[kind] ?? kind}
-          note={kind === 'port' && ports.length > 0 && ports.map(solved)}
-        >
+        <Fact key={kind} label={texts.grants[kind] ?? kind}>
           {plan.grants
             .filter((grant) => kindOf(grant) === kind)
             .map((grant) => (

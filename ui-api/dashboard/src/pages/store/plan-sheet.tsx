@@ -8,6 +8,7 @@ import { type FieldProblem, RequestError } from '../../api/errors';
 import { type InstallPlan, install, loadPlan, type PlanRequest } from '../../api/plan';
 import { isMember } from '../../api/role';
 import { useAction } from '../../components/use-action';
+import { AskAdmin } from '../../kinds/app/ask-admin';
 import { Picture } from '../../kinds/app/picture';
 import { otherProblems, PlanProblems } from '../../kinds/app/plan-problems';
 import { PlanQuestions } from '../../kinds/app/plan-questions';
@@ -22,12 +23,14 @@ import { shortageOf } from './plan-capacity';
 import { PlanDirectories } from './plan-directories';
 import { PlanDisk } from './plan-disk';
 import { PlanFacts } from './plan-facts';
+import { useCopies } from './use-copies';
 
 const texts = t.add.plan;
 
 export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: () => void }) {
   const [changes, setChanges] = useState<PlanRequest>({});
   const navigate = useNavigate();
+  const copyOf = useCopies();
   const [installed, setInstalled] = useState<InstallPlan>();
   // Not a new plan for every letter of an answer.
   const [answers] = useDebouncedValue(changes.answers, 300);
@@ -44,7 +47,7 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
     gcTime: 0,
     enabled: !installed,
   });
-  const goHome = () => void navigate({ to: paths.home });
+  const goHome = () => void navigate({ to: paths.home }).then(onClose);
   const action = useAction(async (shown: InstallPlan) => {
     const result = await install({ ...wanted, ...changes }, shown);
     if (wanted.import) onClose();
@@ -55,6 +58,7 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
   const problems = error instanceof RequestError ? error.causes : plan ? otherProblems(plan) : [];
   const name = plan ? appName(plan.app) : '';
   const obstacle = isFetching || action.isAsked ? texts.checking : plan?.problems.length !== 0 && texts.cannot;
+  const copy = plan && !wanted.import && !action.isAsked && copyOf(wanted.package ?? plan.app.metadata.name);
   // The list itself may be scrolled out of sight.
   const granted = plan?.grants.filter(({ isGranted }) => isGranted).length ?? 0;
   const foot = (
@@ -62,6 +66,7 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
       <p className="small soft">
         {granted > 0 && texts.granted(granted)} {texts.undo}
       </p>
+      <AskAdmin name={wanted.package} />
       <Button look="main" unavailable={action.unavailable || obstacle} onClick={() => plan && action.run(plan)}>
         {wanted.import ? t.add.bring.confirm : t.add.installNamed(name)}
       </Button>
@@ -82,6 +87,11 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
       }
       foot={plan && foot}
     >
+      {copy && (
+        <p className="second-copy">
+          <b>{t.add.copy.exists(copy.name)}</b> {t.add.copy.starts}
+        </p>
+      )}
       {error && problems.length === 0 && <Failure title={texts.cannot} error={error} />}
       {action.error && <Failure title={texts.failed} error={action.error} />}
       {!plan && !error && <Loading lines={6} />}

@@ -2,6 +2,7 @@ import { useQuery, useQueryClient } from '@tanstack/react-query';
 import { useState } from 'react';
 import { bringBack, loadRemovedApps, type RemovedApp } from '../../api/removed-apps';
 import { useAction } from '../../components/use-action';
+import { DeleteDataButton } from '../../kinds/app/delete-data';
 import { Picture } from '../../kinds/app/picture';
 import { appName } from '../../kinds/app/status';
 import { t } from '../../texts/texts';
@@ -53,6 +54,7 @@ function RemovedRow({ app }: { app: RemovedApp }) {
       <div>
         <h3>{appName({ metadata: { name } })}</h3>
         <p>{texts.text(app.folders.length)}</p>
+        <DeleteDataButton app={app} />
         {action.error && <Failure title={texts.bringBack} error={action.error} />}
       </div>
       <Button unavailable={action.unavailable} onClick={() => action.run()}>

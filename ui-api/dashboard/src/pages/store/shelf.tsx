@@ -1,24 +1,22 @@
 import { useState } from 'react';
 import { obstacleOf, type Package, sourceOf, warningOf } from '../../api/packages';
-import type { App } from '../../api/resources';
 import { memory, parseBytes } from '../../lib/format';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { PackageIcon } from './package-pictures';
+import { useCopies } from './use-copies';
 
 /** Hundreds of rows would make every letter of a search slow. */
 const FIRST_ROWS = 16;
 
 interface ShelfProps {
   packages: Package[];
-  /** By the name under which the Store lists their package. */
-  installed: Map<string, App>;
   onInstall: (name: string) => void;
-  onAbout: (item: Package) => void;
 }
 
-export function Shelf({ packages, installed, onInstall, onAbout }: ShelfProps) {
+export function Shelf({ packages, onInstall }: ShelfProps) {
+  const copyOf = useCopies();
   const [showsAll, setShowsAll] = useState(false);
   const shown = showsAll ? packages : packages.slice(0, FIRST_ROWS);
   return (
@@ -26,18 +24,18 @@ export function Shelf({ packages, installed, onInstall, onAbout }: ShelfProps) {
       <ul className="shelf">
         {shown.map((item) => {
           const { metadata, spec } = item;
-          const app = installed.get(metadata.name);
+          const { app, shared } = copyOf(metadata.name) ?? {};
           return (
             <li key={metadata.name}>
               <PackageIcon item={item} />
               <div>
                 <h3>
-                  <button type="button" className="about" onClick={() => onAbout(item)}>
+                  <a className="about" href={paths.package(metadata.name)}>
                     {spec.title}
-                  </button>
+                  </a>
                 </h3>
                 <p>{spec.summary}</p>
-                <p className="faint">{factsOf(item)}</p>
+                <p className="faint">{shared ? t.add.copy.atHome : factsOf(item)}</p>
               </div>
               {app && (
                 <a className="btn plain" href={paths.app(app.metadata)}>
@@ -45,7 +43,13 @@ export function Shelf({ packages, installed, onInstall, onAbout }: ShelfProps) {
                   <span className="sr"> {spec.title}</span>
                 </a>
               )}
-              {!app && !obstacleOf(item) && (
+              {shared && (
+                <a className="btn plain" href={shared.url} target="_blank" rel="noreferrer">
+                  {t.add.copy.open}
+                  <span className="sr"> {spec.title}</span>
+                </a>
+              )}
+              {!app && !shared && !obstacleOf(item) && (
                 <Button onClick={() => onInstall(metadata.name)}>
                   {t.add.install}
                   <span className="sr"> {spec.title}</span>

@@ -1,28 +1,19 @@
+import { useNavigate, useSearch } from '@tanstack/react-router';
 import { Search } from 'lucide-react';
 import { useState } from 'react';
 import { openedBundle } from '../../api/bundle';
-import {
-  catalogName,
-  isFromOwnFile,
-  listedAs,
-  obstacleOf,
-  type Package,
-  sourceOf,
-  usePackages,
-} from '../../api/packages';
+import { type Package, usePackages } from '../../api/packages';
 import type { PlanRequest } from '../../api/plan';
 import { useTitle } from '../../components/use-title';
 import { ComposeInput } from '../../kinds/app/compose-input';
-import { useHome } from '../../kinds/app/use-home';
 import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Empty, Failure, Loading } from '../../ui/states';
-import { AboutSheet } from './about-sheet';
 import { BringApps } from './bring-apps';
 import { Catalogues } from './catalogues';
 import { PlanSheet } from './plan-sheet';
 import { RemovedApps } from './removed-apps';
-import { matchesSearch } from './search';
+import { listPackages, matchesSearch, searchPackages } from './search';
 import { Shelf } from './shelf';
 import '../../ui/field.css';
 import '../../ui/tabs.css';
@@ -34,32 +25,20 @@ export default function StorePage() {
 
 function Store() {
   const packages = usePackages();
-  const { apps } = useHome();
-  const [words, setWords] = useState('');
+  const [words, setWords] = useSearchWords();
   const [category, setCategory] = useState<string>();
   const [wanted, setWanted] = useState<PlanRequest>();
-  const [about, setAbout] = useState<Package>();
   useTitle(t.add.title);
-  const offers = new Map(packages.data?.map((item) => [item.metadata.name, item]));
-  const all = [...offers.values()]
-    .filter((item) => listedAs(item) === item.metadata.name)
-    .sort((a, b) => rank(a) - rank(b));
-  const installed = new Map(
-    apps.toReversed().map((app) => {
-      const offer = offers.get(isFromOwnFile(app) ? '' : (catalogName(app) ?? app.metadata.name));
-      return [offer ? listedAs(offer) : '', app];
-    }),
-  );
-  const onInstall = (name: string) => {
-    setAbout(undefined);
-    setWanted({ package: name });
-  };
+  const all = listPackages(packages.data ?? []);
+  const onInstall = (name: string) => setWanted({ package: name });
   const categories = [...new Set(all.flatMap(({ spec }) => spec.categories))].sort();
-  const found = all.filter((item) => matches(item, words) && (!category || item.spec.categories.includes(category)));
-  const shelves = [...t.add.shelves, { title: t.add.other, categories: [] }].map((shelf) => ({
-    ...shelf,
-    packages: found.filter((item) => shelfOf(item) === shelf.title),
-  }));
+  const found = searchPackages(all, words).filter(({ spec }) => !category || spec.categories.includes(category));
+  const shelves = words.trim()
+    ? [{ title: t.add.found(found.length), packages: found }]
+    : [...t.add.shelves, { title: t.add.other }].map(({ title }) => ({
+        title,
+        packages: found.filter((item) => shelfOf(item) === title),
+      }));
   const isWanted = (name: string) =>
     found.some(({ metadata }) => metadata.name === name) || (!category && matchesSearch([name], words));
   return (
@@ -112,7 +91,7 @@ function Store() {
         .map(({ title, packages: items }) => (
           <section key={title}>
             <h2>{title}</h2>
-            <Shelf packages={items} installed={installed} onInstall={onInstall} onAbout={setAbout} />
+            <Shelf packages={items} onInstall={onInstall} />
           </section>
         ))}
       <section id="own">
@@ -122,22 +101,26 @@ function Store() {
       </section>
       {canVisit(paths.advanced) && <BringApps />}
       {canVisit(paths.advanced) && <Catalogues />}
-      {about && <AboutSheet item={about} onInstall={onInstall} onClose={() => setAbout(undefined)} />}
       {wanted && <PlanSheet wanted={wanted} onClose={() => setWanted(undefined)} />}
     </div>
   );
 }
 
-/** Hearth's own packages come first, and those that cannot run here last. */
-const rank = (item: Package) => (obstacleOf(item) ? 2 : sourceOf(item) ? 1 : 0);
+/** The words are in the address too, so that they are still there after a look at an app. */
+function useSearchWords(): [string, (words: string) => void] {
+  const navigate = useNavigate();
+  const { q = '' } = useSearch({ strict: false }) as { q?: unknown };
+  const [words, setWords] = useState(String(q));
+  const change = (next: string) => {
+    setWords(next);
+    void navigate({ to: paths.store, search: { q: next || undefined }, replace: true, resetScroll: false });
+  };
+  return [words, change];
+}
 
 function shelfOf({ spec }: Package): string {
   return (
     t.add.shelves.find(({ categories }) => categories.some((name) => spec.categories.includes(name)))?.title ??
     t.add.other
   );
-}
-
-function matches({ metadata, spec }: Package, words: string): boolean {
-  return matchesSearch([metadata.name, spec.title, spec.summary, spec.description, ...spec.categories], words);
 }

@@ -63,6 +63,18 @@ export const app = {
     action: 'Pause repairs',
     keep: 'Keep repairing it',
   },
+  deleteData: {
+    start: 'Delete its data',
+    title: (name: string) => `Delete the data of ${name}?`,
+    how: 'That includes the photos and files that it kept for you, but no shared folder. Hearth brings the app back for a moment to do this, so keep this page open.',
+    action: 'Delete it for good',
+    slow: 'The app is back on Home, and its data is still there. Remove it there, with its data.',
+    hasNamesake: 'An app of this name is installed. Remove it first.',
+  },
+  otherPasswords: {
+    title: 'Its other passwords',
+    hint: 'The app uses these by itself. You do not need them to sign in, and changing one can stop the app.',
+  },
   remove: {
     title: (name: string) => `Remove ${name}?`,
     removed: (url: string) => `The app and ${url} are removed.`,

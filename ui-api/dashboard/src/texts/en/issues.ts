@@ -15,6 +15,8 @@ export const issues = {
   crashed: (times: string) => `It has stopped ${times} times.`,
   missingSecrets: (names: string) => `It needs ${names} to start.`,
   unknownImage: (image: string) => `The version ${image} does not exist.`,
+  missingDevice: (path: string) =>
+    `It waits for ${path.startsWith('/dev/dri') ? 'a graphics chip' : `the device ${path}`}. Plug that in, or remove it in the app’s configuration.`,
   tooLittleMemory: (size: string) => `${size} was not enough.`,
   pausedUntil: (time: string) => `The pause ends on ${time}.`,
   nextTry: (time: string) => `Hearth tries again by itself at ${time}.`,

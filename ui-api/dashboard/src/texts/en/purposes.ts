@@ -20,6 +20,7 @@ export const purposes: Record<string, string> = {
   grafana: 'Charts',
   grocy: 'Pantry',
   homeassistant: 'Lights and heating',
+  homebridge: 'Devices in Apple Home',
   immich: 'Photos',
   jellyfin: 'Films and series',
   joplin: 'Notes',

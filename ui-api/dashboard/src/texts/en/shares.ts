@@ -6,6 +6,7 @@ export const shares = {
     count === 0
       ? 'No folder is shared yet.'
       : `${count === 1 ? '1 folder is' : `${count} folders are`} on your network.`,
+  someShared: (count: number, all: number) => `${count} of ${all} folders ${count === 1 ? 'is' : 'are'} shared.`,
   lead: 'Choose a folder to see how to open it on a computer or a phone.',
   hosted: {
     sentence: 'These folders are for your apps.',
@@ -78,6 +79,14 @@ export const shares = {
     signInOthers: 'Each person signs in with their own name and their Hearth password.',
     timeMachine: 'For backups, open Time Machine in System Settings and add this folder as a backup disk.',
     byNumber: (address: string) => `If the device does not find that name, use ${address}`,
+  },
+  remove: {
+    start: 'Remove this folder',
+    effect: 'Nobody can open it on the network any more, and it is no longer backed up.',
+    kept: (path: string) => `Its files stay on the server, in ${path}.`,
+    isUsed: 'An app uses this folder. Take it away in the configuration of that app first.',
+    action: 'Remove the folder',
+    failed: 'The folder was not removed',
   },
   create: {
     title: 'Add a folder',

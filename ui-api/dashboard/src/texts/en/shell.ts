@@ -36,6 +36,13 @@ export const shell = {
   connecting: 'Connecting to your home server.',
   reload: 'Reload now',
   offline: 'Hearth cannot be reached right now',
+  answeredWith: (status: number) => `The server answered with ${status}.`,
+  away: {
+    sentence: 'Hearth cannot be reached right now.',
+    hint: 'Check that the server is on and that this device is on its network. Anything below may be out of date.',
+    page: 'This page has not arrived',
+    pageHint: 'It opens by itself as soon as Hearth answers.',
+  },
   justNow: 'just now',
   tryAgain: 'Try again',
   copy: 'Copy',

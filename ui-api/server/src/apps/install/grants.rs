@@ -18,7 +18,7 @@ use hearth_kinds::permissions::{
 use hearth_meta::{DeviceClass, Problem};
 
 use super::MAX_UNKNOWN_NAMES;
-use super::observe::Observed;
+use super::observe::{Observed, TakenPort};
 
 /// After the id of a port, it names the decision to open that port to everybody. Otherwise the port is for the home.
 const EVERYBODY: &str = ":everybody";
@@ -94,7 +94,8 @@ impl Grants<'_> {
             let message = "only an admin can allow it; ask one to install the app";
             self.problems.push(Problem::new(format!("grants.{id}"), message));
         } else if !is_chosen && need == Need::Required {
-            self.warnings.push(format!("It will probably not work without {id}."));
+            let permission = permissions.sentences().concat();
+            self.warnings.push(format!("It will probably not work without this permission: {permission}"));
         }
         let is_granted = is_chosen && can_grant;
         if is_granted {
@@ -103,6 +104,16 @@ impl Grants<'_> {
         let (sentence, reason) = (permissions.sentences().concat(), reason.to_owned());
         self.list.push(Grant { id, sentence, reason, permissions, need, is_granted, obstacle });
         self.list.last_mut().expect("a grant was just added")
+    }
+
+    /// Warns if the request that was added last is granted although something is in its way.
+    fn warn_if_hindered(&mut self, warning: impl FnOnce(&str) -> String) {
+        // An update keeps the permissions that the app has, whatever an installation would get.
+        let granted = self.list.last().filter(|grant| grant.is_granted && self.observed.installed.is_none());
+        let warning = granted.and_then(|grant| grant.obstacle.as_deref()).map(warning);
+        if let Some(warning) = warning.filter(|warning| !self.warnings.contains(warning)) {
+            self.warnings.push(warning);
+        }
     }
 
     fn add_capability(&mut self, request: &RequestedCapability, main_service: &str) {
@@ -126,6 +137,7 @@ impl Grants<'_> {
             taken.map(|((port, protocol), taken)| format!("{port}/{protocol} is used by {}", taken.holder));
         let alone = Permissions { host_network: true, ..Permissions::default() };
         self.add("host-network".into(), alone, (request.need, &request.reason), obstacle);
+        self.warn_if_hindered(|_| "It may not start, because one of its ports is in use.".to_owned());
     }
 
     fn add_folder(&mut self, request: &RequestedFolder) {
@@ -137,9 +149,11 @@ impl Grants<'_> {
             package::FolderAccess::Read => FolderAccess::Read,
             package::FolderAccess::Write => FolderAccess::Write,
         };
+        let warning = format!("It does not start until there is a folder called {name}.");
         let grant = FolderGrant { folder, service, path, access };
         let alone = Permissions { folders: vec![grant], ..Permissions::default() };
         self.add(format!("folder:{}", request.folder), alone, (need, &reason), obstacle);
+        self.warn_if_hindered(|_| warning);
     }
 
     /// A pattern becomes one request for each device that matches it.
@@ -147,7 +161,9 @@ impl Grants<'_> {
         let found = self.observed.devices.get(&request.path).cloned().unwrap_or_default();
         let is_pattern = request.path.ends_with('*');
         if is_pattern && found.is_empty() {
-            self.notes.push(format!(
+            let is_needed = request.need == Need::Required && self.observed.installed.is_none();
+            let lines = if is_needed { &mut self.warnings } else { &mut self.notes };
+            lines.push(format!(
                 "{}: no such device is plugged in. An admin can add one later.",
                 request.reason
             ));
@@ -159,9 +175,11 @@ impl Grants<'_> {
             let need =
                 if DeviceClass::of(&path) == Some(DeviceClass::Usb) { Need::Optional } else { request.need };
             let id = format!("device:{path}");
+            let warning = format!("It does not start until the device {path} is plugged in.");
             let grant = DeviceGrant { path, service: request.service.clone() };
             let alone = Permissions { devices: vec![grant], ..Permissions::default() };
             self.add(id, alone, (need, &request.reason), obstacle.clone());
+            self.warn_if_hindered(|_| warning);
         }
     }
 
@@ -180,8 +198,12 @@ impl Grants<'_> {
         // On another number the port must not open to more devices.
         grant.address = (taken.is_some() && grant.is_lan_only()).then_some(PortAddress::Lan);
         grant.host_port = taken.map_or(port, |taken| taken.next_free);
-        let obstacle =
-            taken.map(|taken| format!("Devices that expect port {port} reach {} instead", taken.holder));
+        let obstacle = taken.map(|taken| {
+            format!(
+                "Devices that expect port {port} reach {} instead",
+                taken.holder.trim_start_matches("app/")
+            )
+        });
         let obstacle = obstacle.or_else(|| self.observed.port_warnings.get(&(port, protocol)).cloned());
         let alone = Permissions { ports: vec![grant], ..Permissions::default() };
         if self
@@ -190,6 +212,14 @@ impl Grants<'_> {
         {
             self.conflicts.extend(conflict);
         }
+        self.warn_if_hindered(|obstacle| match taken {
+            Some(TakenPort { holder, next_free }) => format!(
+                "It gets port {next_free}, because {} uses port {port}. Devices that expect port {port} do not \
+                 reach this app.",
+                holder.trim_start_matches("app/")
+            ),
+            None => obstacle.to_owned(),
+        });
     }
 
     fn reject_unknown_decisions(&mut self) {

@@ -51,6 +51,31 @@ fn taken_port_is_replaced_if_required_and_dropped_if_optional() {
 }
 
 #[test]
+fn warns_of_each_grant_that_would_not_work() {
+    let take_dns = |observed: &mut Observed| {
+        for protocol in [Protocol::Tcp, Protocol::Udp] {
+            let taken = TakenPort { holder: "app/pi-hole".into(), next_free: 54 };
+            observed.taken_ports.insert((53, protocol), taken);
+        }
+    };
+    let graphics = json!({ "grants": { "device:/dev/dri": true } });
+    for (plan, expected) in [
+        (plan("adguard-home", json!({}), take_dns), "port 54, because pi-hole uses port 53"),
+        (plan("frigate", graphics, |_| {}), "until the device /dev/dri is plugged in"),
+        (plan("zigbee2mqtt", json!({}), |_| {}), "no such device is plugged in"),
+        (plan("jellyfin", json!({}), |observed| observed.folders.clear()), "a folder called media"),
+    ] {
+        assert!(matches!(&plan.warnings[..], [only] if only.contains(expected)), "{:?}", plan.warnings);
+    }
+    assert!(plan("frigate", json!({}), |_| {}).warnings.is_empty());
+    let update = plan("adguard-home", json!({}), |observed| {
+        take_dns(observed);
+        observed.installed = Some(hearth_kinds::AppSpec::default());
+    });
+    assert!(update.warnings.is_empty(), "{:?}", update.warnings);
+}
+
+#[test]
 fn grants_nothing_unrequested_and_nothing_to_members() {
     let unrequested = plan("n8n", json!({ "grants": { "host-network": true } }), |_| {});
     let member = plan("plex", json!({}), |observed| observed.can_grant = false);

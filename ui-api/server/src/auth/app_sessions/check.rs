@@ -6,6 +6,7 @@ use axum::extract::{Path, State};
 use axum::http::header::{ACCEPT, CACHE_CONTROL, HOST, LOCATION, ORIGIN, SET_COOKIE};
 use axum::http::{HeaderMap, HeaderValue, StatusCode};
 use axum::response::{Html, IntoResponse, Response};
+use hearth_backends::notice::Notice;
 use hearth_backends::proxy::{CHECKED_URI, IDENTITY_HEADERS};
 use hearth_engine::{Key, Object};
 use hearth_kinds::User;
@@ -25,14 +26,6 @@ const COOKIE_SECONDS: u32 = 365 * 24 * 60 * 60;
 const MARK: &str = "mark";
 const SESSION: &str = "session";
 
-/// Does not redirect: a browser without cookies would go round in circles.
-const SIGN_IN_PAGE: &str = "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
-<meta name=\"viewport\" content=\"width=device-width\"><meta name=\"color-scheme\" content=\"light dark\">\
-<title>Sign in to open this app</title></head>\
-<body style=\"font: 18px/1.5 system-ui, sans-serif; max-width: 32rem; margin: 4rem auto; padding: 0 1rem\">\
-<h1>Sign in to open this app</h1><p>It needs a browser that accepts cookies. <a href=\"/\">Sign in with Hearth</a></p>\
-</body></html>\n";
-
 /// A request for an app.
 struct Visit<'a> {
     sessions: &'a AppSessions,
@@ -47,7 +40,9 @@ pub(crate) async fn answer(
     Path(route): Path<String>,
     headers: HeaderMap,
 ) -> impl IntoResponse {
-    let response = decide(&sessions, &route, &headers).ok_or((StatusCode::UNAUTHORIZED, Html(SIGN_IN_PAGE)));
+    // The page does not redirect: a browser without cookies would go round in circles.
+    let refusal = || (StatusCode::UNAUTHORIZED, Html(Notice::SignIn.page("", Some("/"))));
+    let response = decide(&sessions, &route, &headers).ok_or_else(refusal);
     ([(CACHE_CONTROL, "no-store")], response)
 }
 

@@ -29,12 +29,15 @@ pub(crate) async fn who_am_i(
     Extension(caller): Extension<Caller>,
 ) -> Json<Identity> {
     let namespaces = tokens::attribute(&caller, tokens::NAMESPACES);
+    let person = person_of(&state, &caller).ok();
+    let language = person.as_ref().and_then(|person| person.spec()["language"].as_str());
     Json(Identity {
         name: caller.name.clone(),
         role: tokens::attribute(&caller, tokens::ROLE).first().map(|role| role.to_lowercase()),
         has_account: tokens::has_account(&caller),
         namespaces: if tokens::is_admin(&caller) { vec!["*".to_owned()] } else { namespaces.to_vec() },
-        display_name: person_of(&state, &caller).ok().map(|person| display_name(&person).to_owned()),
+        display_name: person.as_ref().map(|person| display_name(person).to_owned()),
+        language: language.filter(|code| !code.is_empty()).map(str::to_owned),
     })
 }
 
@@ -93,6 +96,9 @@ pub(crate) async fn change(
             return Err(WriteError::NotFound(old.key()));
         }
         let mut new = old.clone();
+        if let Some(language) = &change.language {
+            new.body["spec"]["language"] = json!(language);
+        }
         if let Some(name) = &change.display_name {
             new.body["spec"]["displayName"] = json!(name);
         }

@@ -9,6 +9,7 @@ use hearth_wire::{AccessRequest, Caller};
 
 use super::{ServerConditions, summarize};
 use crate::apps::shared_apps;
+use crate::auth::personal;
 
 pub(crate) fn read(
     store: &Store,
@@ -36,5 +37,9 @@ pub(crate) fn read(
         failed_upgrade: held.map(|held| format!("Hearth {} failed: {}", held.version, held.reason)),
     };
     let objects = store.all().into_iter().filter(|object| can_read(&object.key())).collect();
-    summarize(&objects, &server, caller).with_shared_apps(shared_apps::list(store, caller))
+    Overview {
+        tile_order: personal::tile_order(store, caller),
+        app_requests: personal::list_requests(store, caller),
+        ..summarize(&objects, &server, caller).with_shared_apps(shared_apps::list(store, caller))
+    }
 }

@@ -9,6 +9,7 @@ import { t } from '../../../texts/texts';
 import { Mark } from '../../../ui/mark';
 import { ProgressBar } from '../../../ui/progress';
 import { Time } from '../../../ui/time';
+import { describeMessage } from '../parts';
 import { appName } from '../status';
 import { RollbackButton, UpdateButton } from './buttons';
 import { canUndo, describeOffer, describeOutcome, hasOffer, updateProgress } from './status';
@@ -50,7 +51,8 @@ export function ProgressRow(props: AppRowProps) {
   if (!progress) return null;
   const { summary, message } = props.app.status ?? {};
   const cancel = progress.canCancel && <RollbackButton app={props.app} label={texts.cancel} />;
-  const obstacle = summary !== 'Progressing' && summary !== 'Ready' && message;
+  const obstacle =
+    summary !== 'Progressing' && summary !== 'Ready' && message && describeMessage(message, props.app.metadata.name);
   return (
     <Row {...props} icon={<Mark name={obstacle ? 'wait' : 'busy'} />} title={progress.short} actions={cancel}>
       <p>{obstacle || (progress.detail ?? progress.hint)}</p>
@@ -98,7 +100,7 @@ export function OutcomeRow(props: AppRowProps) {
   return (
     <Row {...props} icon={<Mark name={mark} />} title={title} at={update.finishedAt} actions={actions}>
       <p>{detail}</p>
-      {update.message && <p>{capitalise(update.message)}</p>}
+      {update.message && <p>{capitalise(describeMessage(update.message, app.metadata.name))}</p>}
     </Row>
   );
 }

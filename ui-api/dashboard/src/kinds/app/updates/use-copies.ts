@@ -1,9 +1,13 @@
 import type { App, Revision, Snapshot } from '../../../api/resources';
 import { useParts } from '../use-app';
 
-export const imagesOfRevision = (revisions: Revision[], name?: string | null) => [
-  ...new Set(revisions.find(({ metadata }) => metadata.name === name)?.spec.images?.map(({ reference }) => reference)),
-];
+/** The images of all services, or only of the one that is named. */
+export function imagesOfRevision(revisions: Revision[], name?: string | null, service?: string | null): string[] {
+  const images = revisions.find(({ metadata }) => metadata.name === name)?.spec.images ?? [];
+  return [
+    ...new Set(images.filter((image) => !service || image.service === service).map(({ reference }) => reference)),
+  ];
+}
 
 /** The copies of an app's data that can be put back, newest first, each with the images that wrote it. */
 export function useCopies(app: App) {

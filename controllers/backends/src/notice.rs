@@ -1,0 +1,133 @@
+//! The small pages that a person sees in place of an app, for example while it starts.
+//!
+//! The proxy serves them as fixed text, also while the server is away. So a page contains all its languages and loads
+//! nothing else, and a few lines of script choose the browser's. Without scripts it is English.
+
+mod translations;
+
+/// Replaces the element `#notice` with the `<template>` of the first language that the browser prefers.
+pub const CHOOSE_LANGUAGE: &str = "<script>(() => {\
+const templates = new Map([...document.querySelectorAll('template')].map((it) => [it.lang, it]));\
+const codes = navigator.languages.map((tag) => tag.split('-')[0].toLowerCase());\
+const chosen = templates.get(codes.find((code) => code === 'en' || templates.has(code)));\
+if (!chosen) return;\
+document.getElementById('notice').replaceChildren(chosen.content);\
+document.documentElement.lang = chosen.lang;\
+document.title = document.querySelector('h1').textContent;\
+})()</script>";
+
+const STYLE: &str = "body{font:18px/1.5 system-ui,sans-serif;display:grid;place-items:center;min-height:100vh;margin:0}\
+main{text-align:center;max-width:32rem;padding:2rem;overflow-wrap:anywhere}h1{line-height:1.2}\
+@media(prefers-color-scheme:light){body{color:#222;background:#faf7f2}}\
+@media(prefers-color-scheme:dark){body{color:#eee;background:#1c1a18}}";
+
+/// What a page says.
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
+pub enum Notice {
+    /// The app is starting.
+    Starting,
+    /// The app is being updated.
+    Updating,
+    /// The app was stopped on purpose.
+    Stopped,
+    /// The app does not start.
+    Failed,
+    /// No app has this address.
+    NoApp,
+    /// The visitor is not at home.
+    HomeOnly,
+    /// The server cannot be asked who the visitor is.
+    ServerAway,
+    /// The visitor is not signed in.
+    SignIn,
+}
+
+/// The heading, in which `{app}` is replaced, the text, and the label of the link.
+type Words = (&'static str, &'static str, &'static str);
+
+impl Notice {
+    /// The page as HTML. `app` is the name that people know, and `link` the address of the page's one link.
+    pub fn page(self, app: &str, link: Option<&str>) -> String {
+        let heading = |(heading, ..): Words| heading.replace("{app}", &escape(app));
+        let content = |words @ (_, text, label): Words| {
+            let link = link.map(|url| format!("<p><a href=\"{}\">{label}</a></p>", escape(url)));
+            format!("<h1>{}</h1><p>{text}</p>{}", heading(words), link.unwrap_or_default())
+        };
+        let templates = translations::ALL
+            .map(|(code, words)| format!("<template lang=\"{code}\">{}</template>", content(words(self))))
+            .concat();
+        let refresh =
+            self.refresh_seconds().map(|it| format!("<meta http-equiv=\"refresh\" content=\"{it}\">"));
+        format!(
+            "<!doctype html><html lang=\"en\"><head><meta charset=\"utf-8\">\
+<meta name=\"viewport\" content=\"width=device-width, initial-scale=1\">\
+<meta name=\"color-scheme\" content=\"light dark\">{}<title>{}</title><style>{STYLE}</style></head>\
+<body><main><div id=\"notice\" role=\"status\">{}</div></main>{templates}{CHOOSE_LANGUAGE}</body></html>\n",
+            refresh.unwrap_or_default(),
+            heading(self.english()),
+            content(self.english()),
+        )
+    }
+
+    fn refresh_seconds(self) -> Option<u32> {
+        match self {
+            Self::Starting | Self::Updating | Self::Stopped | Self::Failed => Some(2),
+            Self::ServerAway => Some(5),
+            Self::NoApp | Self::HomeOnly | Self::SignIn => None,
+        }
+    }
+
+    fn english(self) -> Words {
+        match self {
+            Self::Starting => ("{app} is starting", "This page opens the app as soon as it is ready.", ""),
+            Self::Updating => {
+                ("{app} is being updated", "This page opens the app as soon as it is back.", "")
+            }
+            Self::Stopped => ("{app} is stopped", "You can start it again in Hearth.", ""),
+            Self::Failed => (
+                "{app} is not running",
+                "Open Hearth to see why. Hearth keeps trying to start it.",
+                "Read its logs",
+            ),
+            Self::NoApp => ("Nothing here", "There is no app at this address.", ""),
+            Self::HomeOnly => (
+                "At home only",
+                "This address answers only devices at home. Connect to the home's network or its VPN. \
+                 If you are at home, an admin can add your network in the dashboard, under Addresses.",
+                "",
+            ),
+            Self::ServerAway => (
+                "Hearth is not answering",
+                "It cannot check who you are right now, perhaps because it is restarting. \
+                 This page opens the app as soon as Hearth is back.",
+                "",
+            ),
+            Self::SignIn => (
+                "Sign in to open this app",
+                "It needs a browser that accepts cookies.",
+                "Sign in with Hearth",
+            ),
+        }
+    }
+}
+
+fn escape(text: &str) -> String {
+    text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").replace('"', "&quot;")
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_kinds::user::LANGUAGES;
+
+    use super::Notice;
+
+    #[test]
+    fn page_has_escaped_name_and_link_in_every_language() {
+        let page = Notice::Failed.page("</template>", Some("/logs?\""));
+        for code in LANGUAGES {
+            let (_, version) = page.split_once(&format!(" lang=\"{code}\">")).unwrap();
+            let version = version.split("</template>").next().unwrap();
+            assert!(version.contains("&lt;/template&gt;") && version.contains("/logs?&quot;"), "{version}");
+        }
+    }
+}

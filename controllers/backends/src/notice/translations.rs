@@ -1,0 +1,106 @@
+//! The notices in other languages. A language model translated them.
+
+use super::{Notice, Words};
+
+type Translation = fn(Notice) -> Words;
+
+pub(super) const ALL: [(&str, Translation); 3] = [("de", german), ("fr", french), ("es", spanish)];
+
+fn german(notice: Notice) -> Words {
+    match notice {
+        Notice::Starting => ("{app} startet", "Diese Seite öffnet die App, sobald sie bereit ist.", ""),
+        Notice::Updating => {
+            ("{app} wird aktualisiert", "Diese Seite öffnet die App, sobald sie wieder da ist.", "")
+        }
+        Notice::Stopped => ("{app} ist gestoppt", "Du kannst die App in Hearth wieder starten.", ""),
+        Notice::Failed => (
+            "{app} läuft nicht",
+            "In Hearth siehst du den Grund. Hearth versucht weiter, die App zu starten.",
+            "Protokoll lesen",
+        ),
+        Notice::NoApp => ("Hier ist nichts", "Unter dieser Adresse gibt es keine App.", ""),
+        Notice::HomeOnly => (
+            "Nur zu Hause",
+            "Diese Adresse antwortet nur Geräten zu Hause. Verbinde dich mit dem Heimnetz oder seinem VPN. \
+             Wenn du zu Hause bist, kann ein Admin dein Netzwerk in Hearth unter Adressen hinzufügen.",
+            "",
+        ),
+        Notice::ServerAway => (
+            "Hearth antwortet nicht",
+            "Hearth kann gerade nicht prüfen, wer du bist, vielleicht wegen eines Neustarts. \
+             Diese Seite öffnet die App, sobald Hearth wieder da ist.",
+            "",
+        ),
+        Notice::SignIn => (
+            "Melde dich an, um diese App zu öffnen",
+            "Dafür muss dein Browser Cookies annehmen.",
+            "Mit Hearth anmelden",
+        ),
+    }
+}
+
+fn french(notice: Notice) -> Words {
+    match notice {
+        Notice::Starting => ("{app} démarre", "Cette page ouvrira l’appli dès qu’elle sera prête.", ""),
+        Notice::Updating => {
+            ("{app} est en cours de mise à jour", "Cette page ouvrira l’appli dès son retour.", "")
+        }
+        Notice::Stopped => ("{app} est à l’arrêt", "Vous pouvez redémarrer l’appli dans Hearth.", ""),
+        Notice::Failed => (
+            "{app} ne fonctionne pas",
+            "Ouvrez Hearth pour savoir pourquoi. Hearth continue d’essayer de démarrer l’appli.",
+            "Lire ses journaux",
+        ),
+        Notice::NoApp => ("Il n’y a rien ici", "Aucune appli ne se trouve à cette adresse.", ""),
+        Notice::HomeOnly => (
+            "Seulement à la maison",
+            "Cette adresse ne répond qu’aux appareils de la maison. Connectez-vous à son réseau ou à son VPN. \
+             Si vous êtes à la maison, un admin peut ajouter votre réseau dans Hearth, à la page Adresses.",
+            "",
+        ),
+        Notice::ServerAway => (
+            "Hearth ne répond pas",
+            "Hearth ne peut pas vérifier qui vous êtes pour le moment, peut-être parce qu’il redémarre. \
+             Cette page ouvrira l’appli dès son retour.",
+            "",
+        ),
+        Notice::SignIn => (
+            "Connectez-vous pour ouvrir cette appli",
+            "Votre navigateur doit accepter les cookies.",
+            "Se connecter avec Hearth",
+        ),
+    }
+}
+
+fn spanish(notice: Notice) -> Words {
+    match notice {
+        Notice::Starting => {
+            ("{app} se está iniciando", "Esta página abrirá la app en cuanto esté lista.", "")
+        }
+        Notice::Updating => ("{app} se está actualizando", "Esta página abrirá la app en cuanto vuelva.", ""),
+        Notice::Stopped => ("{app} está detenida", "Puedes volver a iniciar la app en Hearth.", ""),
+        Notice::Failed => (
+            "{app} no funciona",
+            "Abre Hearth para ver por qué. Hearth sigue intentando iniciar la app.",
+            "Leer sus registros",
+        ),
+        Notice::NoApp => ("Aquí no hay nada", "No hay ninguna app en esta dirección.", ""),
+        Notice::HomeOnly => (
+            "Solo en casa",
+            "Esta dirección solo responde a los dispositivos de casa. Conéctate a la red de casa o a su VPN. \
+             Si estás en casa, un administrador puede añadir tu red en Hearth, en Direcciones.",
+            "",
+        ),
+        Notice::ServerAway => (
+            "Hearth no responde",
+            "Ahora mismo no puede comprobar quién eres, quizá porque se está reiniciando. \
+             Esta página abrirá la app en cuanto Hearth vuelva.",
+            "",
+        ),
+        Notice::SignIn => (
+            "Inicia sesión para abrir esta app",
+            "Tu navegador tiene que aceptar cookies.",
+            "Iniciar sesión con Hearth",
+        ),
+    }
+}

@@ -1,0 +1,58 @@
+//! The help of `hearth` itself: commands grouped by task, the everyday ones first.
+//!
+//! `-h` describes only those and names the others, so that it fits a screen. `--help` describes all.
+
+use clap::Command;
+
+const GROUPS: [(&str, &str); 9] = [
+    (
+        "Everyday commands",
+        "status install logs restart stop start upgrade why backup uninstall get dashboard",
+    ),
+    ("Change apps", "rollback set edit confirm-setup oidc catalog import export"),
+    ("People and files", "person share disk notify"),
+    ("Reach it from outside", "domain remote expose"),
+    ("Find a problem", "health doctor describe events history top tree support"),
+    ("Repair", "recover restore drift pause resume reconcile"),
+    ("Manifests and scripts", "apply diff delete validate wait explain schema api-resources"),
+    ("Make packages", "package compose test"),
+    ("Connect and run", "login context token completion version serve agent"),
+];
+
+const TEMPLATE: &str =
+    "{about}\n\n{usage-heading} {usage}\n\n{before-help}Options of every command:\n{options}{after-help}";
+const FOOTER: &str = "A bare name is an app, as in `hearth logs photos`. `hearth COMMAND -h` has examples.";
+
+pub(super) fn with_groups(command: Command) -> Command {
+    let mut groups = Vec::from_iter(GROUPS.map(|(title, names)| {
+        // A build without the feature `simulation` has no `test`.
+        (title, Vec::from_iter(names.split(' ').filter_map(|name| command.find_subcommand(name))))
+    }));
+    let is_grouped =
+        |verb: &Command| GROUPS.iter().flat_map(|it| it.1.split(' ')).any(|it| it == verb.get_name());
+    groups.push(("Other", Vec::from_iter(command.get_subcommands().filter(|verb| !is_grouped(verb)))));
+    groups.retain(|(_, verbs)| !verbs.is_empty());
+
+    let width = command.get_subcommands().map(|verb| verb.get_name().len()).max().unwrap_or(0);
+    let described = Vec::from_iter(groups.iter().map(|(title, verbs)| describe(title, verbs, width)));
+    let title_width = groups.iter().map(|(title, _)| title.len()).max().unwrap_or(0);
+    let named = String::from_iter(groups.iter().skip(1).map(|(title, verbs)| {
+        let names = Vec::from_iter(verbs.iter().map(|verb| verb.get_name()));
+        format!("  {title:title_width$}  {}\n", names.join(", "))
+    }));
+    let short =
+        format!("{}\nMore commands, which `hearth --help` describes:\n{named}\n{FOOTER}", described[0]);
+    let long = format!("{}\n{FOOTER}", described.join("\n"));
+    command.help_template(TEMPLATE).before_help(short).before_long_help(long)
+}
+
+fn describe(title: &str, verbs: &[&Command], width: usize) -> String {
+    let line = |verb: &&Command| {
+        format!(
+            "  {:width$}  {}\n",
+            verb.get_name(),
+            verb.get_about().map(ToString::to_string).unwrap_or_default()
+        )
+    };
+    format!("{title}:\n{}", String::from_iter(verbs.iter().map(line)))
+}

@@ -1,0 +1,77 @@
+/** The language comes from the browser, until a person chooses one. */
+import { readFileSync } from 'node:fs';
+import { expectAccessible, expectToFit } from './accessibility';
+import { expect, heading, newDevice, PASSWORD, PHONE, test } from './browser';
+import { webApp } from './server';
+
+test("the browser's language is used and loaded alone", async ({ browser, server }) => {
+  const device = await newDevice(browser, server.url, 'de-AT');
+  const page = await device.newPage();
+  const loaded = new Set<string | undefined>();
+  page.on('request', (request) => loaded.add(request.url().match(/assets\/(de|fr|es)-/)?.[1]));
+  await page.goto(await server.signInLink());
+  await expect(page.getByRole('link', { name: 'Adressen' })).toBeVisible();
+  await expect(page.locator('html')).toHaveAttribute('lang', 'de-DE');
+  expect([...loaded].filter(Boolean)).toEqual(['de']);
+
+  await page.route('**/assets/de-*', (route) => route.abort());
+  await page.reload();
+  await expect(page.getByRole('link', { name: 'Addresses' })).toBeVisible();
+  await device.close();
+});
+
+test('a chosen language follows the person', async ({ browser, ownHome }) => {
+  const { server } = await ownHome();
+  const [phone, laptop] = [await newDevice(browser, server.url), await newDevice(browser, server.url, 'es-MX')];
+  const first = await phone.newPage();
+  await first.setViewportSize(PHONE);
+  await first.goto(`/${new URL(await server.cli('person', 'invite', 'anna')).hash}`);
+  await first.getByRole('button', { name: 'Deutsch' }).click();
+  const password = first.getByLabel('Passwort', { exact: true });
+  await password.fill('short');
+  await password.press('Enter');
+  await expect(password).toHaveAccessibleDescription('Das Passwort braucht mindestens 8 Zeichen.');
+  await expectToFit(first);
+  await expectAccessible(first);
+  await password.fill(PASSWORD);
+  await password.press('Enter');
+  await expect.poll(() => server.cli('get', 'user/anna', '-o', 'yaml')).toContain('language: de');
+
+  const second = await laptop.newPage();
+  await second.goto('/account');
+  await second.getByLabel('Nombre').fill('anna');
+  await second.getByLabel('Contraseña').fill(PASSWORD);
+  await second.keyboard.press('Enter');
+  await expect(heading(second)).toContainText('Hallo');
+  await second.getByRole('button', { name: 'Français' }).click();
+  await expect(heading(second)).toContainText('Bonjour');
+  await first.goto('/account');
+  await expect(heading(first)).toContainText('Bonjour');
+
+  await second.locator('.languages button').first().click();
+  await expect(heading(second)).toContainText('Hola');
+  await Promise.all([phone.close(), laptop.close()]);
+});
+
+test("a waiting page uses the browser's language", async ({ browser, ownHome }) => {
+  const { server } = await ownHome({ manifests: webApp('notes'), ready: ['notes'] });
+  await server.cli('stop', 'app/notes');
+  // The simulated proxy opens no port, so the page is taken from its state.
+  const findPage = () =>
+    readFileSync(`${server.dataDir}/fake.json`, 'utf8').match(/"<!doctype[^\n]{0,900}is stopped.*?<\/html>\\n"/)?.[0];
+  await expect.poll(findPage).toBeDefined();
+  const body = JSON.parse(findPage() ?? '');
+  for (const [locale, code, title] of [
+    ['fr-CA', 'fr', /otes est à l’arrêt/],
+    ['ja', 'en', /otes is stopped/],
+  ] as const) {
+    const device = await newDevice(browser, server.url, locale);
+    await device.route('**/*', (route) => route.fulfill({ body, contentType: 'text/html' }));
+    const page = await device.newPage();
+    await page.goto('/');
+    await expect(heading(page)).toHaveText(title);
+    await expect(page).toHaveTitle(title);
+    await expect(page.locator('html')).toHaveAttribute('lang', code);
+    await device.close();
+  }
+});

@@ -1,0 +1,74 @@
+/** The main screens speak people's words, with the whole catalogue installed. Logs, Advanced and YAML may be exact. */
+import type { Locator, Page } from '@playwright/test';
+import { expect, heading, test } from './browser';
+
+const MACHINE_TEXT = {
+  // Neither a generated password, which stands alone, nor the end of a version.
+  'a hash': /(?!^[\da-f]{18,}$)(?<!\d-)\b(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{6,}\b/,
+  'a place in a file': /\.ya?ml:\d+/,
+  'the path of a field': /\b(spec|status|metadata|services)\.(?!db\b)[a-z]\w*|\w\[\d+\]/,
+  'the name of a kind': /hearth\.dev|\b(Container|MdnsName|Namespace|Revision|Secret|Volume|CatalogSource)s?\b/,
+  'the name of an object': /(?<![\w-])(app|container|folder|share|user|household)\/[a-z]|\bhousehold-[a-z]|-secrets\b/,
+  'the id of a permission': /\b(folder|port|device|capability):[a-zA-Z]/,
+  'an internal word': /\b(uid|lineage|controllers?|\d+ objects)\b/,
+  'a time in ISO format': /\d{4}-\d\d-\d\dT/,
+  'a binary unit': /\d\s?[KMGT]iB?\b/,
+  'the name of an account': /\bZoe\b/,
+  'a missing value': /\b(undefined|NaN|null)\b|\[object /,
+};
+const PAGES = ['/', '/store', '/updates', '/shares', '/shares/household/media', '/names', '/activity', '/account'];
+const FOR_ADMINS = ['/people', '/people/zoe', '/backups', '/disks', '/usage', '/health'];
+
+async function expectPlainWords(part: Locator, place: string): Promise<void> {
+  await expect(part.locator('[aria-busy=true]')).toHaveCount(0);
+  // biome-ignore lint/performance/useDomNodeTextContent: only what is shown counts
+  const lines = (await part.innerText()).split('\n');
+  const found = Object.entries(MACHINE_TEXT).flatMap(([what, pattern]) =>
+    lines.filter((line) => pattern.test(line)).map((line) => `${what}: ${line}`),
+  );
+  expect.soft([...new Set(found)], place).toEqual([]);
+}
+
+async function visit(page: Page, path: string): Promise<void> {
+  await page.goto(path);
+  await expect(heading(page)).toBeVisible();
+  await expect(page.locator('[aria-busy=true]')).toHaveCount(0);
+  for (const folded of await page.getByText(/checks found nothing wrong|Show the first steps/).all())
+    await folded.click();
+  await expectPlainWords(page.locator('body'), path);
+}
+
+test('no main screen shows machine text', { tag: '@long' }, async ({ ownHome, newPerson }) => {
+  test.setTimeout(600_000);
+  const { server } = await ownHome();
+  const [page, member] = [await newPerson(server, 'zoe', 'Admin'), await newPerson(server, 'ben')];
+  await server.cli('set', 'user/zoe', 'displayName=Grandma');
+  const { items } = JSON.parse(await server.cli('get', 'packages', '-o', 'json'));
+  const packages: { metadata: { name: string }; spec: { title: string } }[] = items;
+  expect(packages.length).toBeGreaterThan(20);
+
+  const sheet = page.getByRole('dialog');
+  for (const { metadata, spec } of packages) {
+    await page.goto('/store');
+    await page.getByRole('searchbox').fill(metadata.name);
+    await page.getByRole('button', { name: `Install ${spec.title}`, exact: true }).click();
+    const confirm = sheet.getByRole('button', { name: /^Install \S/ });
+    await expect(confirm).toBeVisible();
+    await expectPlainWords(sheet, `the plan of ${metadata.name}`);
+    await confirm.click();
+    await expect(confirm).toBeHidden();
+    await expectPlainWords(page.locator('body'), `the installation of ${metadata.name}`);
+  }
+
+  for (const { metadata } of packages) {
+    await visit(page, `/apps/household/${metadata.name}`);
+    for (const tab of ['Status', 'Updates', 'Changes']) {
+      const link = page.getByRole('navigation', { name: 'About this app' }).getByRole('link', { name: tab });
+      await link.click();
+      await expect(link).toHaveAttribute('aria-current', 'page');
+      await expectPlainWords(page.getByRole('main'), `${tab} of ${metadata.name}`);
+    }
+  }
+  for (const path of [...PAGES, ...FOR_ADMINS]) await visit(page, path);
+  for (const path of PAGES.filter((path) => !path.includes('media'))) await visit(member, path);
+});

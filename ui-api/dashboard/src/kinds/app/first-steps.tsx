@@ -1,0 +1,119 @@
+/** What a person has to do once after installing an app. */
+import { useObjects } from '../../api/live';
+import { usePackageOf } from '../../api/packages';
+import { type App, DISPLAY_NAME, type Folder, HOUSEHOLD, type Share } from '../../api/resources';
+import { isMember } from '../../api/role';
+import { isHosted } from '../../api/sign-in';
+import { useAction } from '../../components/use-action';
+import { useNow } from '../../lib/clock';
+import { readableName } from '../../lib/known-apps';
+import { paths } from '../../paths';
+import { t } from '../../texts/texts';
+import { Button } from '../../ui/button';
+import { Fact } from '../../ui/facts';
+import { Mark } from '../../ui/mark';
+import { ProgressBar } from '../../ui/progress';
+import { Failure } from '../../ui/states';
+import { patchApp } from './actions';
+import { openUrl } from './address';
+import { PasswordsButton } from './passwords';
+import { appName, appState, canOpen } from './status';
+import { useHome } from './use-home';
+
+const texts = t.home.steps;
+const FINISHED = 'hearth.dev/first-steps-done';
+
+/** Confirming the setup of an app ends its first steps too. */
+export const hasFinishedSteps = ({ metadata, spec }: App) =>
+  metadata.annotations?.[FINISHED] === 'true' || spec.access?.setup?.done === true;
+
+/** The steps that the package names, and links to what they need. */
+export function FirstSteps({ app }: { app: App }) {
+  const { user, password, note } = usePackageOf(app)?.spec.firstSignIn ?? {};
+  const hasPassword = app.spec.values?.some(({ name }) => name === password);
+  return (
+    <>
+      {note && <p>{note}</p>}
+      {(user || hasPassword) && (
+        <p>
+          {user && t.add.signIn.asUser(user)} {hasPassword && <PasswordsButton app={app} />}
+        </p>
+      )}
+      <StepLinks app={app} />
+    </>
+  );
+}
+
+function StepLinks({ app }: { app: App }) {
+  return (
+    <>
+      {app.spec.secureContext && !app.status?.domainUrl && (
+        <p>
+          <a href={paths.addresses}>{texts.certificate}</a>
+        </p>
+      )}
+      {app.spec.permissions?.folders && !isMember() && !isHosted() && <UnsharedFolders app={app} />}
+    </>
+  );
+}
+
+/** The folders of an app into which nobody can put files yet. */
+function UnsharedFolders({ app }: { app: App }) {
+  const folders = useObjects<Folder>('folders').items;
+  const shares = useObjects<Share>('shares');
+  const top = (path: string) => path.split('/')[0];
+  const isUnshared = ({ metadata: { namespace, name } }: Folder) =>
+    namespace === HOUSEHOLD &&
+    app.spec.permissions?.folders?.some(({ folder }) => top(folder) === name) &&
+    !shares.items.some(
+      ({ metadata, spec }) => metadata.namespace === namespace && top(spec.folder) === name && spec.write?.length,
+    );
+  return (shares.isComplete ? folders.filter(isUnshared) : []).map(({ metadata }) => {
+    const title = metadata.annotations?.[DISPLAY_NAME] || readableName(metadata.name);
+    return (
+      <p key={metadata.uid}>
+        {texts.unshared(title)} <a href={paths.share(metadata)}>{texts.share}</a>
+      </p>
+    );
+  });
+}
+
+export function OpenLink({ app }: { app: App }) {
+  const url = canOpen(app) && openUrl(app);
+  if (!url) return null;
+  return (
+    <a className="btn plain" href={url} target="_blank" rel="noreferrer">
+      {t.details.open}
+    </a>
+  );
+}
+
+export function FinishStepsButton({ app }: { app: App }) {
+  const finish = useAction(() => patchApp(app, { metadata: { annotations: { [FINISHED]: 'true' } } }));
+  return (
+    <>
+      <Button unavailable={finish.unavailable} onClick={() => finish.run()}>
+        {texts.finish}
+        <span className="sr"> {appName(app)}</span>
+      </Button>
+      {finish.error && <Failure title={t.app.menu.failed} error={finish.error} />}
+    </>
+  );
+}
+
+/** How far the installation of a planned app is, and the way into it once it runs. */
+export function InstallProgress({ planned: { metadata } }: { planned: App }) {
+  const now = useNow();
+  const app = useHome().apps.find(
+    (app) => app.metadata.namespace === metadata.namespace && app.metadata.name === metadata.name,
+  );
+  if (!app) return null;
+  const { mark, short, detail, done } = appState(app, now);
+  return (
+    <Fact label={t.details.tabs.status} action={<OpenLink app={app} />}>
+      <Mark name={mark}>{[short, detail].filter(Boolean).join(', ')}</Mark>
+      {done !== undefined && <ProgressBar done={done} label={t.app.settingUp(appName(app))} />}
+      <StepLinks app={app} />
+    </Fact>
+  );
+}

@@ -1,0 +1,50 @@
+/** Finds things by name or purpose. Pure. */
+import { t } from '../texts/texts';
+import { findKnownApp } from './known-apps';
+
+/** A shorter word is part of too many names. */
+const MIN_LETTERS_INSIDE_NAME = 4;
+
+type Text = string | null | undefined;
+
+function wordsOf(text: Text): string[] {
+  const plain = (text ?? '').normalize('NFKD').replace(/\p{M}/gu, '').toLowerCase();
+  return plain.match(/[\p{L}\p{N}]+/gu) ?? [];
+}
+
+/** The word, its singular, and the word that descriptions use for it. */
+function formsOf(word: string): string[] {
+  const synonyms = Object.entries(t.add.synonyms).filter(([, others]) => wordsOf(others).includes(word));
+  return [word, word.replace(/^(.{4,})s$/, '$1'), ...synonyms.map(([term]) => term)];
+}
+
+/**
+ * The items that have every word of the search, the best first. `textsOf` gives the name, and then further texts from
+ * the most to the least telling. A word must begin a word there, so "ads" does not find "downloads".
+ */
+export function findByWords<T>(items: T[], search: string, textsOf: (item: T) => Text[]): T[] {
+  const typed = wordsOf(search);
+  if (typed.length === 0) return search.trim() ? [] : items;
+  const ignored = wordsOf(t.search.ignored);
+  const telling = typed.filter((word) => !ignored.includes(word));
+  const wanted = (telling.length > 0 ? telling : typed).map((word) => ({ word, forms: formsOf(word) }));
+  const distanceOf = (item: T) => {
+    const texts = textsOf(item).map(wordsOf);
+    const places = wanted.map(({ word, forms }) => {
+      if (word.length >= MIN_LETTERS_INSIDE_NAME && texts[0]?.join('').includes(word)) return 0;
+      return texts.findIndex((words) => words.some((other) => forms.some((form) => other.startsWith(form))));
+    });
+    return places.includes(-1) ? -1 : places.reduce((sum, place) => sum + place, 0);
+  };
+  return items
+    .map((item) => ({ item, distance: distanceOf(item) }))
+    .filter(({ distance }) => distance >= 0)
+    .sort((a, b) => a.distance - b.distance)
+    .map(({ item }) => item);
+}
+
+/** What a well-known app is for, in the words that people search with. */
+export function keywordsOf(name: string, compose?: string | null): string {
+  const { id = '' } = findKnownApp(name, compose ?? '') ?? {};
+  return [t.purposes[id], t.search.apps[id]].join(' ').trim();
+}

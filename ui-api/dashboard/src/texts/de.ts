@@ -1,0 +1,87 @@
+import { access } from './de/access';
+import { add } from './de/add';
+import { advanced } from './de/advanced';
+import { app } from './de/app';
+import { backups } from './de/backups';
+import { configuration } from './de/configuration';
+import { details } from './de/details';
+import { disk } from './de/disk';
+import { domain } from './de/domain';
+import { exposure } from './de/exposure';
+import { form } from './de/form';
+import { friends } from './de/friends';
+import { home } from './de/home';
+import { issues } from './de/issues';
+import { languages } from './de/languages';
+import { machine } from './de/machine';
+import { notifications } from './de/notifications';
+import { oidc } from './de/oidc';
+import { pages } from './de/pages';
+import { people } from './de/people';
+import { purposes } from './de/purposes';
+import { reach } from './de/reach';
+import { reasons } from './de/reasons';
+import { remote } from './de/remote';
+import { shares } from './de/shares';
+import { shell } from './de/shell';
+import { account, signIn } from './de/sign-in';
+import { storage } from './de/storage';
+import { update } from './de/update';
+import { ownBackup, support, tokens } from './de/upkeep';
+import { usage } from './de/usage';
+import type { Translation } from './translation';
+
+/**
+ * The dashboard in German. This is a machine translation, which no native speaker has reviewed. It says "du".
+ *
+ * The main terms:
+ * - home: Zuhause; the page Home: Startseite; Away from home: Unterwegs
+ * - Health: Zustand; state: Status; Usage: Auslastung; logs: Protokoll
+ * - Working: Läuft; Stopped working: Ausgefallen; Needs you: Braucht dich; snooze: aufschieben
+ * - backup: Sicherung; its place: Ort or Sicherungsort; restore: wiederherstellen
+ * - put back: zurücksetzen; bring back: zurückholen; undo: rückgängig machen
+ * - set up: einrichten; remove: entfernen; delete and erase: löschen
+ * - an update: Update; to update: aktualisieren; build: Ausgabe
+ * - disk: Festplatte; drive: Laufwerk; space: Platz; memory: Arbeitsspeicher
+ * - folder: Ordner; a share: Freigabe; to share: freigeben
+ * - permission: Berechtigung; approve: genehmigen; disable a person: sperren
+ * - sign in: anmelden; account: Konto; recovery code and key: Notfallcode and Notfallschlüssel
+ * - machine: Rechner; device: Gerät; phone: Handy; support bundle: Diagnosepaket
+ */
+export const de: Translation = {
+  language: 'de-DE',
+  access,
+  add,
+  advanced,
+  app,
+  backups,
+  configuration,
+  details,
+  disk,
+  exposure,
+  form,
+  friends,
+  home,
+  issues,
+  languages,
+  machine,
+  notifications,
+  oidc,
+  ownBackup,
+  pages,
+  people,
+  purposes,
+  reach,
+  reasons,
+  shares,
+  shell,
+  signIn,
+  account,
+  storage,
+  domain,
+  remote,
+  update,
+  usage,
+  support,
+  tokens,
+};

@@ -1,0 +1,26 @@
+import type { Translation } from '../translation';
+
+export const advanced: Translation['advanced'] = {
+  title: 'Erweitert',
+  sentence: 'Alles, was Hearth weiß.',
+  lead: 'Dieselben Objekte, die die Befehlszeile zeigt. Die meisten werden von Apps verwaltet, die deine Änderungen zurücksetzen.',
+  kinds: 'Arten',
+  filter: 'Filter',
+  create: 'Neu',
+  createNamed: (kind) => `${kind} erstellen`,
+  createTitle: (kind) => `Neu: ${kind}`,
+  empty: (kinds) => `${kinds}: noch keine`,
+  noMatch: 'Nichts passt zum Filter',
+  managed: (owner) => `Wird von ${owner} verwaltet. Änderungen werden zurückgesetzt.`,
+  conditions: 'Bedingungen',
+  tree: 'Was zusammengehört',
+  events: 'Ereignisse',
+  remove: 'Löschen',
+  removeTitle: (name) => `${name} löschen?`,
+  removeText:
+    'Was dazugehört, wird auch gelöscht. Daten bleiben erhalten, wenn für sie nichts anderes eingestellt ist.',
+  text: 'Konfiguration',
+  tabs: { state: 'Status', text: 'Konfiguration' },
+  what: 'Die Liste',
+  noState: 'Es gibt noch keinen Status',
+};

@@ -1,0 +1,45 @@
+import type { Translation } from '../translation';
+
+export const friends: Translation['friends'] = {
+  title: 'Platz für Freunde',
+  lead: 'Bewahre hier die Sicherungen eines anderen Hearth auf. Du kannst sie nicht lesen, und was dort gelöscht wird, bleibt hier noch 30 Tage.',
+  offer: 'Platz anbieten',
+  name: 'Für wen',
+  quota: 'Höchstens so viel, in GB',
+  address: 'Name oder Adresse deines Zuhauses im Internet',
+  addressHint:
+    'Am besten ist ein Name, der deiner Adresse folgt, etwa der für den Fernzugriff. Schicke nach einer Änderung einen neuen Code.',
+  disk: 'Festplatte',
+  dataDisk: 'Die Festplatte mit den Daten von Hearth',
+  used: (used, quota) => `${used} von ${quota}`,
+  deleted: (size) => `Davon gelöscht und für 30 Tage aufbewahrt: ${size}.`,
+  space: 'Platz',
+  lastBackup: 'Letzte Sicherung',
+  unknown: 'Noch nicht bekannt',
+  unknownSize: 'Ein unbekannter Teil',
+  noBackup: 'Noch keine angekommen',
+  reachedAt: 'Erreichbar unter',
+  starting: 'Wird vorbereitet',
+  needsApproval: 'Dafür wird ein Port zum Internet geöffnet. Deshalb muss ein Admin es genehmigen.',
+  code: {
+    first: 'Code anzeigen',
+    again: 'Neuer Code',
+    ends: 'Der bisherige Code gilt dann nicht mehr, deine Freunde müssen also den neuen eingeben. Die Sicherungen bleiben.',
+    make: 'Neuen Code erstellen',
+    name: 'den Code',
+    send: 'Schicke ihn vertraulich. Deine Freunde wählen „Freunde“ als Sicherungsort und fügen ihn ein. Er wird nur jetzt angezeigt.',
+  },
+  undo: {
+    open: 'Löschen rückgängig machen',
+    lead: 'Nutze das, wenn die Sicherungen deiner Freunde zerstört wurden, und erstelle vorher einen neuen Code. Was seit dem gewählten Tag gelöscht wurde, kommt zurück, und neuere Sicherungen gelten als gelöscht.',
+    day: 'Auf den Anfang dieses Tages zurücksetzen',
+    submit: 'Auf diesen Tag zurücksetzen',
+    done: (time) => `Zurückgesetzt auf ${time}.`,
+  },
+  remove: {
+    open: 'Entfernen',
+    title: (name) => `Keine Sicherungen mehr für ${name} aufbewahren?`,
+    lead: 'Es kommen keine Sicherungen mehr an, und deine Freunde können keine mehr wiederherstellen. Du kannst den Port in deinem Router schließen.',
+    alsoFiles: 'Auch die Sicherungen löschen, und zwar endgültig',
+  },
+};

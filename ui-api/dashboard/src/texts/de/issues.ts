@@ -1,0 +1,81 @@
+import type { Translation } from '../translation';
+
+export const issues: Translation['issues'] = {
+  titled: (name, state) => `${name} ${state}`,
+  others: (count) => (count === 1 ? 'noch 1' : `${count} weitere`),
+  affects: (names) => `Das betrifft ${names}.`,
+  help: { title: 'Hilfe holen', effect: 'Du kommst nicht weiter? Schicke eine Datei an jemanden, der helfen kann.' },
+  began: 'Beginn:',
+  exact: 'Die genaue Meldung',
+  crashed: (times) => `Die App hat ${times}-mal gestoppt.`,
+  missingSecrets: (names) => `Zum Starten braucht die App ${names}.`,
+  unknownImage: (image) => `Die Version ${image} gibt es nicht.`,
+  tooLittleMemory: (size) => `${size} war zu wenig.`,
+  pausedUntil: (time) => `Die Pause endet am ${time}.`,
+  nextTry: (time) => `Hearth versucht es um ${time} von selbst wieder.`,
+  secretLabel: (name) => `Passwort „${name}“`,
+  makeSecret: 'Ein sicheres für mich erstellen',
+  solved: (title) => `Gelöst: ${title}`,
+  finished: (title) => `Fertig: ${title}`,
+  snooze: { week: 'Eine Woche aufschieben', forever: 'Ignorieren, bis es schlimmer wird', wake: 'Wieder anzeigen' },
+  snoozedUntil: (time) => `Aufgeschoben bis ${time}.`,
+  ignored: 'Ignoriert, bis es schlimmer wird.',
+  snoozeFailed: 'Das wurde nicht gespeichert',
+  blocks: (requests) => `Bis das gelöst ist, geht dort Folgendes nicht: ${requests}.`,
+  blocked: { Apps: 'Apps installieren und aktualisieren', Writes: 'Ordner erstellen', Users: 'Personen hinzufügen' },
+  checks: {
+    'data-disk': 'Lösche dort Dateien, die niemand braucht, oder verschiebe sie auf eine größere Festplatte.',
+    'disk-forecast': 'Sieh unter „Auslastung“ nach, welche App so viel schreibt, oder besorge eine größere Festplatte.',
+    drive: 'Sorge dafür, dass alles gesichert ist, und ersetze dann das Laufwerk.',
+    pool: 'Sorge dafür, dass alles gesichert ist. Schließe dann die fehlende Festplatte an oder ersetze sie.',
+    memory: 'Sieh unter „Auslastung“ nach, welche Apps am meisten brauchen, und stoppe eine davon.',
+  },
+  approval: {
+    button: 'Genehmigen',
+    why: 'Das greift tief in deinen Server ein. Deshalb prüft Hearth, ob wirklich du es erlaubst.',
+    password: 'Admin-Passwort',
+    hint: 'Das Passwort der Person, die diesen Server eingerichtet hat.',
+    failed: 'Es wurde nicht genehmigt',
+  },
+  fixes: {
+    Approve: {
+      title: () => 'Genehmigen',
+      effect: () => 'Sieh dir an, worum es geht, und erlaube es mit deinem Passwort.',
+    },
+    AnswerAtHome: {
+      title: () => 'Nur zu Hause',
+      effect: () => 'Besucher aus dem Internet werden abgewiesen, auch du.',
+    },
+    AnswerEverybody: { title: () => 'Offen lassen', effect: () => 'Nichts ändert sich, und Hearth fragt nicht mehr.' },
+    Retry: {
+      title: () => 'Erneut versuchen',
+      effect: () => 'Hearth versucht den fehlgeschlagenen Schritt jetzt noch einmal.',
+    },
+    RetryUpdate: {
+      title: () => 'Erneut versuchen',
+      effect: () => 'Hearth kopiert zuerst die Daten und setzt die App zurück, wenn es nicht klappt.',
+    },
+    MigrateDatabase: {
+      title: () => 'Datenbank umwandeln',
+      effect: () =>
+        'Hearth kopiert die Daten, wandelt sie für die neue Version um und setzt die App zurück, wenn das nicht klappt.',
+    },
+    SkipVersion: {
+      title: () => 'Diese Version überspringen',
+      effect: () => 'Die App bleibt, wie sie ist, bis eine neuere Version erscheint.',
+    },
+    SetSecret: {
+      title: () => 'Festlegen',
+      effect: (name) => `Gib ${name} ein oder lass Hearth ein sicheres Passwort erstellen.`,
+    },
+    MoreMemory: { title: (size) => `${size} geben`, effect: () => 'Die App startet einmal neu und behält ihre Daten.' },
+    PutBack: { title: () => 'Zurücksetzen', effect: () => 'Hearth macht rückgängig, was von außen geändert wurde.' },
+    Keep: { title: () => 'Änderung behalten', effect: () => 'Hearth behandelt die Änderung ab jetzt als deine.' },
+    Resume: { title: () => 'Reparaturen fortsetzen', effect: () => 'Hearth holt alles nach, was warten musste.' },
+    ReadLogs: { title: () => 'Protokoll lesen', effect: () => 'Sieh nach, was die App selbst geschrieben hat.' },
+    Configure: {
+      title: () => 'Ändern',
+      effect: () => 'Die Konfiguration zeigt vor dem Speichern, was eine Änderung bewirkt.',
+    },
+  },
+};

@@ -1,0 +1,55 @@
+import type { Translation } from '../translation';
+
+export const machine: Translation['machine'] = {
+  title: 'Rechner',
+  summary: 'Sicherheitsupdates, der Laptop-Deckel und die laufende Version.',
+  sentence: 'Hearth kümmert sich um diesen Rechner.',
+  troubled: 'Änderungen an diesem Rechner müssen warten.',
+  lead: 'Was du hier wählst, bleibt so, auch nach einem Neustart.',
+  loadFailed: 'Der Status des Rechners ist nicht bekannt',
+  version: 'Version',
+  agent: 'Agent',
+  agentHint: 'Der Teil von Hearth, der den Rechner in Ordnung hält, auch wenn der Rest gestoppt ist.',
+  noAgent: 'Nicht nötig: Hearth läuft hier als ein einziges Programm.',
+  working: 'Läuft',
+  connecting: 'Hat noch nicht geantwortet',
+  silent: 'Antwortet nicht',
+  refusing: 'Nimmt keine Änderungen an',
+  lastHeard: 'Letzte Antwort',
+  lastUpdate: 'Letztes Update',
+  noFailedUpdate: 'Kein Problem gemeldet',
+  wentBack: (version) => `Version ${version} hat nicht funktioniert, deshalb hat Hearth die vorige behalten`,
+  settingsTitle: 'Einstellungen',
+  unmanaged: 'Dem System überlassen',
+  inEffect: 'Aktiv',
+  pending: 'Wird eingerichtet',
+  complete: 'Den Rest einrichten',
+  changeFailed: 'Die Änderung wurde nicht gespeichert',
+  settings: {
+    updates: {
+      label: 'Sicherheitsupdates',
+      hint: 'Korrekturen für das System selbst. Apps werden auf ihren eigenen Seiten aktualisiert.',
+      option: (days) => (days === 1 ? 'Jeden Tag installieren' : `Alle ${days} Tage installieren`),
+    },
+    lid: {
+      label: 'Wenn der Laptop zugeklappt wird',
+      hint: 'Die meisten Laptops schlafen dann ein, und ihre Apps mit ihnen.',
+      option: () => 'Weiterlaufen',
+    },
+    journal: {
+      label: 'Platz für das Systemprotokoll',
+      hint: 'Wenn er voll ist, werden die ältesten Einträge gelöscht.',
+      option: (size) => `Höchstens ${size}`,
+    },
+    watches: {
+      label: 'Neue Dateien bemerken',
+      hint: 'Erhöhe das, wenn eine App in einer großen Sammlung neue Fotos oder Filme übersieht.',
+      option: (count) => `In bis zu ${count} Ordnern`,
+    },
+    trim: {
+      label: 'Pflege von SSDs',
+      hint: 'Eine SSD bleibt schnell, wenn sie erfährt, welcher Platz frei ist.',
+      option: (isOn) => (isOn ? 'Jede Woche' : 'Nie'),
+    },
+  },
+};

@@ -1,0 +1,40 @@
+import type { Translation } from '../translation';
+
+export const oidc: Translation['oidc'] = {
+  label: 'Anmeldung mit Hearth',
+  on: 'An',
+  off: 'Aus',
+  onNote: 'Wer die App öffnen darf, kann darin das eigene Hearth-Konto verwenden.',
+  offNote: 'Für Apps, die OpenID Connect unterstützen.',
+  setUp: 'Einrichten',
+  show: 'Anzeigen',
+  title: (app) => `Anmeldung mit Hearth für ${app}`,
+  restarts: 'Beim Ein- oder Ausschalten startet die App neu.',
+  redirects: 'Weiterleitungsadressen',
+  redirectsHint:
+    'Eine pro Zeile, aus dem Handbuch der App: ein Pfad wie /oauth/callback oder die ganze Adresse einer Handy-App.',
+  public: 'Die App hat kein Client-Secret',
+  publicHint: 'Nur für Apps, die ganz im Browser oder auf dem Handy laufen.',
+  turnOn: 'Einschalten',
+  turnOff: 'Ausschalten',
+  save: 'Speichern',
+  values: 'Die Werte',
+  paste: 'Trage diese Werte in den Einstellungen der App für OpenID Connect ein.',
+  configured: 'Hearth hat der App diese Werte gegeben. Du musst nichts eintragen.',
+  issuer: 'Aussteller (Issuer)',
+  discovery: 'Discovery-Adresse',
+  discoveryNote: 'Manche Apps fragen danach statt nach dem Aussteller.',
+  clientId: 'Client-ID',
+  clientSecret: 'Client-Secret',
+  noSecret: 'Keines. Die App muss PKCE verwenden.',
+  lostSecret: 'Es fehlt. Erstelle ein neues.',
+  newSecret: 'Neues Secret erstellen',
+  newSecretWarning: 'Niemand kann sich auf diesem Weg anmelden, bis die App das neue Secret hat.',
+  replaceSecret: 'Secret ersetzen',
+  confirm: {
+    title: (app) => `Bei ${app} anmelden?`,
+    text: (target) =>
+      `Dein Name und deine Rolle gehen an ${target}. Mach nur weiter, wenn du dich gerade anmelden wolltest.`,
+    continue: (name) => `Weiter als ${name}`,
+  },
+};

@@ -1,0 +1,130 @@
+import type { Translation } from '../translation';
+import { thingsNeedYou } from './numbers';
+
+export const pages: Translation['pages'] = {
+  addresses: {
+    title: 'Adressen',
+    sentence: (working, all) => {
+      if (all === 0) return 'Noch keine App hat eine Adresse.';
+      if (working === all) return 'Jede Adresse funktioniert.';
+      if (all === 1) return 'Die einzige Adresse funktioniert nicht.';
+      return `${working} von ${all} Adressen ${working === 1 ? 'funktioniert' : 'funktionieren'}.`;
+    },
+    lead: 'Gib sie zu Hause in einen beliebigen Browser ein. Wenn ein Gerät einen Namen nicht findet, nimm die Nummer.',
+    byNumber: 'Per Nummer',
+    portBlocked: 'Der Port ist belegt oder gesperrt',
+    nameUnknown: 'Andere Geräte finden den Namen nicht',
+    address: 'Adresse',
+    opens: 'Öffnet',
+    state: 'Status',
+    works: 'Funktioniert',
+    says: {
+      Starting: 'Meldet, dass die App startet',
+      Stopped: 'Meldet, dass die App gestoppt ist',
+      Failed: 'Meldet, dass die App ein Problem hat',
+    },
+    empty: 'Jede App bekommt eine Adresse, wenn du sie installierst.',
+    shares: {
+      title: 'Freigegebene Ordner',
+      lead: 'Sie öffnen sich im Dateimanager eines Computers oder Handys.',
+      howTo: 'So verbindest du dich',
+      byNumber: (address) => `Per Nummer: ${address}`,
+      notReady: 'Nicht bereit',
+    },
+    network: {
+      title: 'Was das Netzwerk sieht',
+      lead: 'Wohin jeder Name führt, wenn ein Gerät zu Hause danach fragt.',
+      states: {
+        found: (addresses) => `Zu diesem Server, unter ${addresses}`,
+        taken: (address) => (address ? `Zu einem anderen Gerät, unter ${address}` : 'Zu einem anderen Gerät'),
+        unannounced: () => 'Nirgendwohin: Der Server kann keine Namen bekannt geben',
+        offline: () => 'Nirgendwohin: Der Server ist nicht im Netzwerk',
+        pending: () => 'Noch nicht bekannt gegeben',
+      },
+      advice: {
+        taken:
+          'Benenne das andere Gerät um oder gib der App eine andere Adresse. Hearth versucht es von selbst wieder.',
+        unannounced: 'Installiere und starte auf dem Server das Programm avahi-daemon. Nimm bis dahin die Nummern.',
+        offline: 'Prüfe sein Kabel oder das WLAN.',
+      },
+    },
+    certificate: {
+      title: 'Sichere Adressen',
+      lead: 'Jeder .local-Name öffnet sich auch mit https://, und manche Apps brauchen das. Installiere das Zertifikat deines Zuhauses einmal auf jedem Gerät, dann warnt der Browser nicht mehr. Es gilt nur für .local-Namen.',
+      problem: (problem) => `Sichere Adressen funktionieren gerade nicht: ${problem}.`,
+      download: 'Zertifikat herunterladen',
+      code: 'QR-Code für das Zertifikat',
+      steps: {
+        'iPhone, iPad':
+          'Lade es in Safari herunter. Tippe in den Einstellungen auf „Profil geladen“ und installiere es. Schalte es dann unter Allgemein, Info, Zertifikatsvertrauenseinstellungen ein.',
+        Android: 'Lade es herunter. Suche in den Einstellungen nach „CA-Zertifikat“, bestätige und wähle die Datei.',
+        Mac: 'Öffne die Datei. Öffne in der Schlüsselbundverwaltung „Hearth home authority“ und stelle „Vertrauen“ auf „Immer vertrauen“.',
+        Windows:
+          'Öffne die Datei, wähle „Zertifikat installieren“ und lege es unter „Vertrauenswürdige Stammzertifizierungsstellen“ ab.',
+        'Linux, Firefox':
+          'Suche in den Einstellungen des Browsers nach „Zertifikate“ und importiere die Datei als Zertifizierungsstelle für Websites.',
+      },
+    },
+  },
+  activity: {
+    title: 'Aktivität',
+    sentence: 'Was zu Hause passiert ist.',
+    lead: 'Wer etwas geändert hat und was Hearth getan hat.',
+    everything: 'Alles',
+    people: 'Von Personen',
+    problems: 'Probleme',
+    show: 'Anzeigen',
+    emptyHint: 'Änderungen und Reparaturen erscheinen hier, sobald sie passieren.',
+    nothing: 'In letzter Zeit ist nichts dieser Art passiert',
+    older: 'Ältere anzeigen',
+    object: (kind, name) => `${kind} ${name}`,
+    browser: 'Browser',
+    signedIn: (person) => `${person} hat sich angemeldet`,
+    signedOut: (person) => `${person} hat eine Sitzung beendet`,
+  },
+  health: {
+    title: 'Zustand',
+    fine: 'Nichts braucht dich.',
+    nothingNew: 'Nichts Neues braucht dich.',
+    needed: thingsNeedYou,
+    lead: (time) => `Zuletzt geprüft: ${time}.`,
+    checking: 'Alles wird gerade geprüft.',
+    again: 'Erneut prüfen',
+    issues: 'Was dich braucht',
+    snoozed: 'Aufgeschoben',
+    solved: 'In den letzten 7 Tagen gelöst',
+    checks: 'Was Hearth prüft',
+    allFine: (count) => `${count} ${count === 1 ? 'Prüfung hat' : 'Prüfungen haben'} kein Problem gefunden`,
+    what: 'Die Prüfungen',
+    names: {
+      server: 'Hearth selbst',
+      docker: 'Wo Apps laufen',
+      proxy: 'Wer unter den Adressen antwortet',
+      edge: 'Zugänge zu Apps',
+      'docker-disk': 'Platz für Apps',
+      disk: 'Platz für Daten',
+      'data-disk': 'Platz auf anderen Festplatten',
+      'disk-forecast': 'Wie lange der Platz reicht',
+      'disk-writes': 'Schreiben von Daten',
+      'data-disk-writes': 'Schreiben auf andere Festplatten',
+      'system-disk-writes': 'Schreiben ins System',
+      drive: 'Laufwerk',
+      pool: 'Festplattenverbund',
+      memory: 'Arbeitsspeicher',
+      machine: 'Der Rechner',
+      restart: 'Neustart',
+      admins: 'Admins',
+      'time-server': 'Stellen der Uhr',
+      names: 'Namen im Netzwerk',
+      paused: 'Pausen',
+      question: 'Überbleibsel',
+      manifests: 'Ordner der Konfigurationsdateien',
+      time: 'Uhr',
+      store: 'Gedächtnis von Hearth',
+      copies: 'Sicherheitskopien davon',
+      certificates: 'Zertifikate',
+      objects: 'Alles, was du eingerichtet hast',
+      controllers: 'Reparaturen',
+    },
+  },
+};

@@ -1,0 +1,35 @@
+import type { Translation } from '../translation';
+
+export const usage: Translation['usage'] = {
+  title: 'Auslastung',
+  sentence: 'Womit dein Server beschäftigt ist.',
+  what: 'Die Auslastung',
+  period: 'Zeitraum',
+  periods: { hour: 'Letzte Stunde', day: 'Letzter Tag', month: 'Letzte 30 Tage' },
+  charts: { processor: 'Prozessor', memory: 'Arbeitsspeicher', disk: 'Festplattenzugriffe', network: 'Netzwerk' },
+  metrics: {
+    processors: 'Prozessor',
+    memoryBytes: 'Arbeitsspeicher',
+    readBytesPerSecond: 'Gelesen',
+    writtenBytesPerSecond: 'Geschrieben',
+    receivedBytesPerSecond: 'Empfangen',
+    sentBytesPerSecond: 'Gesendet',
+  },
+  perSecond: (size) => `${size}/s`,
+  figures: (average, peak) => `Im Schnitt ${average}, höchstens ${peak}`,
+  notMeasured: 'In diesem Zeitraum wurde nichts gemessen.',
+  now: 'Jetzt',
+  ofOneProcessor: 'Bei einer App sind 100 % ein Prozessor, der ständig beschäftigt ist.',
+  apps: 'Durchschnitt je App',
+  app: 'App',
+  glance: {
+    title: 'Dein Server',
+    disk: 'Festplatte',
+    otherDisk: (place) => `Festplatte ${place}`,
+    full: (share, free) => `${share} belegt, ${free} frei`,
+    daysLeft: (days) => (days < 1.5 ? 'reicht höchstens noch einen Tag' : `reicht noch etwa ${Math.round(days)} Tage`),
+    memory: (used, total) => `${used} von ${total} belegt`,
+    busy: (share) => `${share} ausgelastet`,
+    more: 'Auslastung ansehen',
+  },
+};

@@ -1,0 +1,87 @@
+import { access } from './es/access';
+import { add } from './es/add';
+import { advanced } from './es/advanced';
+import { app } from './es/app';
+import { backups } from './es/backups';
+import { configuration } from './es/configuration';
+import { details } from './es/details';
+import { disk } from './es/disk';
+import { domain } from './es/domain';
+import { exposure } from './es/exposure';
+import { form } from './es/form';
+import { friends } from './es/friends';
+import { home } from './es/home';
+import { issues } from './es/issues';
+import { languages } from './es/languages';
+import { machine } from './es/machine';
+import { notifications } from './es/notifications';
+import { oidc } from './es/oidc';
+import { pages } from './es/pages';
+import { people } from './es/people';
+import { purposes } from './es/purposes';
+import { reach } from './es/reach';
+import { reasons } from './es/reasons';
+import { remote } from './es/remote';
+import { shares } from './es/shares';
+import { shell } from './es/shell';
+import { account, signIn } from './es/sign-in';
+import { storage } from './es/storage';
+import { update } from './es/update';
+import { ownBackup, support, tokens } from './es/upkeep';
+import { usage } from './es/usage';
+import type { Translation } from './translation';
+
+/**
+ * Spanish for Spain and Latin America, with the informal "tú". It is a machine translation that no native speaker has
+ * reviewed. The main terms:
+ *
+ * - app: app (feminine); Store: Tienda; dashboard: panel; Health: Diagnóstico
+ * - your home: tu hogar; at home: en casa; the page Home: Inicio
+ * - backup: copia de seguridad, or copia where that is clear; its place: destino; a restored copy of an app: duplicado
+ * - restore: restaurar; bring back: recuperar; put back: revertir
+ * - remove: quitar; delete: eliminar; erase: borrar; add: añadir
+ * - start: iniciar; stop: detener; working: funciona; running: en marcha
+ * - needs you: necesita tu atención, or te necesita in a short label
+ * - settings: ajustes; configuration: configuración; the setup of an app: configuración inicial
+ * - folder: carpeta; address: dirección; logs: registros
+ * - disk: disco; drive: unidad; machine: máquina; computer: equipo; phone: teléfono
+ * - person: persona; admin: administrador; sign in: iniciar sesión
+ * - password: contraseña; key: clave; passkey: llave de acceso; passphrase: frase secreta
+ */
+export const es: Translation = {
+  language: 'es-ES',
+  access,
+  add,
+  advanced,
+  app,
+  backups,
+  configuration,
+  details,
+  disk,
+  exposure,
+  form,
+  friends,
+  home,
+  issues,
+  languages,
+  machine,
+  notifications,
+  oidc,
+  ownBackup,
+  pages,
+  people,
+  purposes,
+  reach,
+  reasons,
+  shares,
+  shell,
+  signIn,
+  account,
+  storage,
+  domain,
+  remote,
+  update,
+  usage,
+  support,
+  tokens,
+};

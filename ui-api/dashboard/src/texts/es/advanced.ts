@@ -1,0 +1,25 @@
+import type { Translation } from '../translation';
+
+export const advanced: Translation['advanced'] = {
+  title: 'Avanzado',
+  sentence: 'Todo lo que sabe Hearth.',
+  lead: 'Los mismos objetos que muestra la línea de comandos. Las apps gestionan la mayoría y revierten lo que cambies.',
+  kinds: 'Tipos',
+  filter: 'Filtrar',
+  create: 'Nuevo',
+  createNamed: (kind) => `Crear ${kind}`,
+  createTitle: (kind) => `Nuevo objeto ${kind}`,
+  empty: (kinds) => `${kinds}: aún no hay nada`,
+  noMatch: 'Nada coincide con el filtro',
+  managed: (owner) => `Lo gestiona ${owner}, que revierte los cambios.`,
+  conditions: 'Condiciones',
+  tree: 'Objetos relacionados',
+  events: 'Eventos',
+  remove: 'Eliminar',
+  removeTitle: (name) => `¿Eliminar ${name}?`,
+  removeText: 'También se elimina lo que le pertenece. Los datos se conservan, salvo que su política diga otra cosa.',
+  text: 'Configuración',
+  tabs: { state: 'Estado', text: 'Configuración' },
+  what: 'Lista',
+  noState: 'Aún no tiene estado',
+};

@@ -1,0 +1,46 @@
+import type { Translation } from '../translation';
+
+export const domain: Translation['domain'] = {
+  title: 'Tu propio dominio',
+  lead: 'Con un dominio, cada app recibe una dirección segura en la que confían todos los teléfonos y televisores. No abre nada a internet.',
+  add: 'Usar un dominio',
+  manual: 'Cómo conseguir uno',
+  name: 'Dominio',
+  nameHint: 'Por ejemplo, casa.example.org. Las apps reciben nombres dentro de él, como fotos.casa.example.org.',
+  provider: 'Quién gestiona sus registros DNS',
+  providers: {
+    desec: 'deSEC (también nombres gratis en dedyn.io)',
+    duckdns: 'Duck DNS (nombres gratis en duckdns.org)',
+    cloudflare: 'Cloudflare',
+    rfc2136: 'Tu propio servidor de nombres (RFC 2136)',
+  },
+  token: 'Token',
+  tokenHints: {
+    desec: 'Crea uno en Token Management.',
+    duckdns: 'Está en la parte de arriba de tu página de Duck DNS.',
+    cloudflare: 'Crea uno con la plantilla «Edit zone DNS», solo para esta zona.',
+    rfc2136: 'El secreto de la clave TSIG, para hmac-sha256.',
+  },
+  server: 'Servidor de nombres que acepta los cambios',
+  keyName: 'Nombre de la clave',
+  terms: 'Let’s Encrypt emite el certificado y publica el nombre del dominio. Si continúas, aceptas sus condiciones.',
+  save: 'Guardar',
+  change: 'Volver a escribir el token',
+  again: 'Volver a comprobar',
+  replace: 'Reemplazar el registro DNS',
+  remove: 'Quitar',
+  removeTitle: (name) => `¿Dejar de usar ${name}?`,
+  removeLead:
+    'Sus direcciones dejan de funcionar y algunas apps se reinician. El registro DNS sigue en tu proveedor hasta que lo elimines allí.',
+  failed: 'No funcionó',
+  checks: {
+    Record: 'Nombre',
+    Certificate: 'Certificado',
+    Reachability: 'En casa',
+    RemoteRecord: 'Nombre para fuera',
+    PublicRecord: 'En internet',
+  },
+  expected: (text) => `Se esperaba: ${text}`,
+  results: { Passed: 'Funciona', Pending: 'En curso', Failed: 'Te necesita', Unknown: 'No se sabe' },
+  see: 'Mira qué se encontró y qué hacer.',
+};

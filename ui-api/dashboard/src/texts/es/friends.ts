@@ -1,0 +1,45 @@
+import type { Translation } from '../translation';
+
+export const friends: Translation['friends'] = {
+  title: 'Espacio para amigos',
+  lead: 'Guarda aquí las copias de seguridad de otro Hearth. No puedes leerlas, y lo que se elimine allí se conserva aquí 30 días.',
+  offer: 'Ofrecer espacio',
+  name: 'Para quién',
+  quota: 'Espacio máximo, en GB',
+  address: 'Nombre o dirección de tu hogar en internet',
+  addressHint:
+    'Lo mejor es un nombre que siga a tu dirección, como el del acceso remoto. Si lo cambias, envía un código nuevo.',
+  disk: 'Disco',
+  dataDisk: 'El disco de los datos de Hearth',
+  used: (used, quota) => `${used} de ${quota}`,
+  deleted: (size) => `Una parte (${size}) se eliminó y se conserva 30 días.`,
+  space: 'Espacio',
+  lastBackup: 'Última copia',
+  unknown: 'Aún no se sabe',
+  unknownSize: 'Una parte desconocida',
+  noBackup: 'Aún no ha llegado ninguna',
+  reachedAt: 'Accesible en',
+  starting: 'Preparando',
+  needsApproval: 'Abre un puerto a internet, así que un administrador tiene que aprobarlo.',
+  code: {
+    first: 'Mostrar el código',
+    again: 'Nuevo código',
+    ends: 'El código anterior deja de funcionar, así que tu amigo tendrá que poner el nuevo. Las copias se conservan.',
+    make: 'Crear un código nuevo',
+    name: 'el código',
+    send: 'Envíalo en privado. Tu amigo elige «Amigo» como destino de sus copias y lo pega. Solo se muestra ahora.',
+  },
+  undo: {
+    open: 'Recuperar lo eliminado',
+    lead: 'Úsalo si se destruyeron las copias de tu amigo, después de crear un código nuevo. Vuelve lo que se eliminó desde ese día, y las copias más recientes cuentan como eliminadas.',
+    day: 'Volver al comienzo de este día',
+    submit: 'Volver a ese día',
+    done: (time) => `Se dejó como estaba el ${time}.`,
+  },
+  remove: {
+    open: 'Quitar',
+    title: (name) => `¿Dejar de guardar las copias de ${name}?`,
+    lead: 'No llegarán más copias y tu amigo no podrá restaurar ninguna. Puedes cerrar el puerto en tu router.',
+    alsoFiles: 'Eliminar también las copias; no se puede deshacer',
+  },
+};

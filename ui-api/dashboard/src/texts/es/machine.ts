@@ -1,0 +1,55 @@
+import type { Translation } from '../translation';
+
+export const machine: Translation['machine'] = {
+  title: 'Máquina',
+  summary: 'Las actualizaciones de seguridad, la tapa del portátil y la versión en uso.',
+  sentence: 'Hearth cuida de esta máquina.',
+  troubled: 'Los cambios en esta máquina tienen que esperar.',
+  lead: 'Lo que elijas aquí se mantiene, también después de reiniciar.',
+  loadFailed: 'No se conoce el estado de la máquina',
+  version: 'Versión',
+  agent: 'Agente',
+  agentHint: 'La parte de Hearth que mantiene la máquina en orden, incluso cuando el resto está detenido.',
+  noAgent: 'No hace falta: aquí Hearth funciona como un solo programa.',
+  working: 'Funciona',
+  connecting: 'Aún no ha respondido',
+  silent: 'No responde',
+  refusing: 'No acepta cambios',
+  lastHeard: 'Última respuesta',
+  lastUpdate: 'Última actualización',
+  noFailedUpdate: 'No consta ningún problema',
+  wentBack: (version) => `La versión ${version} no funcionó, así que Hearth mantuvo la anterior`,
+  settingsTitle: 'Ajustes',
+  unmanaged: 'Que decida el sistema',
+  inEffect: 'Aplicado',
+  pending: 'Aplicando',
+  complete: 'Configurar el resto',
+  changeFailed: 'El cambio no se guardó',
+  settings: {
+    updates: {
+      label: 'Actualizaciones de seguridad',
+      hint: 'Correcciones del propio sistema. Las apps se actualizan en sus páginas.',
+      option: (days) => (days === 1 ? 'Instalar cada día' : `Instalar cada ${days} días`),
+    },
+    lid: {
+      label: 'Al cerrar la tapa del portátil',
+      hint: 'Casi todos los portátiles se suspenden, y sus apps con ellos.',
+      option: () => 'Seguir en marcha',
+    },
+    journal: {
+      label: 'Espacio para el registro del sistema',
+      hint: 'Cuando se llena, se eliminan las entradas más antiguas.',
+      option: (size) => `${size} como máximo`,
+    },
+    watches: {
+      label: 'Detectar archivos nuevos',
+      hint: 'Auméntalo si una app pasa por alto fotos o películas nuevas en una colección grande.',
+      option: (count) => `En hasta ${count} carpetas`,
+    },
+    trim: {
+      label: 'Cuidado de los SSD',
+      hint: 'Indicar a un SSD qué espacio está libre lo mantiene rápido.',
+      option: (isOn) => (isOn ? 'Cada semana' : 'Nunca'),
+    },
+  },
+};

@@ -1,0 +1,88 @@
+import type { Translation } from '../translation';
+
+export const remote: Translation['remote'] = {
+  title: 'Fuera de casa',
+  line: 'Usa tus apps y archivos desde cualquier lugar, por una red privada.',
+  open: 'Tus dispositivos',
+  see: 'Mira el estado del acceso remoto y de tus dispositivos.',
+  heading: (count) =>
+    count === 0
+      ? 'Ningún dispositivo llega a tu hogar desde fuera.'
+      : `${count === 1 ? '1 dispositivo puede' : `${count} dispositivos pueden`} llegar a tu hogar desde fuera.`,
+  lead: 'Cada dispositivo que añades recibe una conexión privada y cifrada con este servidor. Abre las apps y las carpetas compartidas con los mismos nombres que en casa, y nada más de tu hogar.',
+  manual: 'Cómo funciona',
+  failed: 'No funcionó',
+  devices: {
+    add: 'Añadir mi teléfono',
+    off: 'Activa antes WireGuard.',
+    name: 'Nombre del dispositivo',
+    nameDefault: 'Teléfono',
+    before:
+      'Primero instala en él la app WireGuard. El código que verás después dura cinco minutos y es solo para este dispositivo.',
+    next: 'Mostrar el código',
+    preparing: 'Preparando el código…',
+    code: 'Código para la app WireGuard',
+    steps: [
+      'En la app WireGuard, toca + y escanea este código.',
+      'Llama «casa» al túnel y actívalo.',
+      'Si aquí no pasa nada, apaga el wifi un momento.',
+    ],
+    secret: 'El código es la llave de tu hogar. No se lo muestres a nadie.',
+    download: 'Descargar como archivo',
+    downloadHint: 'Para un equipo, o si lees esto en el propio teléfono: importa el archivo en la app WireGuard.',
+    connected: (name) => `${name} ya se conectó.`,
+    expired: 'El dispositivo no se conectó a tiempo',
+    expiredHint:
+      'Cierra esto y vuelve a intentarlo. Si se repite, un administrador debería comprobar que el router redirige el puerto.',
+    unsafe: 'El servidor envió ajustes que no son seguros',
+    done: 'Listo',
+    of: (name, person) => `${name}, de ${person}`,
+    lastSeen: 'Última conexión',
+    remove: 'Quitar',
+    removeTitle: (name) => `¿Quitar ${name}?`,
+    removeLead: 'Pierde la conexión de inmediato. Para volver a usarlo, añádelo con un código nuevo.',
+  },
+  wireguard: {
+    title: 'WireGuard',
+    lead: 'No necesita ninguna cuenta, pero sí un puerto en tu router.',
+    on: 'Activar WireGuard',
+    off: 'Desactivar',
+    offTitle: '¿Desactivar WireGuard?',
+    offLead:
+      'Todos los dispositivos pierden la conexión, quizá también el que estás usando. Volverán a funcionar cuando lo actives.',
+    change: 'Ajustes',
+    save: 'Guardar',
+    openPort: 'Pedir al router que abra el puerto',
+    openPortHint: 'Sin esto, o si el router se niega, Hearth te dice qué poner en él.',
+    endpoint: 'Nombre de tu hogar en internet',
+    endpointHint:
+      'Si lo dejas vacío, los dispositivos usan tu dirección pública y pierden la conexión cuando esta cambia.',
+    port: 'Puerto',
+    changeHint: 'Si cambia el nombre o el puerto, hay que volver a añadir los dispositivos.',
+    at: (endpoint) => `Los dispositivos se conectan a ${endpoint}.`,
+    opened: 'El router redirige el puerto.',
+  },
+  tailscale: {
+    title: 'Tailscale',
+    lead: 'Funciona incluso donde nadie puede llegar a tu router. Necesita una cuenta en Tailscale o en un servidor Headscale, y su programa en esta máquina.',
+    on: 'Usar Tailscale',
+    off: 'Cerrar sesión',
+    offTitle: '¿Dejar de usar Tailscale?',
+    offLead: 'Los dispositivos pierden su conexión por Tailscale, quizá también el que estás usando.',
+    server: 'Servidor Headscale',
+    serverHint: 'Por ejemplo, https://headscale.example.org. Déjalo vacío para usar el propio Tailscale.',
+    save: 'Continuar',
+    signIn: 'Iniciar sesión',
+    states: {
+      NotInstalled: 'No instalado',
+      Unknown: 'No responde',
+      NeedsSignIn: 'Sesión sin iniciar',
+      NeedsAcceptance: 'Espera a ser aceptado',
+      Stopped: 'Detenido',
+      Connecting: 'Conectando',
+      Connected: 'Conectado',
+    },
+    at: (name) => `En esa red, el panel está en http://${name}.`,
+    expires: (day) => `La sesión caduca el ${day}.`,
+  },
+};

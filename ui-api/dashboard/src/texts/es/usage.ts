@@ -1,0 +1,35 @@
+import type { Translation } from '../translation';
+
+export const usage: Translation['usage'] = {
+  title: 'Uso',
+  sentence: 'En qué está ocupado tu servidor.',
+  what: 'Uso',
+  period: 'Periodo',
+  periods: { hour: 'Última hora', day: 'Último día', month: 'Últimos 30 días' },
+  charts: { processor: 'Procesador', memory: 'Memoria', disk: 'Actividad del disco', network: 'Red' },
+  metrics: {
+    processors: 'Procesador',
+    memoryBytes: 'Memoria',
+    readBytesPerSecond: 'Leído',
+    writtenBytesPerSecond: 'Escrito',
+    receivedBytesPerSecond: 'Recibido',
+    sentBytesPerSecond: 'Enviado',
+  },
+  perSecond: (size) => `${size}/s`,
+  figures: (average, peak) => `${average} de promedio, ${peak} como máximo`,
+  notMeasured: 'No se midió nada en este periodo.',
+  now: 'Ahora',
+  ofOneProcessor: 'Para una app, 100 % es un procesador ocupado todo el tiempo.',
+  apps: 'Promedios de cada app',
+  app: 'App',
+  glance: {
+    title: 'Tu servidor',
+    disk: 'Disco',
+    otherDisk: (place) => `Disco ${place}`,
+    full: (share, free) => `${share} ocupado, ${free} de espacio libre`,
+    daysLeft: (days) => (days < 1.5 ? 'queda un día o menos' : `quedan unos ${Math.round(days)} días`),
+    memory: (used, total) => `${used} de ${total} en uso`,
+    busy: (share) => `${share} ocupado`,
+    more: 'Ver el uso',
+  },
+};

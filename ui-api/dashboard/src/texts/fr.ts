@@ -1,0 +1,87 @@
+import { access } from './fr/access';
+import { add } from './fr/add';
+import { advanced } from './fr/advanced';
+import { app } from './fr/app';
+import { backups } from './fr/backups';
+import { configuration } from './fr/configuration';
+import { details } from './fr/details';
+import { disk } from './fr/disk';
+import { domain } from './fr/domain';
+import { exposure } from './fr/exposure';
+import { form } from './fr/form';
+import { friends } from './fr/friends';
+import { home } from './fr/home';
+import { issues } from './fr/issues';
+import { languages } from './fr/languages';
+import { machine } from './fr/machine';
+import { notifications } from './fr/notifications';
+import { oidc } from './fr/oidc';
+import { pages } from './fr/pages';
+import { people } from './fr/people';
+import { purposes } from './fr/purposes';
+import { reach } from './fr/reach';
+import { reasons } from './fr/reasons';
+import { remote } from './fr/remote';
+import { shares } from './fr/shares';
+import { shell } from './fr/shell';
+import { account, signIn } from './fr/sign-in';
+import { storage } from './fr/storage';
+import { update } from './fr/update';
+import { ownBackup, support, tokens } from './fr/upkeep';
+import { usage } from './fr/usage';
+import type { Translation } from './translation';
+
+/**
+ * The dashboard in French. This is a machine translation: no native speaker has reviewed it.
+ *
+ * It says "vous", and has a no-break space before : ; ? and inside « ». The main terms:
+ * - app: appli (feminine); part of an app: composant; logs: journaux
+ * - Home (the page): Accueil; your home: votre maison; Store: Boutique
+ * - folder: dossier; share: partage; disk: disque; drive: disque physique
+ * - backup: sauvegarde; restore: restaurer; place for backups: emplacement
+ * - remove: retirer; delete: supprimer; erase: effacer
+ * - bring back: récupérer; put back: rétablir; move in: importer
+ * - set up: configurer (a person), mettre en place (Hearth); an app's first setup: mise en route
+ * - settings: réglages; permission: autorisation; approve: approuver
+ * - update: mise à jour; build: révision
+ * - needs you: a besoin de vous; snooze: reporter; repairs: réparations
+ * - passkey: clé d’accès; passphrase: phrase secrète; token: jeton; save a key: mettre à l’abri
+ * - Away from home: Accès à distance; support bundle: rapport d’assistance
+ */
+export const fr: Translation = {
+  language: 'fr-FR',
+  access,
+  add,
+  advanced,
+  app,
+  backups,
+  configuration,
+  details,
+  disk,
+  exposure,
+  form,
+  friends,
+  home,
+  issues,
+  languages,
+  machine,
+  notifications,
+  oidc,
+  ownBackup,
+  pages,
+  people,
+  purposes,
+  reach,
+  reasons,
+  shares,
+  shell,
+  signIn,
+  account,
+  storage,
+  domain,
+  remote,
+  update,
+  usage,
+  support,
+  tokens,
+};

@@ -1,0 +1,95 @@
+import type { Translation } from '../translation';
+import { counted } from './numbers';
+
+export const issues: Translation['issues'] = {
+  titled: (name, state) => `${name} ${state}`,
+  others: (count) => counted(count, 'autre'),
+  affects: (names) => `Cela concerne ${names}.`,
+  help: {
+    title: 'Obtenir de l’aide',
+    effect: 'Vous bloquez ? Envoyez un seul fichier à quelqu’un qui peut vous aider.',
+  },
+  began: 'Début :',
+  exact: 'Le message exact',
+  crashed: (times) => `L’appli s’est arrêtée ${times} fois.`,
+  missingSecrets: (names) => `Il lui faut ${names} pour démarrer.`,
+  unknownImage: (image) => `La version ${image} n’existe pas.`,
+  tooLittleMemory: (size) => `La limite de ${size} n’a pas suffi.`,
+  pausedUntil: (time) => `La pause se termine le ${time}.`,
+  nextTry: (time) => `Hearth réessaiera tout seul à ${time}.`,
+  secretLabel: (name) => `Mot de passe « ${name} »`,
+  makeSecret: 'En créer un sûr pour moi',
+  solved: (title) => `Résolu : ${title}`,
+  finished: (title) => `Terminé : ${title}`,
+  snooze: { week: 'Reporter d’une semaine', forever: 'Ignorer sauf si cela s’aggrave', wake: 'Afficher à nouveau' },
+  snoozedUntil: (time) => `Reporté au ${time}.`,
+  ignored: 'Ignoré sauf si cela s’aggrave.',
+  snoozeFailed: 'Cela n’a pas été enregistré',
+  blocks: (requests) => `Tant que ce n’est pas résolu, Hearth y refuse ${requests}.`,
+  blocked: {
+    Apps: 'l’installation et la mise à jour d’applis',
+    Writes: 'les nouveaux dossiers',
+    Users: 'l’ajout de personnes',
+  },
+  checks: {
+    'data-disk': 'Supprimez-y les fichiers dont personne n’a besoin, ou déplacez-les vers un disque plus grand.',
+    'disk-forecast': 'Regardez dans Utilisation quelle appli écrit autant, ou prenez un disque plus grand.',
+    drive: 'Vérifiez que tout est sauvegardé, puis remplacez le disque physique.',
+    pool: 'Vérifiez que tout est sauvegardé, puis branchez ou remplacez le disque manquant.',
+    memory: 'Regardez dans Utilisation quelles applis en demandent le plus, et arrêtez-en une.',
+  },
+  approval: {
+    button: 'Approuver',
+    why: 'Cela touche au cœur de votre serveur. Hearth s’assure donc que c’est bien vous qui l’autorisez.',
+    password: 'Mot de passe admin',
+    hint: 'Le mot de passe de la personne qui a installé ce serveur.',
+    failed: 'Cela n’a pas été approuvé',
+  },
+  fixes: {
+    Approve: {
+      title: () => 'Approuver',
+      effect: () => 'Voyez ce qui est demandé, et autorisez-le avec votre mot de passe.',
+    },
+    AnswerAtHome: {
+      title: () => 'À la maison seulement',
+      effect: () => 'Les visiteurs venant d’Internet sont refusés, vous aussi.',
+    },
+    AnswerEverybody: {
+      title: () => 'Laisser ouvert',
+      effect: () => 'Rien ne change, et Hearth ne pose plus la question.',
+    },
+    Retry: { title: () => 'Réessayer', effect: () => 'Hearth réessaie tout de suite l’étape qui a échoué.' },
+    RetryUpdate: {
+      title: () => 'Réessayer',
+      effect: () => 'Hearth copie d’abord les données, et revient en arrière en cas d’échec.',
+    },
+    MigrateDatabase: {
+      title: () => 'Convertir la base de données',
+      effect: () =>
+        'Hearth copie les données, les convertit pour la nouvelle version, et revient en arrière en cas d’échec.',
+    },
+    SkipVersion: {
+      title: () => 'Ignorer cette version',
+      effect: () => 'L’appli reste telle quelle jusqu’à la sortie d’une version plus récente.',
+    },
+    SetSecret: {
+      title: () => 'Le définir',
+      effect: (name) => `Saisissez ${name}, ou laissez Hearth créer un mot de passe sûr.`,
+    },
+    MoreMemory: {
+      title: (size) => `Lui donner ${size}`,
+      effect: () => 'L’appli redémarre une fois et conserve ses données.',
+    },
+    PutBack: { title: () => 'Rétablir', effect: () => 'Hearth annule ce qui a été modifié en dehors de lui.' },
+    Keep: {
+      title: () => 'Garder la modification',
+      effect: () => 'Hearth considère désormais cette modification comme la vôtre.',
+    },
+    Resume: { title: () => 'Reprendre les réparations', effect: () => 'Hearth rattrape tout ce qui était en attente.' },
+    ReadLogs: { title: () => 'Lire les journaux', effect: () => 'Voyez ce que l’appli a écrit elle-même.' },
+    Configure: {
+      title: () => 'Modifier',
+      effect: () => 'Sa configuration montre l’effet d’une modification avant l’enregistrement.',
+    },
+  },
+};

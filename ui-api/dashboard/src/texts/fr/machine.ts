@@ -1,0 +1,55 @@
+import type { Translation } from '../translation';
+
+export const machine: Translation['machine'] = {
+  title: 'Machine',
+  summary: 'Les mises à jour de sécurité, le capot du portable et la version en service.',
+  sentence: 'Hearth prend soin de cette machine.',
+  troubled: 'Les modifications de cette machine doivent attendre.',
+  lead: 'Ce que vous choisissez ici est conservé, même après un redémarrage.',
+  loadFailed: 'L’état de la machine est inconnu',
+  version: 'Version',
+  agent: 'Agent',
+  agentHint: 'Le composant de Hearth qui garde la machine en ordre, même quand le reste est à l’arrêt.',
+  noAgent: 'Inutile : ici, Hearth fonctionne en un seul programme.',
+  working: 'Fonctionne',
+  connecting: 'N’a pas encore répondu',
+  silent: 'Ne répond pas',
+  refusing: 'N’accepte pas les modifications',
+  lastHeard: 'Dernier contact',
+  lastUpdate: 'Dernière mise à jour',
+  noFailedUpdate: 'Aucun problème signalé',
+  wentBack: (version) => `La version ${version} n’a pas fonctionné, Hearth a donc gardé la précédente`,
+  settingsTitle: 'Réglages',
+  unmanaged: 'Laisser faire le système',
+  inEffect: 'Appliqué',
+  pending: 'Mise en place',
+  complete: 'Configurer le reste',
+  changeFailed: 'La modification n’a pas été enregistrée',
+  settings: {
+    updates: {
+      label: 'Mises à jour de sécurité',
+      hint: 'Les correctifs du système lui-même. Les applis se mettent à jour depuis leur propre page.',
+      option: (days) => (days === 1 ? 'Installer chaque jour' : `Installer tous les ${days} jours`),
+    },
+    lid: {
+      label: 'Quand le capot du portable est fermé',
+      hint: 'La plupart des portables se mettent en veille, et leurs applis avec eux.',
+      option: () => 'Rester en marche',
+    },
+    journal: {
+      label: 'Espace pour le journal du système',
+      hint: 'Quand il est plein, les entrées les plus anciennes sont supprimées.',
+      option: (size) => `${size} au plus`,
+    },
+    watches: {
+      label: 'Détection des nouveaux fichiers',
+      hint: 'Augmentez cette valeur si une appli ne remarque pas les nouvelles photos ou les nouveaux films d’une grande collection.',
+      option: (count) => `Jusqu’à ${count} dossiers`,
+    },
+    trim: {
+      label: 'Entretien des SSD',
+      hint: 'Un SSD reste rapide si on lui indique quel espace est libre.',
+      option: (isOn) => (isOn ? 'Chaque semaine' : 'Jamais'),
+    },
+  },
+};

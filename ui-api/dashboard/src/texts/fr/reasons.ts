@@ -1,0 +1,353 @@
+import type { Translation } from '../translation';
+import { de } from './numbers';
+
+/** A state follows a name of unknown gender, so it has no word that must agree with the name. */
+export const reasons: Translation['reasons'] = {
+  Applying: { state: 'se met en place', advice: 'Rien à faire. Hearth continue tout seul.' },
+  Pulling: { state: 'se télécharge', advice: 'Rien à faire. Les grosses applis prennent plusieurs minutes.' },
+  Starting: { state: 'démarre', advice: 'Rien à faire. Le premier démarrage peut prendre quelques minutes.' },
+  DependencyNotReady: {
+    state: 'attend un de ses composants',
+    advice: 'Tout reprend automatiquement dès que ce composant est prêt.',
+  },
+  WaitingForInstallSlot: {
+    state: 'attend d’autres applis',
+    advice:
+      'Hearth ne met en place que quelques applis à la fois. Si l’une des autres est bloquée, arrêtez-la depuis l’Accueil.',
+  },
+  Removing: { state: 'est en cours de retrait', advice: 'Rien à faire. Hearth continue tout seul.' },
+  DeviceMissing: {
+    state: 'attend un appareil',
+    title: (name) => `Branchez l’appareil ${de(name)}`,
+    advice: 'Branchez l’appareil sur le serveur. Hearth le détecte et démarre l’appli.',
+  },
+  DiskMissing: {
+    state: 'attend un disque',
+    title: (name) => `Branchez le disque ${name}`,
+    advice: 'Branchez-le, et vérifiez son câble et son alimentation. Hearth le détecte et continue.',
+  },
+  DiskUnusable: {
+    state: 'attend un disque impossible à monter',
+    title: (name) => `Le disque ${name} ne peut pas être monté`,
+    advice: 'Le monter maintenant pourrait abîmer ses fichiers. La page Disques indique quoi faire.',
+  },
+  DiskLocked: {
+    state: 'attend un disque verrouillé',
+    title: (name) => `Déverrouillez le disque ${name}`,
+    advice: 'Saisissez sa phrase secrète ou sa clé de récupération sur la page Disques.',
+  },
+  DiskKeyUnconfirmed: {
+    state: 'a une clé à mettre à l’abri',
+    title: (name) => `Mettez à l’abri la clé de récupération du disque ${name}`,
+    advice: 'Imprimez-la et confirmez-la sur la page Disques, avant que le serveur redémarre.',
+  },
+  MirrorDegraded: {
+    state: 'a perdu un disque physique',
+    title: (name) => `Le miroir ${name} a perdu un disque physique`,
+    advice:
+      'Ses fichiers n’ont plus de deuxième copie. Rebranchez le disque physique, ou remplacez-le sur la page Disques.',
+  },
+  MirrorDamaged: {
+    state: 'a des fichiers abîmés',
+    title: (name) => `Le miroir ${name} a des fichiers abîmés`,
+    advice:
+      'Certains fichiers sont abîmés sur les deux disques physiques. Restaurez-les depuis une sauvegarde, et vérifiez ces disques.',
+  },
+  DnsRecordWrong: {
+    state: 'ne mène pas à ce serveur',
+    title: () => 'Les noms de votre domaine ne mènent pas à ce serveur',
+    advice: 'La page Adresses indique ce qui a été trouvé et quoi faire. Les noms en .local fonctionnent toujours.',
+  },
+  CertificateFailed: {
+    state: 'a besoin d’un nouveau certificat',
+    title: () => 'Votre domaine a besoin d’un nouveau certificat',
+    advice:
+      'Une fois le certificat expiré, les navigateurs refusent ses adresses. La page Adresses indique quoi faire.',
+  },
+  RemoteAccessBlocked: {
+    state: 'est inaccessible de l’extérieur',
+    title: () => 'Les appareils ne peuvent pas accéder à votre maison de l’extérieur',
+    advice: 'La page Accès à distance indique quoi faire. À la maison, tout fonctionne toujours.',
+  },
+  TailscaleNeedsSignIn: {
+    state: 'attend que vous vous connectiez',
+    title: () => 'Tailscale a besoin de vous',
+    advice: 'La page Accès à distance indique quoi faire et donne le lien pour se connecter.',
+  },
+  DeviceNotPaired: {
+    state: 'est à ajouter de nouveau',
+    title: (name) => `L’appareil ${name} doit être ajouté à nouveau`,
+    advice: 'Retirez-le sur la page Accès à distance, puis ajoutez-le à nouveau.',
+  },
+  DomainUnreachable: {
+    state: 'ne fonctionne pas à la maison',
+    title: () => 'Votre domaine ne fonctionne pas à la maison',
+    advice: 'La page Adresses indique ce qui a été trouvé et quoi faire. Les noms en .local fonctionnent toujours.',
+  },
+  ExposureBlocked: {
+    state: 'est inaccessible depuis Internet',
+    title: (name) => `Personne ne peut accéder à ${name} depuis Internet`,
+    advice: 'À la maison, tout fonctionne toujours. La page Adresses indique ce qui bloque.',
+  },
+  ImportFailed: {
+    state: 'n’a pas pu terminer son importation',
+    title: (name) => `L’importation ${de(name)} a échoué`,
+    advice: 'L’original garde ses données. Lisez le journal de l’appli, retirez-la, puis réessayez dans la Boutique.',
+  },
+  EraseFailed: {
+    state: 'n’a pas pu terminer son effacement',
+    title: (name) => `L’effacement du disque physique pour ${name} a échoué`,
+    advice: 'Hearth ne réessaie pas tout seul. Examinez le disque physique sur la page Disques, puis recommencez.',
+  },
+  FolderMissing: {
+    state: 'attend un dossier partagé',
+    title: (name) => `Branchez le disque qui contient les fichiers ${de(name)}`,
+    advice: 'Branchez le disque qui contient le dossier. Hearth le détecte et continue.',
+  },
+  StepFailed: {
+    state: 'a eu un problème',
+    title: (name) => `Une étape ${de(name)} a échoué`,
+    advice: 'Hearth réessaie tout seul. Si l’échec se répète, le message exact indique ce qui bloque.',
+  },
+  StepHadNoEffect: {
+    state: 'a eu un problème',
+    title: (name) => `Une étape ${de(name)} est restée sans effet`,
+    advice: 'Hearth réessaie tout seul. Si cela ne suffit pas, redémarrez le serveur.',
+  },
+  Stalled: { state: 'n’avance plus', advice: 'Vérifiez la connexion Internet du serveur.' },
+  BackendUnavailable: {
+    state: 'est impossible à vérifier pour le moment',
+    title: (name) => `Hearth ne peut pas vérifier ${name} pour le moment`,
+    advice: 'Hearth ne modifie rien tant qu’il ne peut pas vérifier. Si cela dure, redémarrez le serveur.',
+  },
+  ImagePullFailed: {
+    state: 'n’a pas pu se télécharger',
+    advice: 'Vérifiez la connexion Internet du serveur, et le nom du téléchargement dans la configuration.',
+  },
+  ImageUnknown: { state: 'n’a pas pu se télécharger', advice: 'Choisissez une autre version dans sa configuration.' },
+  ImageNotPresent: {
+    state: 'n’est pas sur ce serveur',
+    title: (name) => `Chargez l’image ${de(name)}`,
+    advice:
+      'Ses réglages interdisent tout téléchargement. Chargez son image sur le serveur, ou autorisez le téléchargement.',
+  },
+  HealthCheckFailing: {
+    state: 'ne répond pas',
+    advice: 'L’appli est en marche, mais sa propre vérification échoue. Ses journaux en donnent souvent la raison.',
+  },
+  HealthDeadlineExceeded: {
+    state: 'met trop de temps à démarrer',
+    advice: 'Consultez ses journaux. Si l’appli est simplement lente, donnez-lui plus de temps dans sa configuration.',
+  },
+  JobFailed: {
+    state: 'n’a pas pu se préparer',
+    advice: 'Ses journaux indiquent ce qui n’a pas fonctionné. Corrigez-le, puis réessayez.',
+  },
+  Restarting: {
+    state: 'redémarre après un arrêt',
+    advice: 'Si cela se reproduit, ses journaux en donnent souvent la raison.',
+  },
+  CrashLoopBackOff: {
+    state: 's’arrête sans cesse',
+    advice:
+      'Ses dernières lignes en donnent souvent la raison. Si cela a commencé après une modification, annulez-la dans Modifications.',
+  },
+  OutOfMemory: {
+    state: 'a manqué de mémoire',
+    title: (name) => `Donnez plus de mémoire à ${name}`,
+    advice: 'Il lui faut plus de mémoire que ce qui lui est autorisé. Augmentez sa limite.',
+  },
+  Drifted: {
+    state: 'a subi une modification hors de Hearth',
+    advice:
+      'Comparez ce qui est voulu et ce qui a été trouvé. Hearth ne touche à rien tant que vous n’avez pas décidé.',
+  },
+  ConflictingWriters: {
+    state: 'subit les modifications d’un autre programme',
+    title: (name) => `Un autre programme modifie sans cesse ${name}`,
+    advice: 'Désactivez les autres outils qui gèrent des applis sur ce serveur, comme ceux de mise à jour automatique.',
+  },
+  Paused: {
+    state: 'attend la fin d’une pause',
+    title: (name) => `Reprenez les réparations ${de(name)}`,
+    advice: 'Reprenez les réparations, ou attendez la fin de la pause.',
+  },
+  AgentUnavailable: {
+    state: 'attend la réponse de la machine',
+    title: () => 'Hearth ne peut rien modifier sur la machine',
+    advice:
+      'Les applis restent en marche. En général, cela se règle tout seul en moins d’une minute. Sinon, redémarrez le serveur.',
+  },
+  AgentRefused: {
+    state: 'a reçu un refus de la machine',
+    advice:
+      'La machine garde ce qu’elle a. Si vous avez restauré Hearth depuis une sauvegarde, exécutez « sudo hearth agent adopt » sur le serveur.',
+  },
+  ApprovalRequired: {
+    state: 'attend une approbation',
+    title: (name) => `Approuvez l’accès demandé par ${name}`,
+    advice: 'Il s’agit d’un accès étendu au serveur. Un admin doit d’abord l’approuver.',
+  },
+  NotManaged: {
+    state: 'porte le même nom qu’autre chose',
+    title: (name) => `Autre chose porte le nom ${de(name)}`,
+    advice:
+      'Hearth ne touche jamais à ce qu’il n’a pas créé. Retirez l’autre élément du serveur, ou configurez celui-ci sous un autre nom.',
+  },
+  DataMissing: {
+    state: 'ne trouve pas ses données',
+    title: (name) => `Branchez le disque qui contient les données ${de(name)}`,
+    advice:
+      'Branchez le disque, ou restaurez les données depuis une sauvegarde. Hearth ne démarre pas l’appli sans ses données.',
+  },
+  DataNotWritable: {
+    state: 'ne peut pas enregistrer ses données',
+    advice:
+      'Ses données appartiennent à un autre compte. Exécutez sur le serveur la commande indiquée dans le message exact.',
+  },
+  UnsafePath: {
+    state: 'a un dossier qui mène ailleurs',
+    title: (name) => `Un dossier ${de(name)} mène ailleurs`,
+    advice: 'Sur le serveur, remplacez le lien indiqué dans le message exact par un vrai dossier.',
+  },
+  SandboxWeakened: {
+    state: 'aurait plus d’accès que prévu',
+    title: (name) => `${name} aurait plus d’accès que prévu`,
+    advice: 'Sur le serveur, retirez le réglage de Docker indiqué dans le message exact, puis réessayez.',
+  },
+  Interrupted: {
+    state: 'a subi une interruption',
+    title: (name) => `Une étape ${de(name)} a été interrompue`,
+    advice: 'Répéter cette étape peut être risqué. Vérifiez ce qu’elle a déjà fait, puis réessayez.',
+  },
+  NameConflict: {
+    state: 'a besoin d’un autre nom',
+    title: (name) => `Choisissez un autre nom pour ${name}`,
+    advice: 'Autre chose porte déjà ce nom. Renommez l’un des deux.',
+  },
+  PortUnavailable: {
+    state: 'ne peut pas utiliser un de ses ports',
+    title: (name) => `Libérez ou autorisez un port pour ${name}`,
+    advice: 'Choisissez un autre port, arrêtez le programme qui l’utilise, ou autorisez-le dans le pare-feu.',
+  },
+  SecretNotFound: {
+    state: 'a besoin d’un mot de passe',
+    title: (name) => `Définissez un mot de passe pour ${name}`,
+    advice: 'Le démarrage est impossible tant que son mot de passe n’est pas défini.',
+  },
+  BackupTargetUnavailable: {
+    state: 'est inutilisable pour les sauvegardes',
+    title: (name) => `Hearth ne peut pas sauvegarder sur ${name}`,
+    advice:
+      'Branchez le disque, ou vérifiez le serveur, son mot de passe et son espace libre. Hearth réessaie tout seul.',
+  },
+  BackupKeyRequired: {
+    state: 'a besoin de la clé de ses sauvegardes',
+    title: (name) => `Saisissez la clé des sauvegardes sur ${name}`,
+    advice: 'Cet emplacement contient déjà des sauvegardes. Saisissez leur clé, ou choisissez un emplacement vide.',
+  },
+  BackupKeyUnconfirmed: {
+    state: 'a une clé à mettre à l’abri',
+    title: (name) => `Mettez à l’abri la clé des sauvegardes sur ${name}`,
+    advice:
+      'Si ce serveur est perdu, personne ne peut ouvrir les sauvegardes sans elle. Imprimez-la, ou confirmez que vous l’avez toujours.',
+  },
+  BackupFailed: {
+    state: 'a une sauvegarde en échec',
+    title: () => 'Une sauvegarde ou son test a échoué',
+    advice:
+      'La page Sauvegardes indique la cause et la dernière sauvegarde complète. Corrigez la cause, puis sauvegardez à nouveau.',
+  },
+  BackupOverdue: {
+    state: 'n’a pas de sauvegarde récente',
+    title: (name) => `La sauvegarde sur ${name} est en retard`,
+    advice: 'Faites une sauvegarde maintenant, et vérifiez que le serveur est allumé à l’heure prévue.',
+  },
+  RestoreFailed: {
+    state: 'n’a pas abouti',
+    title: () => 'Une restauration n’a pas fonctionné',
+    advice: 'La page Sauvegardes indique la cause. Corrigez-la, restaurez à nouveau, puis masquez cette tentative.',
+  },
+  InvalidSpec: {
+    state: 'a une erreur dans sa configuration',
+    title: (name) => `Corrigez la configuration ${de(name)}`,
+    advice: 'Corrigez le réglage indiqué dans le message exact.',
+  },
+  DiskFull: {
+    state: 'va manquer d’espace',
+    title: () => 'Faites de la place sur le disque',
+    advice:
+      'Le disque est presque plein. Supprimez des fichiers, ou retirez, avec ses données, une appli que vous n’utilisez pas.',
+  },
+  ObserveOnly: {
+    state: 'attend votre approbation',
+    title: () => 'Hearth attend votre approbation',
+    advice:
+      'Ses informations sont peut-être plus anciennes que vos applis, il ne modifie donc rien. Exécutez « hearth recover status » sur le serveur pour comparer et approuver.',
+  },
+  DockerUnavailable: {
+    state: 'est impossible à vérifier pour le moment',
+    title: () => 'Docker, qui fait tourner vos applis, ne répond pas',
+    advice: 'Si cela dure, redémarrez le serveur, ou exécutez-y « systemctl start docker ».',
+  },
+  ProxyDown: {
+    state: 'est inaccessible',
+    title: () => 'Les applis ne s’ouvrent pas à leur adresse',
+    advice: 'Le composant de Hearth qui y répond ne fonctionne pas. Si cela dure, redémarrez le serveur.',
+  },
+  NamesUnavailable: {
+    state: 'est introuvable par son nom',
+    title: () => 'Les autres appareils ne trouvent pas les applis par leur nom',
+    advice: 'Les noms en .local ont besoin du programme Avahi. Installez et démarrez avahi-daemon sur le serveur.',
+  },
+  SambaUnavailable: {
+    state: 'ne s’ouvre pas depuis d’autres appareils',
+    title: () => 'Le partage de dossiers a besoin de Samba',
+    advice:
+      'Vos fichiers sont en sécurité. Installez samba et samba-vfs-modules sur le serveur et démarrez smbd. Hearth continue ensuite.',
+  },
+  ServerPaused: {
+    state: 'est en pause',
+    title: () => 'Toutes les réparations sont en pause',
+    advice: 'Les applis restent en marche, mais rien n’est mis en place ni réparé avant la fin de la pause.',
+  },
+  DeliveryFailed: {
+    state: 'ne reçoit pas les notifications',
+    title: (name) => `Les notifications vers ${name} n’arrivent pas`,
+    advice:
+      'Hearth continue d’essayer, et signalera les problèmes restants dès qu’il y parviendra. Vérifiez l’adresse et le mot de passe.',
+  },
+  UpdateRolledBack: {
+    state: 'n’a pas pu se mettre à jour',
+    title: (name) => `La mise à jour ${de(name)} n’a pas fonctionné`,
+    advice: 'Hearth a rétabli la version précédente et ses données. Vous pouvez continuer à utiliser l’appli.',
+  },
+  UpdateBlocked: {
+    state: 'n’a pas reçu sa mise à jour',
+    advice:
+      'Hearth a arrêté la mise à jour avant qu’elle ne modifie des données. Vous pouvez continuer à utiliser l’appli.',
+  },
+  ReachUndecided: {
+    state: 'répond à tout le monde',
+    title: () => 'Votre maison répond à tous ceux qui peuvent la joindre',
+    advice:
+      'Hearth peut refuser les visiteurs venant d’Internet. Choisissez cela, sauf si vous l’utilisez de l’extérieur sans VPN.',
+  },
+  PortsUnguarded: {
+    state: 'est peut-être accessible à tout le monde',
+    title: () => 'Les dossiers partagés et les ports sont peut-être accessibles à tout le monde',
+    advice:
+      'Hearth n’a pas pu les limiter à votre maison. Vérifiez que le programme iptables fonctionne sur ce serveur.',
+  },
+  UpgradeFailed: {
+    state: 'n’a pas pu se mettre à jour',
+    title: () => 'Une mise à jour de Hearth n’a pas fonctionné',
+    advice:
+      'Hearth est revenu à la version qui fonctionnait, et vos applis restent en marche. Installez une autre version.',
+  },
+  NamespacePaused: {
+    state: 'est en pause',
+    title: (name) => `Les réparations sont en pause pour ${name}`,
+    advice: 'Ses applis restent en marche, mais rien n’est mis en place ni réparé avant la fin de la pause.',
+  },
+};

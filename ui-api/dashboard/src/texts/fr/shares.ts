@@ -1,0 +1,103 @@
+import type { Translation } from '../translation';
+import { counted, de } from './numbers';
+
+const PASTE = 'Saisissez cette adresse :';
+
+export const shares: Translation['shares'] = {
+  title: 'Fichiers et partages',
+  sentence: (count) =>
+    count === 0
+      ? 'Aucun dossier n’est encore partagé.'
+      : `${counted(count, 'dossier est', 'dossiers sont')} sur votre réseau.`,
+  lead: 'Choisissez un dossier pour voir comment l’ouvrir sur un ordinateur ou un téléphone.',
+  hosted: {
+    sentence: 'Ces dossiers sont destinés à vos applis.',
+    lead: 'Un serveur loué n’en partage aucun sur un réseau. Ouvrez leurs fichiers avec une appli.',
+  },
+  columns: { folder: 'Dossier', people: 'Personnes', connected: 'Connexions', state: 'État' },
+  filesOf: (person) => `Fichiers ${de(person)}`,
+  partOf: (folder) => `Une partie ${de(folder)}`,
+  states: {
+    shared: 'Partagé',
+    private: 'Privé',
+    unshared: 'Non partagé',
+    busy: 'Mise à jour en cours',
+    missing: 'Attend son disque',
+    unavailable: 'Indisponible pour le moment',
+  },
+  usedBy: (count, folder) =>
+    count === 0
+      ? `Choisissez qui peut ouvrir ${folder}.`
+      : `${counted(count, 'personne peut', 'personnes peuvent')} ouvrir ${folder}.`,
+  sharedWithYou: (folder) => `Vous pouvez ouvrir ${folder}.`,
+  youMay: { none: '', read: 'Vous pouvez lire', write: 'Vous pouvez lire et modifier' },
+  who: 'Qui peut le lire et le modifier',
+  may: (person) => `Droits ${de(person)}`,
+  rights: { none: 'Aucun', read: 'Lire', write: 'Modifier' },
+  rightsHint: 'Le retrait d’un droit est immédiat. Pour utiliser un nouveau droit, l’appareil doit se reconnecter.',
+  connectedFrom: (devices) => `Connexion en cours depuis ${devices}`,
+  notConnected: 'Aucune connexion',
+  cannotConnect: {
+    disabled: 'Connexion impossible : ce compte est désactivé',
+    notAllowed: 'Connexion impossible : les dossiers partagés sont désactivés pour cette personne',
+    noPassword: 'N’a pas encore de mot de passe',
+    needsSignIn: 'Doit d’abord se reconnecter ici avec son mot de passe',
+  },
+  noPeople: 'Personne n’a encore de compte. Chacun ouvre les dossiers avec son nom et son mot de passe.',
+  addPerson: 'Inviter une personne',
+  changeFailed: 'La modification n’a pas été enregistrée',
+  recycleBin: 'Garder les fichiers supprimés dans une corbeille',
+  recycleBinHint:
+    'Les fichiers supprimés depuis un ordinateur ou un téléphone restent 30 jours dans « #recycle », ou jusqu’à ce que le disque soit presque plein. Tous ceux qui peuvent lire ce dossier peuvent les voir.',
+  timeMachine: 'Accepter ici les sauvegardes Time Machine des Mac',
+  timeMachineHint:
+    'De préférence dans un dossier à part. Les sauvegardes grossissent jusqu’à remplir le disque, sauf si vous fixez une limite sur le Mac.',
+  apps: 'Applis qui l’utilisent',
+  noApps: 'Aucune appli ne l’utilise. Une appli demande un dossier lors de son installation.',
+  appMay: { Read: (folder) => `Lit ${folder}`, Write: (folder) => `Lit et modifie ${folder}` },
+  place: 'Sur le serveur',
+  editFolder: 'Détails du dossier',
+  editShare: 'Détails du partage',
+  connect: {
+    title: 'Connecter un appareil',
+    kind: 'Type d’appareil',
+    address: 'l’adresse',
+    first: 'Choisissez qui peut le lire ou le modifier. Son adresse apparaîtra alors ici.',
+    devices: {
+      mac: {
+        name: 'Mac',
+        open: 'Dans le Finder, choisissez « Aller », puis « Se connecter au serveur ».',
+        enter: PASTE,
+      },
+      windows: {
+        name: 'Windows',
+        open: 'Dans l’Explorateur de fichiers, faites un clic droit sur « Ce PC » et choisissez « Connecter un lecteur réseau ».',
+        enter: 'Cochez « Se connecter à l’aide d’informations d’identification différentes » et saisissez ce dossier :',
+      },
+      phone: {
+        name: 'Téléphone',
+        open: 'Sur un iPhone, ouvrez Fichiers, puis ⋯ et « Se connecter au serveur ». Sur Android, ajoutez un lecteur réseau SMB dans un gestionnaire de fichiers.',
+        enter: PASTE,
+      },
+      linux: { name: 'Linux', open: 'Ouvrez votre gestionnaire de fichiers et appuyez sur Ctrl+L.', enter: PASTE },
+    },
+    signIn: (name) => `Connectez-vous sous le nom « ${name} », avec le mot de passe que vous utilisez ici.`,
+    signInOthers: 'Chaque personne se connecte avec son nom et son mot de passe Hearth.',
+    timeMachine:
+      'Pour les sauvegardes, ouvrez Time Machine dans Réglages Système et ajoutez ce dossier comme disque de sauvegarde.',
+    byNumber: (address) => `Si l’appareil ne trouve pas ce nom, utilisez ${address}`,
+  },
+  create: {
+    title: 'Ajouter un dossier',
+    name: 'Nom',
+    nameHint: (name) =>
+      name ? `Les appareils le voient sous le nom « ${name} ».` : 'Par exemple, Papiers de famille.',
+    nameTaken: 'Un autre dossier porte ce nom.',
+    nameEmpty: 'Mettez au moins une lettre de A à Z ou un chiffre. Les appareils en ont besoin pour l’adresse.',
+    adopt: 'Les fichiers sont déjà sur le serveur',
+    path: 'Où ils se trouvent',
+    pathHint: 'Par exemple, /mnt/disk/films. Rien n’est déplacé, et les fichiers gardent leurs propriétaires.',
+    action: 'Ajouter',
+    failed: 'Le dossier n’a pas été ajouté',
+  },
+};

@@ -1,0 +1,35 @@
+import type { Translation } from '../translation';
+
+export const usage: Translation['usage'] = {
+  title: 'Utilisation',
+  sentence: 'Ce qui occupe votre serveur.',
+  what: 'Utilisation',
+  period: 'Période',
+  periods: { hour: '1 heure', day: '24 heures', month: '30 jours' },
+  charts: { processor: 'Processeur', memory: 'Mémoire', disk: 'Activité du disque', network: 'Réseau' },
+  metrics: {
+    processors: 'Processeur',
+    memoryBytes: 'Mémoire',
+    readBytesPerSecond: 'Lecture',
+    writtenBytesPerSecond: 'Écriture',
+    receivedBytesPerSecond: 'Réception',
+    sentBytesPerSecond: 'Envoi',
+  },
+  perSecond: (size) => `${size}/s`,
+  figures: (average, peak) => `${average} en moyenne, ${peak} au plus`,
+  notMeasured: 'Rien n’a été mesuré pendant cette période.',
+  now: 'Maintenant',
+  ofOneProcessor: 'Pour une appli, 100 % correspond à un processeur occupé en permanence.',
+  apps: 'Moyennes de chaque appli',
+  app: 'Appli',
+  glance: {
+    title: 'Votre serveur',
+    disk: 'Disque',
+    otherDisk: (place) => `Disque ${place}`,
+    full: (share, free) => `Plein à ${share}, il reste ${free}`,
+    daysLeft: (days) => (days < 1.5 ? 'encore un jour au plus' : `encore ${Math.round(days)} jours environ`),
+    memory: (used, total) => `${used} sur ${total}`,
+    busy: (share) => `Occupé à ${share}`,
+    more: 'Voir l’utilisation',
+  },
+};

@@ -1,0 +1,12 @@
+import type { Texts } from './en';
+
+/** The shape of English texts in another language. Every text may be missing, and is then shown in English. */
+export type Translated<T> = T extends string
+  ? string
+  : T extends (...parameters: infer Parameters) => infer Result
+    ? (...parameters: Parameters) => Result extends string ? string : Result
+    : T extends readonly (infer Item)[]
+      ? readonly Translated<Item>[]
+      : { [Key in keyof T]?: Translated<T[Key]> };
+
+export type Translation = Translated<Texts>;
