@@ -62,10 +62,8 @@ impl ServiceConverter<'_, '_> {
                 }
                 "volume" => {
                     match node.get("volume").map(|volume| text_of(volume, "subpath")).unwrap_or_default() {
-                        "" => {
-                            self.name_library(mount);
-                            self.mount_data(mount);
-                        }
+                        "" if self.request_library(mount) => {}
+                        "" => drop(self.mount_data(mount)),
                         inner => {
                             drop(self.mount_data(Mount { source: &format!("{source}/{inner}"), ..mount }))
                         }
@@ -146,13 +144,19 @@ impl ServiceConverter<'_, '_> {
         self.conversion.permissions.folders.push(request);
     }
 
-    /// People cannot put files into a data directory. It stays one, because an installed app may have files there.
-    fn name_library(&mut self, Mount { source, target, .. }: Mount<'_>) {
-        if let Some(folder) = self.conversion.folders.find_library(source) {
+    /// Requests a shared folder in place of a library that nobody could fill, and returns whether it did. One that the app
+    /// writes stays a data directory, because an installed app may have files there.
+    fn request_library(&mut self, mount: Mount<'_>) -> bool {
+        let Some(folder) = self.conversion.folders.find_library(mount.source) else { return false };
+        if self.conversion.keeps_literals || self.conversion.folders.is_written(mount.source) {
+            let target = mount.target;
             self.change(format!(
                 "only the app can put files into `{target}`; to use the shared folder {folder}, mount `/{folder}` there"
             ));
+            return false;
         }
+        self.request_folder(folder, mount);
+        true
     }
 
     /// The files of a source, or else the file of its name beside the compose file.
@@ -206,6 +210,9 @@ impl ServiceConverter<'_, '_> {
                 false => self.warn(format!("`{target}` is not mounted, so it is missing or lost at updates; mount the folder around it")),
             };
         }
+        if self.request_library(mount) {
+            return;
+        }
         let is_never_written = read_only && !self.conversion.folders.is_written(source);
         if let HostPath::Shared(folder) = volumes::classify(&format!("/{}", volumes::file_name(source)))
             && is_never_written
@@ -219,7 +226,6 @@ impl ServiceConverter<'_, '_> {
         } else if is_never_written || lacks_settings || source.contains("/app-data/") {
             self.warn(format!("the app expects files in `{source}`, but gets an empty folder"));
         }
-        self.name_library(mount);
         self.mount_data(mount);
     }
 

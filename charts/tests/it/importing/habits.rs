@@ -101,7 +101,7 @@ fn requests_default_capabilities_that_a_service_uses() {
 }
 
 #[test]
-fn library_stays_data_and_names_its_shared_folder() {
+fn library_stays_data_unless_it_is_only_read() {
     let result = imported(&one_service("volumes: ['./films:/movies', 'songs:/music']"), &[]);
     let notes = result.report.notes().join(
         "
@@ -109,8 +109,10 @@ fn library_stays_data_and_names_its_shared_folder() {
     );
     assert!(notes.contains("mount `/media/movies`") && notes.contains("mount `/media/music`"), "{notes}");
     assert_eq!(result.package.unwrap().file.spec.data.len(), 2);
-    let advised = app(&one_service("volumes: ['/media/movies:/movies']"), &[]).0;
-    assert_eq!(advised.permissions.folders[0].folder, "media/movies");
+    for mount in ["/media/movies:/movies", "./films:/movies:ro"] {
+        let spec = app(&one_service(&format!("volumes: ['{mount}']")), &[]).0;
+        assert_eq!(spec.permissions.folders[0].folder, "media/movies");
+    }
 }
 
 #[test]
