@@ -18,6 +18,7 @@
 //! - `service`: converts the fields of a service, with `volumes` and `mounted_files`.
 //! - `address`: fills in the app's own address, also in place of that on the author's server.
 //! - `literals`: replaces published passwords and examples.
+//! - `review`: names what the converted app still lacks, such as a server that a setting expects.
 //! - `render` and `describe`: write `compose.yaml` and `package.yaml`.
 //!
 //! [`running`] uses all that for an app that has data already.
@@ -46,6 +47,7 @@ mod volumes;
 mod mounted_files;
 mod address;
 mod literals;
+mod review;
 mod render;
 mod describe;
 pub mod running;
@@ -217,6 +219,7 @@ fn convert(conversion: &mut Conversion<'_>, root: &mut Node) -> Option<ImportedP
     }
     let requires_https = address::fill_in(conversion, &mut services);
     literals::replace(conversion, &mut services);
+    review::run(conversion, &mut services);
     let mut sections = conversion.mounted_files.sections.clone();
     if !conversion.offline.is_empty() {
         let internal = render::map([("internal", Node::bool(true, Default::default()))]);

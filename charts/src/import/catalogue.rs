@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use super::literals::{self, examples};
 use super::siblings::{ENV_FILES, UNREADABLE};
 use super::variables::{names, used_as_passwords};
-use super::{Conversion, address, describe, prepare, text_of, values};
+use super::{Conversion, address, describe, entries_of, images, prepare, text_of, values};
 use crate::node::Node;
 use crate::package::{Access, FirstSignIn, Question, QuestionType};
 
@@ -114,13 +114,18 @@ fn read_env_file(conversion: &mut Conversion<'_>, root: &Node) {
     for (name, mut value) in variables.clone() {
         let is_secret = names::is_secret(&name) || passwords.contains(&name);
         let has_variable = value.replace("$$", "").contains('$');
+        let is_comment = value.starts_with("# ") && names::is_external(&name) && !conversion.keeps_literals;
         let is_plain = !value.contains(['$', '\n']);
         let is_movable = is_plain || (!has_variable && !conversion.keeps_literals);
         if file == ".env" && conversion.is_key_to_fill_in(&name, &value, &variables) {
             conversion.report.has_replaced_literals = true;
             conversion.report.change(&name, "a generated secret replaces the example in .env");
             value = literals::generate(&mut conversion.values, &name, &value);
-        } else if file == ".env" && is_secret && is_movable && !value.is_empty() {
+        } else if file == ".env" && value.is_empty() && conversion.is_password_to_fill_in(&name, root) {
+            conversion.report.has_replaced_literals = true;
+            conversion.report.change(&name, "it is empty in .env, so it is generated");
+            value = literals::generate(&mut conversion.values, &name, &value);
+        } else if file == ".env" && is_secret && is_movable && !value.is_empty() && !is_comment {
             conversion.report.has_replaced_literals |= !is_plain;
             kept.push(name.clone());
             value = conversion.ask_for_own_password(&name, &value.replace("$$", "$"));
@@ -150,6 +155,23 @@ impl Conversion<'_> {
             && self.values.secrets.len() < literals::MAX_PASSWORDS
             && self.request.count(value) + self.request.count(".env:") == 0
             && all.iter().all(|(other, text)| other == name || !text.contains(value))
+    }
+
+    /// Whether a variable is a password without which a database does not start.
+    fn is_password_to_fill_in(&self, name: &str, root: &Node) -> bool {
+        let is_needed = |(_, service): (&String, &Node)| {
+            let Some(all) = service.get("environment") else { return false };
+            let is_open = [
+                "POSTGRES_HOST_AUTH_METHOD",
+                "MYSQL_ALLOW_EMPTY_PASSWORD",
+                "MARIADB_ALLOW_EMPTY_ROOT_PASSWORD",
+            ];
+            let is_used = ["POSTGRES_PASSWORD", "MYSQL_ROOT_PASSWORD", "MARIADB_ROOT_PASSWORD"]
+                .iter()
+                .any(|key| text_of(all, key).trim_matches(['$', '{', '}']) == name);
+            is_used && images::database(service).is_some() && is_open.iter().all(|key| all.get(key).is_none())
+        };
+        !self.keeps_literals && entries_of(root, "services").take(50).any(is_needed)
     }
 
     /// Returns the placeholder of a password from a person's files. As an answer, it is stored in the app's Secret.

@@ -104,15 +104,26 @@ pub(super) fn has_standard_entrypoint(service: &Node) -> bool {
 
 /// Whether the pages encrypt in the browser or use passkeys, which browsers only allow with https.
 pub(super) fn needs_secure_context(service: &Node) -> bool {
-    const NAMES: &str = "vaultwarden bitwarden passbolt privatebin cryptpad cryptgeon actualbudget pocket-id";
+    const NAMES: &str = "vaultwarden bitwarden passbolt privatebin cryptpad cryptgeon actualbudget pocket-id \
+        yopass timvisee/send";
     let repository = repository_and_tag(service).0;
-    NAMES.split(' ').any(|name| repository.contains(name))
+    let has_variable = |name| service.get("environment").is_some_and(|all| all.get(name).is_some());
+    // The desktop programs of LinuxServer stream to the browser at these two ports.
+    let ports = super::main_service::ports_of(service);
+    let is_desktop = repository.contains("linuxserver/") && ports.contains(&3000) && ports.contains(&3001);
+    let has_secure_cookie = name(service) == "n8n" && !has_variable("N8N_SECURE_COOKIE");
+    is_desktop || has_secure_cookie || NAMES.split(' ').any(|name| repository.contains(name))
+}
+
+/// Whether the service is the client of a VPN, which needs the key of an account.
+pub(super) fn is_vpn(service: &Node) -> bool {
+    has_word(name(service), "tailscale netbird gluetun zerotier openvpn nordvpn vpn")
 }
 
 /// Whether the service checks or finds devices with ping.
 pub(super) fn sends_pings(service: &Node) -> bool {
     let is_setting = |name: &str| has_word(name, "PING ICMP") && !has_word(name, "INTERVAL TIMEOUT PERIOD");
-    has_word(name(service), "ping smokeping uptime gatus upsnap nmap")
+    has_word(name(service), "ping smokeping uptime gatus upsnap nmap watchyourlan netalertx")
         || entries_of(service, "environment").any(|(name, _)| is_setting(name))
 }
 

@@ -36,6 +36,7 @@ impl Variable {
 pub(super) fn replace(conversion: &mut Conversion<'_>, services: &mut Map) {
     let mut passwords: BTreeMap<(String, bool), Vec<Variable>> = BTreeMap::new();
     let (mut replacements, mut asked) = (Vec::new(), BTreeMap::new());
+    let mut logins = Vec::new();
     for (service, node) in services.iter() {
         let is_backing = *service != conversion.main.service && images::is_backing_service(node);
         for (name, value) in entries_of(node, "environment") {
@@ -48,13 +49,18 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, services: &mut Map) {
                 let value = if unquoted(value).is_empty() { "" } else { value };
                 passwords.entry((value.to_owned(), is_apart)).or_default().push(variable);
             } else if is_login(name, value) {
-                let is_published = conversion.catalogue.is_complete && !is_internal;
-                let treatment = if is_published { Treatment::StaysPublished } else { Treatment::Stays };
-                report(&mut conversion.report, variable.field(), treatment);
+                logins.push((variable, value));
             } else if let Some(new) = replace_example(conversion, &variable, value, &mut asked) {
                 replacements.push((variable, new));
             }
         }
+    }
+    for (index, (variable, value)) in logins.into_iter().enumerate() {
+        let password = value.split_once(':').unwrap_or_default().1;
+        let is_shared =
+            [true, false].iter().any(|apart| passwords.contains_key(&(password.to_owned(), *apart)));
+        let new = replace_login(conversion, &variable, value, is_shared || index >= MAX_PASSWORDS);
+        replacements.extend(new.map(|new| (variable, new)));
     }
     if passwords.len() > MAX_PASSWORDS {
         conversion
@@ -63,7 +69,7 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, services: &mut Map) {
     }
     for ((value, is_apart), variables) in passwords.into_iter().take(MAX_PASSWORDS) {
         let is_key = is_apart && variables.iter().all(|variable| names::is_key_of_app(&variable.name));
-        let is_repeated = is_repeated(conversion, services, &value, is_key);
+        let is_repeated = is_repeated(conversion, services, &value, is_key, is_apart);
         // Only different services have to agree on a value.
         let is_shared = variables.iter().any(|variable| variable.service != variables[0].service);
         for group in variables.chunks(if is_shared { variables.len() } else { 1 }) {
@@ -100,10 +106,37 @@ pub(super) fn is_credential(name: &str, value: &str) -> bool {
     }
 }
 
-/// Whether a value has the form `user:password`.
+/// Whether a value has the form `user:password` or `user/password`.
 fn is_login(name: &str, value: &str) -> bool {
-    let has_form = value.contains(':') && !value.contains(['/', ' ']);
-    has_form && ends_with_word(name, "AUTH CREDENTIALS LOGIN SUPERUSER USERS")
+    let has_slash = value.matches('/').count() == 1 && value.starts_with(char::is_alphabetic);
+    let has_form = (value.contains(':') && !value.contains('/')) || (has_slash && name.ends_with("_AUTH"));
+    has_form && !value.contains(' ') && ends_with_word(name, "AUTH CREDENTIALS LOGIN SUPERUSER USERS")
+}
+
+/// The text that replaces a published `user:password`; `None` if it stays.
+fn replace_login(
+    conversion: &mut Conversion<'_>,
+    variable: &Variable,
+    value: &str,
+    must_stay: bool,
+) -> Option<String> {
+    let is_published = conversion.catalogue.is_complete && !variable.is_internal;
+    let is_free = !must_stay && !conversion.keeps_literals && !names::is_external(&variable.name);
+    // Other characters belong to a hash or to a list of accounts.
+    let is_plain = |password: &str| password.chars().all(|c| c.is_ascii_alphanumeric() || c == '-');
+    let login = value.split_once(':').filter(|(_, password)| is_published && is_free && is_plain(password));
+    let Some((user, _)) = login.filter(|_| conversion.request.count(value) <= 1) else {
+        let treatment = if is_published { Treatment::StaysPublished } else { Treatment::Stays };
+        report(&mut conversion.report, variable.field(), treatment);
+        return None;
+    };
+    report(&mut conversion.report, variable.field(), Treatment::Generated);
+    let password = conversion.values.generate(&format!("{}_PASSWORD", variable.name), 32);
+    let first = &mut conversion.catalogue.first_sign_in;
+    if let (None, [secret::Part::Secret(name)]) = (&first.password, &secret::parts(&password)[..]) {
+        (first.user, first.password) = (Some(user.to_owned()), Some((*name).to_owned()));
+    }
+    Some(format!("{user}:{password}"))
 }
 
 /// Quotes in `NAME="value"` of a list are part of the value, which authors often overlook.
@@ -150,7 +183,10 @@ fn decide(conversion: &Conversion<'_>, variables: &[Variable], value: &str, is_r
 
 fn report(report: &mut ImportReport, field: String, treatment: Treatment) {
     match treatment {
-        Treatment::Stays => report.change(field, "its value stays as it is, and is readable in the App"),
+        Treatment::Stays => report.change(
+            field,
+            "its value stays as it is, and is readable in the App; if it is published, change it in the file",
+        ),
         Treatment::StaysPublished => report.warn(field, "the published password or key stays; change it"),
         Treatment::MovesToSecret => {
             report.change(field, "its value is kept in the app's Secret; choose another if it is published")
@@ -197,8 +233,15 @@ pub(super) fn generate(values: &mut Values, name: &str, value: &str) -> String {
     }
 }
 
-/// Whether the value is also a word of a URL, a command or a mounted file. A key of the app is never the password in a URL.
-fn is_repeated(conversion: &Conversion<'_>, services: &Map, value: &str, is_key: bool) -> bool {
+/// Whether the value is also a word of a URL, a command or a mounted file. A key of the app is never the password in a URL,
+/// and what `is_apart` from the database need not equal the password in its commands and URLs.
+fn is_repeated(
+    conversion: &Conversion<'_>,
+    services: &Map,
+    value: &str,
+    is_key: bool,
+    is_apart: bool,
+) -> bool {
     let has_value = |text: &str| {
         text.match_indices(value).any(|(start, _)| {
             let (before, after) = (&text[..start], &text[start + value.len()..]);
@@ -213,9 +256,12 @@ fn is_repeated(conversion: &Conversion<'_>, services: &Map, value: &str, is_key:
         let in_variable = |(name, node): (&String, &Node)| {
             let text = node.as_text().unwrap_or_default();
             let is_other = ends_with_word(name, "USER USERNAME NAME LOGIN EMAIL MAIL DB DATABASE HOST ID");
-            !is_other && !is_credential(name, text) && has_value(text)
+            let is_of_database =
+                text.split_once("://").is_some_and(|(scheme, _)| names::is_of_database(scheme));
+            !(is_other || is_credential(name, text) || is_apart && is_of_database) && has_value(text)
         };
-        commands.flat_map(render::texts_of).any(|text| has_value(&text))
+        let has_commands = !is_apart || images::database(service).is_none();
+        (has_commands && commands.flat_map(render::texts_of).any(|text| has_value(&text)))
             || entries_of(service, "environment").any(in_variable)
     };
     let configs =
@@ -235,7 +281,8 @@ fn replace_example(
     let Conversion { report, values, keeps_literals, .. } = conversion;
     let name = &variable.name;
     let is_blank = examples::is_blank(value);
-    if !is_blank && !examples::has_host(value) && !examples::has_request(value) {
+    let has_host = examples::has_host(value) || examples::has_blank_host(value);
+    if !is_blank && !has_host && !examples::has_request(value) {
         return None;
     }
     let is_optional = names::is_external(name)

@@ -36,6 +36,10 @@ const OTHER_PROTOCOLS: [u16; 40] = [
     27017, 51413, 64738,
 ];
 
+/// Further such ports, which still suggest the main service. An update must not choose another one, since grants refer to it.
+const PROTOCOLS_OF_MAIN: [u16; 17] =
+    [110, 554, 853, 995, 1194, 3389, 5044, 5222, 6667, 6697, 8388, 9160, 10200, 10300, 16379, 27015, 50051];
+
 const WEB_PORTS: [u16; 9] = [80, 8080, 3000, 8000, 5000, 8888, 9000, 8081, 8096];
 
 const TLS_PORTS: [u16; 3] = [443, 8443, 9443];
@@ -61,7 +65,7 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
         .or(catalogue.published_port.filter(|_| uses_host_network));
     let closed_tunnel = find_closed_tunnel(root, stack_owner.as_deref());
     let port = declared.or_else(|| pages::forwarded_port(root, closed_tunnel?)).or_else(|| guess_port(node));
-    let port = port.filter(|port| *port > 0 && !catalogue.has_no_pages && !OTHER_PROTOCOLS.contains(port));
+    let port = port.filter(|port| *port > 0 && !catalogue.has_no_pages && !is_other_protocol(*port));
     let speaks_https = port.and_then(|port| pages::speaks_https(node, port));
     let has_own_tls = port.is_some_and(|port| catalogue.has_own_tls || speaks_https.unwrap_or(port == 443));
     let has_sign = |port| is_usual_for_https(port) || pages::has_https_switch(node);
@@ -107,26 +111,37 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
     }
 }
 
-/// Whether the port is one of several on the machine, and nothing shows that only browsers use it.
+/// Whether the port is one of several on the machine or is checked without HTTP, and nothing shows that only browsers use it.
 fn may_serve_others(node: &Node, port: u16) -> bool {
     let published: Vec<_> =
         items_of(node, "ports").iter().filter(|it| it.get("published").is_some()).collect();
     let is_usual = WEB_PORTS.contains(&port) && checked_port(node).is_none_or(|checked| checked == port);
     let is_web = is_usual || labelled_port(node) == Some(port);
-    !is_web && published.len() > 1 && published.iter().any(|entry| port_of(entry, "target") == Some(port))
+    let test = node.get("healthcheck").and_then(|check| check.get("test")).map(render::texts_of);
+    let test = test.unwrap_or_default().join(" ");
+    let is_checked_otherwise = ["nc ", "/dev/tcp", "-cli"].iter().any(|tool| test.contains(tool));
+    !is_web
+        && (published.len() > 1 || is_checked_otherwise)
+        && published.iter().any(|entry| port_of(entry, "target") == Some(port))
+}
+
+fn is_other_protocol(port: u16) -> bool {
+    OTHER_PROTOCOLS.contains(&port) || PROTOCOLS_OF_MAIN.contains(&port)
 }
 
 fn is_usual_for_https(port: u16) -> bool {
     port % 1000 == 443 || [6901, 8834, 8920].contains(&port)
 }
 
-/// The owner of a network stack, if it is a VPN that opens no port on the machine.
+/// The owner of a network stack, if it is a VPN that opens no page on the machine.
 fn find_closed_tunnel<'a>(root: &'a Node, stack_owner: Option<&str>) -> Option<&'a Node> {
     root.get("services")?.get(stack_owner?).filter(|owner| is_tunnel(owner) && !is_open(owner))
 }
 
+/// Whether the file opens a port of the service that may have pages.
 fn is_open(node: &Node) -> bool {
-    tcp_ports(node).next().is_some() || pages::is_proxied(node) || labelled_port(node).is_some()
+    let mut ports = tcp_ports(node).filter_map(|port| port_of(port, "target"));
+    ports.any(|port| !is_other_protocol(port)) || pages::is_proxied(node) || labelled_port(node).is_some()
 }
 
 /// A VPN publishes the ports of the services that use its network stack, and the pages are theirs. Returns the main service,
@@ -162,8 +177,7 @@ fn is_tunnel(node: &Node) -> bool {
 }
 
 fn describe_page(service: &str, node: &Node, port: u16, is_guess: bool) -> String {
-    let others =
-        ports_of(node).into_iter().filter(|other| *other != port && !OTHER_PROTOCOLS.contains(other));
+    let others = ports_of(node).into_iter().filter(|other| *other != port && !is_other_protocol(*other));
     let others: Vec<String> = others.take(5).map(|other| other.to_string()).collect();
     let page = format!("the app's address leads to port {port} of `{service}`");
     match others.is_empty() || !is_guess {
@@ -190,12 +204,12 @@ pub(super) fn ports_of(node: &Node) -> Vec<u16> {
 
 /// The port that most likely serves web pages; `None` without ports.
 pub fn most_likely_port(ports: &[u16]) -> Option<u16> {
-    let other = ports.iter().min_by_key(|port| (OTHER_PROTOCOLS.contains(port), TLS_PORTS.contains(port)));
+    let other = ports.iter().min_by_key(|port| (is_other_protocol(**port), TLS_PORTS.contains(port)));
     WEB_PORTS.iter().find(|port| ports.contains(port)).or(other).copied()
 }
 
 pub(super) fn guess_port(node: &Node) -> Option<u16> {
-    let listed = || most_likely_port(&ports_of(node)).filter(|port| !OTHER_PROTOCOLS.contains(port));
+    let listed = || most_likely_port(&ports_of(node)).filter(|port| !is_other_protocol(*port));
     let ports = ports_of(node);
     let has_usual = ports.iter().any(|port| WEB_PORTS.contains(port));
     labelled_port(node)
@@ -227,7 +241,8 @@ pub(super) fn guess_service<'a>(root: &'a Node, app: &str) -> Option<(&'a String
         .flat_map(|(_, node)| entries_of(node, "depends_on").map(|(name, _)| name))
         .collect();
     services().min_by_key(|(name, node)| {
-        let has_port = guess_port(node).is_some();
+        let has_port =
+            guess_port(node).is_some() || ports_of(node).iter().any(|port| PROTOCOLS_OF_MAIN.contains(port));
         let is_published = tcp_ports(node).any(|port| port.get("published").is_some());
         let evidence =
             2 * i32::from(has_port) + i32::from(is_published) + 2 * i32::from(!dependencies.contains(name));

@@ -145,7 +145,8 @@ impl Resolver<'_, '_> {
     fn decide(&mut self, name: &str, usage: &Usage) -> Option<String> {
         let catalogue = &self.conversion.catalogue;
         if let Some(value) = usage.address_of.as_ref().or(catalogue.variables.get(name)) {
-            return Some(value.clone());
+            let value = value.clone();
+            return Some(self.ask_for_comment(name, &value, usage).unwrap_or(value));
         }
         if let Some(value) = self.well_known(name, usage) {
             return Some(value);
@@ -172,6 +173,20 @@ impl Resolver<'_, '_> {
         }
         let guessed = if usage.needs_value { self.guess(name, usage) } else { None };
         guessed.or_else(|| (!usage.is_needed_for_import() && !usage.is_switch).then(|| self.ask(name, usage)))
+    }
+
+    /// Docker Compose reads the comment in `NAME= # what to put here` as the value.
+    fn ask_for_comment(&mut self, name: &str, value: &str, usage: &Usage) -> Option<String> {
+        let Conversion { report, values, keeps_literals, .. } = &mut *self.conversion;
+        let help = value.strip_prefix("# ").filter(|_| !*keeps_literals && !usage.places.is_empty())?;
+        report.has_replaced_literals = true;
+        report.change(name, "its value is only a comment, so it is asked");
+        Some(values.ask(Question {
+            help: Some(help.to_owned()),
+            r#type: if names::is_secret(name) { QuestionType::Password } else { QuestionType::Text },
+            required: usage.is_part || names::is_own_secret(name),
+            ..values::question(name, "")
+        }))
     }
 
     fn well_known(&self, name: &str, usage: &Usage) -> Option<String> {
@@ -213,9 +228,10 @@ impl Resolver<'_, '_> {
         if self.bytes > siblings::MAX_BYTES
             || request.count(default) > request.count(&format!("{name}:-{default}"))
         {
-            self.conversion
-                .report
-                .change(name, "it keeps its published default, which the file repeats elsewhere");
+            self.conversion.report.change(
+                name,
+                "it keeps its published default, which the file repeats elsewhere; change it everywhere",
+            );
             return None;
         }
         self.conversion.report.change(name, "a generated secret replaces the published default");

@@ -10,6 +10,7 @@ mod declarations;
 mod habits;
 mod hostile;
 mod metadata;
+mod review;
 mod saved_files;
 
 fn files(compose: &str, siblings: &[(&str, &str)]) -> BTreeMap<String, Vec<u8>> {

@@ -28,17 +28,23 @@ pub(in crate::import) fn replace(conversion: &mut Conversion<'_>, root: &mut Nod
                 report.has_replaced_literals = true;
                 *text = own;
             } else if let Some(host) =
-                hosts_in(text).find(|host| names::is_public_address(name) && !examples::has_host(host))
+                hosts_in(text).find(|host| is_own_address(name) && !examples::has_host(host))
             {
-                report.change(field, format!("it names `{host}`, which does not lead to this app"));
+                let reason = "which does not lead to this app; if it should, write `${HEARTH_APP_HOST}`";
+                report.change(field, format!("it names `{host}`, {reason}"));
             } else if let Some(address) = private_address(name, text) {
                 report.change(
                     field,
-                    format!("it names `{address}`, which may be another device in your network"),
+                    format!("it names `{address}`, which may be another device in your network; write your own, with its account"),
                 );
             }
         }
     }
+}
+
+fn is_own_address(name: &str) -> bool {
+    names::is_public_address(name)
+        || (names::is_own_host(name) && !has_word(name, "DEFAULT AUTH INTERNAL XMPP DNS"))
 }
 
 /// The names to which the file's proxy answers, and those in address settings that begin with the app's name.

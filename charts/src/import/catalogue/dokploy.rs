@@ -162,7 +162,9 @@ impl Template<'_, '_> {
         let size = |default: u16| usize::from(argument.parse().unwrap_or(default));
         let Conversion { values, report, .. } = &mut *self.conversion;
         Some(match kind {
-            "domain" => address::host(),
+            "domain" | "main_domain" => address::host(),
+            // Laravel refuses shorter keys.
+            "password" | "hash" if name == "APP_KEY" => values.generate(name, size(32)),
             "timezone" => secret::placeholder("TZ"),
             "APP_NAME" => report.name.clone(),
             "password" | "hash" => values.generate(name, size(16)),

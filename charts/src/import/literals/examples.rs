@@ -7,6 +7,7 @@ pub(super) fn is_blank(value: &str) -> bool {
     let first = lower.trim_start_matches('[').split(['_', '-', ' ']).next().unwrap_or_default();
     inner.is_some_and(|inner| !inner.contains(['<', '>', '@', '/']))
         || (lower.contains("xxxx") && lower.chars().all(|c| matches!(c, 'x' | '-')))
+        || (value.ends_with("_HERE") && !value.contains(char::is_lowercase))
         || (first == "your" && !lower.contains('@'))
         || matches!(&*lower.replace(['_', '-'], ""), "changeme" | "replaceme")
 }
@@ -17,6 +18,14 @@ pub(in crate::import) fn has_request(value: &str) -> bool {
     ["changeme", "replaceme", "replacethis", "replacewith", "<your", "[your"]
         .iter()
         .any(|it| squeezed.contains(it))
+}
+
+/// Whether the host of a URL is for people to fill in, as in `http://your-server:80` or `http://[NAS_IP]:80`.
+pub(in crate::import) fn has_blank_host(value: &str) -> bool {
+    let Some((_, rest)) = value.split_once("://") else { return false };
+    let host = rest.split([':', '/']).next().unwrap_or_default().to_lowercase();
+    let is_enclosed = host.contains(['[', '<']) && host.contains([']', '>']);
+    is_enclosed || host.starts_with("your-") || host.starts_with("your_")
 }
 
 /// Whether a value has an example host, which a person should replace with their own.

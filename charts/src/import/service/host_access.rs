@@ -74,6 +74,7 @@ impl ServiceConverter<'_, '_> {
             render::texts_of(field).iter().map(|name| canonical_capability(name)).collect();
         // A DNS server needs NET_ADMIN only if it also assigns addresses.
         let is_dns_server = crate::import::main_service::ports_of(self.node).contains(&53);
+        let overrides_permissions = names.contains("DAC_OVERRIDE");
         for name in names {
             if APP_CAPABILITIES.contains(&name.as_str()) {
                 // `cap_drop` may have removed it.
@@ -89,6 +90,8 @@ impl ServiceConverter<'_, '_> {
                 let request =
                     RequestedCapability { name, service: self.requester(), need, reason: reason.to_owned() };
                 self.conversion.permissions.capabilities.push(request);
+            } else if name == "DAC_READ_SEARCH" && overrides_permissions {
+                self.leave_out("DAC_OVERRIDE lets the service read all its files without DAC_READ_SEARCH");
             } else if DISPENSABLE_CAPABILITIES.contains(&name.as_str()) {
                 self.leave_out(format!("apps usually run without {name}"));
             } else {
@@ -119,9 +122,21 @@ impl ServiceConverter<'_, '_> {
     pub(super) fn sysctls(&mut self, field: &Node) {
         const DISPENSABLE: [&str; 5] =
             ["somaxconn", "ping_group_range", "ip_unprivileged_port_start", "disable_ipv6", "tcp_"];
-        for (name, _) in render::pairs_of(field) {
+        // Only a client of WireGuard marks packets, to send all other traffic through its tunnel.
+        let is_server = items_of(self.node, "ports").iter().any(|port| text_of(port, "protocol") == "udp");
+        for (name, value) in render::pairs_of(field) {
             if DISPENSABLE.iter().any(|part| name.contains(part)) {
                 self.leave_out(format!("apps usually run without {name}"));
+            } else if name == "net.ipv4.ip_forward" && value.as_deref() == Some("1") {
+                self.leave_out(format!(
+                    "containers inherit {name} from the machine, where Docker turns it on"
+                ));
+            } else if name.starts_with("net.ipv6.") && name.ends_with(".forwarding") {
+                self.leave_out(format!(
+                    "{name} has no effect, since apps have only IPv4; route no IPv6 to it"
+                ));
+            } else if name == "net.ipv4.conf.all.src_valid_mark" && is_server {
+                self.leave_out(format!("without {name}, it works as a VPN server, but not as a client"));
             } else {
                 self.warn(format!("apps cannot change the kernel setting `{name}`"));
             }

@@ -14,6 +14,9 @@ use crate::package::{FolderAccess, Need, Question, QuestionType, RequestedFolder
 /// Bounds what `volumes_from` copies.
 const MAX_SHARED_MOUNTS: usize = 10;
 
+/// Where a service gets the shared folders that its file does not mount.
+const OFFERED_FOLDERS: &str = "/folders";
+
 #[derive(Clone, Copy)]
 struct Mount<'a> {
     source: &'a str,
@@ -128,30 +131,52 @@ impl ServiceConverter<'_, '_> {
             "it gets the shared folder {folder}. Move them there, or change the path of that Folder."
         );
         self.conversion.report.replace_path(&source.replace(SOURCE_FOLDER, "."), &replacement);
+        let request = self.folder_request(folder, target, read_only);
+        self.conversion.permissions.folders.push(request);
+    }
+
+    /// Recommends a shared folder at a path of its own, and returns that path.
+    fn offer_folder(&mut self, folder: &str, read_only: bool) -> String {
+        let path = format!("{OFFERED_FOLDERS}/{}", volumes::file_name(folder));
+        let request =
+            RequestedFolder { need: Need::Recommended, ..self.folder_request(folder, &path, read_only) };
+        let requests = &mut self.conversion.permissions.folders;
+        if !requests.iter().any(|other| other.service == request.service && other.path == path) {
+            requests.push(request);
+        }
+        path
+    }
+
+    fn folder_request(&self, folder: &str, target: &str, read_only: bool) -> RequestedFolder {
         let (access, verb) = if read_only {
             (FolderAccess::Read, "Reads")
         } else {
             (FolderAccess::Write, "Reads and changes")
         };
-        let request = RequestedFolder {
+        RequestedFolder {
             folder: folder.to_owned(),
             service: self.requester(),
             path: target.to_owned(),
             access,
             need: Need::Required,
             reason: format!("{verb} your {}", volumes::file_name(folder)),
-        };
-        self.conversion.permissions.folders.push(request);
+        }
     }
 
     /// Requests a shared folder in place of a library that nobody could fill, and returns whether it did. One that the app
-    /// writes stays a data directory, because an installed app may have files there.
+    /// writes stays a data directory, because an installed app may have files there. The folder is requested beside it.
     fn request_library(&mut self, mount: Mount<'_>) -> bool {
         let Some(folder) = self.conversion.folders.find_library(mount.source) else { return false };
         if self.conversion.keeps_literals || self.conversion.folders.is_written(mount.source) {
-            let target = mount.target;
+            let (target, mut advice) = (mount.target, format!("mount `/{folder}` there"));
+            if !self.conversion.keeps_literals {
+                advice = format!(
+                    "choose `{}` in the app, or {advice}",
+                    self.offer_folder(folder, mount.read_only)
+                );
+            }
             self.change(format!(
-                "only the app can put files into `{target}`; to use the shared folder {folder}, mount `/{folder}` there"
+                "only the app can put files into `{target}`; to use the shared folder {folder}, {advice}"
             ));
             return false;
         }
@@ -272,6 +297,10 @@ impl ServiceConverter<'_, '_> {
     /// People put their media there from outside the app, which a data directory does not allow.
     fn report_media(&mut self, target: &str) {
         let HostPath::Shared(folder) = volumes::classify(target) else { return };
+        let (service, path) = (self.requester(), format!("{OFFERED_FOLDERS}/{}", volumes::file_name(folder)));
+        if self.conversion.permissions.folders.iter().any(|it| it.service == service && it.path == path) {
+            return;
+        }
         let reason = format!(
             "`{target}` is an empty folder that only the app can fill; to give it the shared folder `{folder}`, \
              write `/{}:{target}` in the file",

@@ -21,7 +21,9 @@ impl<'a> Resolver<'a, '_> {
         if usage.places.contains(&Place::Secret) || all[1..].iter().any(is_database_password) {
             return Some(self.generate(name, usage, None));
         }
-        if self.conversion.catalogue.is_complete && usage.demand.is_none() && !names::is_key_of_app(name) {
+        // A URL without its host is of no use.
+        let is_needed = names::is_key_of_app(name) || (usage.follows_scheme && names::is_own_host(name));
+        if self.conversion.catalogue.is_complete && usage.demand.is_none() && !is_needed {
             return None;
         }
         if let Some(password) = self.password_of_database(name) {

@@ -31,7 +31,7 @@ pub(in crate::import) fn ends_with_word(name: &str, list: &str) -> bool {
 pub(in crate::import) fn is_password(name: &str) -> bool {
     let squeezed = name.to_uppercase().replace(['_', '-'], "");
     let has_end = ["PASSWORD", "ACCESSCODE", "AUTHCODE"].iter().any(|end| squeezed.ends_with(end));
-    (ends_with_word(name, "PASS PASSWD PWD PW MASTERPASS") || has_end) && !is_switch(name)
+    (ends_with_word(name, "PASS PASSWD PWD PW PSW RCONPW MASTERPASS") || has_end) && !is_switch(name)
 }
 
 fn is_switch(name: &str) -> bool {
@@ -87,7 +87,8 @@ pub(in crate::import) fn is_of_database(name: &str) -> bool {
 
 /// Whether the value says where another service is. An app has no useful default for it.
 pub(super) fn is_connection(name: &str) -> bool {
-    ends_with_word(name, "URL URI DSN HOST HOSTNAME ENDPOINT ADDR IP STRING")
+    let is_link = has_word(name, "IMPRINT PRIVACY TERMS LOGO FAVICON BRANDING ASSET CDN SUPPORT HELP DOCS");
+    (ends_with_word(name, "URL URI DSN HOST HOSTNAME ENDPOINT ADDR IP STRING") && !is_link)
         || (has_word(name, DATABASE)
             && !is_switch(name)
             && !ends_with_word(name, "CHARSET DBINDEX SSL PREFIX TIMEOUT SIZE"))
@@ -108,7 +109,7 @@ pub(in crate::import) fn is_own_url(name: &str) -> bool {
 
 /// Whether the name leaves no doubt that the value is the address at which people open the app.
 pub(in crate::import) fn is_public_address(name: &str) -> bool {
-    const ENDS: &str = "APPURL SITEURL PUBLICURL ROOTURL EXTERNALURL FRONTENDURL NEXTAUTHURL ALLOWEDHOSTS \
+    const ENDS: &str = "APPURL SITEURL PUBLICURL PUBLICURI ROOTURL EXTERNALURL FRONTENDURL NEXTAUTHURL ALLOWEDHOSTS \
         TRUSTEDDOMAINS TRUSTEDORIGINS";
     let squeezed = name.to_uppercase().replace('_', "");
     let is_whole = matches!(name, "BASE_URL" | "DOMAIN" | "ORIGIN" | "DOMAIN_CLIENT" | "DOMAIN_SERVER");

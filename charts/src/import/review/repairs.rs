@@ -1,0 +1,78 @@
+//! Changes settings with which a service cannot start or become healthy.
+
+use super::field_of;
+use crate::compose::secret::{self, Part};
+use crate::import::{Conversion, images, render, values};
+use crate::node::{Map, Node, Value};
+use crate::package::{Question, QuestionType};
+
+/// Servers refuse these passwords unless they have several kinds of characters, which generated ones do not.
+const COMPLEX_PASSWORDS: [&str; 3] =
+    ["MSSQL_SA_PASSWORD", "SA_PASSWORD", "OPENSEARCH_INITIAL_ADMIN_PASSWORD"];
+
+pub(super) fn apply(conversion: &mut Conversion<'_>, services: &mut Map) {
+    for (service, node) in services.iter_mut() {
+        ask_for_complex_passwords(conversion, service, node);
+        let is_new_mysql = is_mysql_since_8_4(node);
+        let Some(fields) = node.as_map_mut() else { continue };
+        if is_new_mysql && remove_option(fields, "--default-authentication-plugin=") {
+            let reason = "MySQL 8.4 and newer do not start with `--default-authentication-plugin`; if the app \
+                          cannot sign in to it, use mysql:8.0";
+            conversion.report.leave_out(format!("services.{service}.command"), reason);
+        }
+        let test = fields.get_mut("healthcheck").and_then(|check| check.as_map_mut()?.get_mut("test"));
+        if let Some(test) = test
+            && let [kind, line] = render::texts_of(test).as_slice()
+            && kind == "CMD"
+            && line.contains(" -")
+        {
+            *test = render::list(["CMD-SHELL", line]);
+            let reason = "its test is a whole command line, so a shell runs it";
+            conversion.report.change(format!("services.{service}.healthcheck"), reason);
+        }
+    }
+}
+
+fn ask_for_complex_passwords(conversion: &mut Conversion<'_>, service: &str, node: &Node) {
+    for (key, value) in super::variables(node).filter(|(key, _)| COMPLEX_PASSWORDS.contains(key)) {
+        if let [Part::Secret(name)] = secret::parts(value)[..]
+            && conversion.values.secrets.remove(name).is_some()
+        {
+            conversion.values.questions.push(Question {
+                required: true,
+                r#type: QuestionType::Password,
+                help: Some("Use capital and small letters, digits and a symbol.".to_owned()),
+                ..values::question(name, "")
+            });
+            conversion
+                .report
+                .change(field_of(service, key), "the app refuses a generated one, so it is asked");
+        }
+    }
+}
+
+fn is_mysql_since_8_4(service: &Node) -> bool {
+    let tag = images::repository_and_tag(service).1;
+    let mut numbers = tag.split(['.', '-']).map(|part| part.parse::<u32>().ok());
+    // A tag without a number stands for the newest version.
+    let version = [(); 2].map(|()| numbers.next().flatten().unwrap_or(u32::MAX));
+    images::has_standard_entrypoint(service) && images::name(service) == "mysql" && version >= [8, 4]
+}
+
+/// Removes an option from the command, and returns whether it was there.
+fn remove_option(fields: &mut Map, option: &str) -> bool {
+    let Some(command) = fields.get_mut("command") else { return false };
+    let mut words = match &command.value {
+        Value::Text(line) => crate::compose::shell::split(line).unwrap_or_default(),
+        _ => render::texts_of(command),
+    };
+    let count = words.len();
+    words.retain(|word| !word.replace('_', "-").starts_with(option));
+    let is_removed = words.len() < count;
+    if is_removed && words.is_empty() {
+        fields.remove("command");
+    } else if is_removed {
+        *command = render::list(words);
+    }
+    is_removed
+}

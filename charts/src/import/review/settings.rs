@@ -1,0 +1,134 @@
+//! Settings that an app needs and does not get.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use super::{field_of, variables};
+use crate::compose::secret::{self, Part};
+use crate::import::variables::names::{self, ends_with_word, has_word};
+use crate::import::{Conversion, images, render, text_of};
+use crate::node::{Map, Node};
+
+/// A note is one line of the plan.
+const MAX_NAMES: usize = 4;
+
+pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
+    let Conversion { report, values, .. } = conversion;
+    let optional = values.questions.iter().filter(|it| !it.required && it.default.is_empty());
+    let unanswered: BTreeSet<String> = optional.map(|it| secret::placeholder(&it.name)).collect();
+    let mut reported = BTreeSet::new();
+    for (service, node) in services {
+        let is_empty = |value: &str| value.trim_matches(['"', '\'']).is_empty() || unanswered.contains(value);
+        let mut empty: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
+        for (name, value) in variables(node).filter(|(_, value)| is_empty(value)) {
+            let effect = effect_of_empty(node, name, unanswered.contains(value));
+            if let Some(effect) = effect.filter(|_| reported.insert(name)) {
+                empty.entry(effect).or_default().push(name);
+            }
+        }
+        let field = format!("services.{service}.environment");
+        for (effect, names) in empty {
+            let names = names[..names.len().min(MAX_NAMES)].join(", ");
+            report.change(
+                &field,
+                format!("without {names}, {effect}; give a value as an answer or in the file"),
+            );
+        }
+        if let Some(name) = missing_database_password(node, is_empty) {
+            report.warn(&field, format!("the database does not start without a password; set `{name}`"));
+        }
+    }
+    review_generated(conversion, services);
+    let Conversion { report, main, .. } = conversion;
+    if let Some(advice) = services.get(&main.service).and_then(|node| first_start(node, main.port)) {
+        report.change(format!("services.{}", main.service), advice);
+    }
+}
+
+/// Names the generated secrets that may not be what the app expects.
+fn review_generated(conversion: &mut Conversion<'_>, services: &Map) {
+    let Conversion { report, values, catalogue, .. } = conversion;
+    let required = values.questions.iter().filter(|question| question.required);
+    let required: BTreeSet<String> = required.map(|it| secret::placeholder(&it.name)).collect();
+    let mut reported = BTreeSet::new();
+    for (service, node) in services {
+        let is_asked =
+            |name: String| node.get("environment").is_some_and(|all| required.contains(text_of(all, &name)));
+        for (name, value) in variables(node) {
+            let [Part::Secret(generated)] = secret::parts(value)[..] else { continue };
+            let Some(generated) = values.secrets.get(generated) else { continue };
+            let prefix = name.trim_end_matches(|c| c != '_');
+            let is_elsewhere =
+                !prefix.is_empty() && ["HOST", "URL"].iter().any(|end| is_asked(format!("{prefix}{end}")));
+            let reason = if is_elsewhere && names::is_password(name) {
+                "it is generated; if it belongs to the server that you name, put its password in the file"
+                    .to_owned()
+            } else if has_word(name, "ENCRYPTION CREDS") && !catalogue.is_complete {
+                let length = usize::from(generated.bytes) * 2;
+                format!(
+                    "it gets {length} hexadecimal digits; if the app wants another length, put a key in the file"
+                )
+            } else {
+                continue;
+            };
+            if reported.insert(name) {
+                report.change(field_of(service, name), reason);
+            }
+        }
+    }
+}
+
+/// What happens if a variable stays empty; `None` if apps usually run without it.
+fn effect_of_empty(service: &Node, name: &str, is_asked: bool) -> Option<&'static str> {
+    let repository = images::repository_and_tag(service).0;
+    let is_in_image = |word: &str| word.len() > 3 && repository.contains(&word.to_lowercase());
+    let is_token = ends_with_word(name, "TOKEN APIKEY") || name.ends_with("API_KEY");
+    let is_for_own_service =
+        name == "TOKEN" || name == "TUNNEL_TOKEN" || name.split('_').take(2).any(is_in_image);
+    let is_of_admin = names::is_password(name) && has_word(name, "ADMIN SUPERUSER");
+    let is_for_client = names::is_of_database(name) && images::database(service).is_none();
+    if has_word(name, "PROXY WEBHOOK") {
+        None
+    } else if images::is_vpn(service) && names::is_secret(name) {
+        Some("the VPN may not connect, and services that wait for it do not start")
+    } else if is_asked && is_token && is_for_own_service {
+        Some("the app may lack access to the service that it is made for")
+    } else if (is_asked || is_of_admin) && names::is_own_secret(name) && !is_for_client {
+        Some("the app may be unprotected or refuse to start")
+    } else if is_asked && names::is_public_address(name) {
+        Some("the app may not know its own address")
+    } else {
+        None
+    }
+}
+
+/// The official images of these databases refuse to create one unless a variable says how it is protected.
+fn missing_database_password(service: &Node, is_empty: impl Fn(&str) -> bool) -> Option<&'static str> {
+    let command = service.get("command").map(render::texts_of).unwrap_or_default().join(" ");
+    let is_server = ["-", "postgres", "mysqld", "mariadbd"].iter().any(|start| command.starts_with(start));
+    let has_own_start = service.get("entrypoint").is_some() || !(command.is_empty() || is_server);
+    let (wanted, parts): (_, &[&str]) = match images::name(service) {
+        _ if has_own_start || !images::has_standard_entrypoint(service) => return None,
+        "postgres" => ("POSTGRES_PASSWORD", &["POSTGRES_PASSWORD", "POSTGRES_HOST_AUTH_METHOD"]),
+        "mysql" | "mariadb" => ("MYSQL_ROOT_PASSWORD", &["ROOT_PASSWORD", "ALLOW_EMPTY"]),
+        _ => return None,
+    };
+    let mut set = variables(service).filter(|(_, value)| !is_empty(value));
+    (!set.any(|(name, _)| parts.iter().any(|part| name.contains(part)))).then_some(wanted)
+}
+
+/// What the images of widespread apps need behind a proxy, and their compose files do not say.
+fn first_start(service: &Node, port: Option<u16>) -> Option<&'static str> {
+    let lacks = |name| service.get("environment").is_none_or(|all| text_of(all, name).is_empty());
+    Some(match images::name(service) {
+        "home-assistant" | "homeassistant" => {
+            "it refuses requests from a proxy; set `use_x_forwarded_for` and `trusted_proxies` in its \
+             configuration.yaml"
+        }
+        "adguardhome" if port == Some(3000) => "its setup moves the page to port 80; choose port 3000 there",
+        "adguardhome" => "its setup is at port 3000; set mainPort of the App to 3000 until that is done",
+        "homepage" if lacks("HOMEPAGE_ALLOWED_HOSTS") => {
+            "it refuses unknown host names; set HOMEPAGE_ALLOWED_HOSTS to `${HEARTH_APP_HOST}`"
+        }
+        _ => return None,
+    })
+}

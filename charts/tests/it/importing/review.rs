@@ -1,0 +1,167 @@
+//! Faults that the author's file has too are repaired, or named with what to do.
+
+use hearth_charts::package::{Access, Need};
+
+use super::{app, environment, imported};
+
+fn one_service(fields: &str) -> String {
+    let image = if fields.contains("image:") { "" } else { "image: a, " };
+    format!("services: {{a: {{{image}{fields}}}}}")
+}
+
+fn notes(compose: &str, siblings: &[(&str, &str)]) -> String {
+    imported(compose, siblings).report.notes().join("\n")
+}
+
+#[test]
+fn notes_name_what_people_have_to_supply() {
+    for (fields, note) in [
+        ("environment: [SMTP_HOST=mail]", "`mail`, which is not a service"),
+        ("environment: ['A=http://host.docker.internal:81']", "which is not a service"),
+        ("environment: ['GRAPH=bolt://localhost:7687']", "is the container itself"),
+        ("environment: ['A_ADVERTISED=tcp://localhost:9092']", "sends clients to `localhost`"),
+        (
+            "environment: ['FILES=http://${HEARTH_APP_HOST}:9001']",
+            "port 9001 of the machine, which is not open",
+        ),
+        ("environment: ['FEED=http://[NAS_IP]:81/a']", "only an example, so it is asked"),
+        ("environment: ['LINK=https://a.<MY_ZONE>.test']", "only an example, so it is asked"),
+        ("environment: [ENCRYPTION_KEY=changeme]", "it gets 32 hexadecimal digits"),
+        ("environment: ['A_HOST=<your server>', A_PASSWORD=changeme]", "the server that you name"),
+        ("command: --web.external-url=http://localhost:81", "only fits a browser on the machine"),
+        ("environment: [OWNER=ADD_NAME_HERE]", "only an example, so it is asked"),
+        ("environment: [A_SERVER_HOSTNAME=docs.vendor.test]", "does not lead to this app"),
+        ("environment: [GRAPH_AUTH=me/tulip7]", "GRAPH_AUTH: its value stays"),
+        ("environment: ['SHOP_SECRET=${SHOP_SECRET:-}']", "without SHOP_SECRET, the app may be unprotected"),
+        ("image: tools/weather, environment: [WEATHER_API_KEY]", "the service that it is made for"),
+        ("image: tailscale/tailscale, environment: [TS_AUTHKEY=]", "the VPN may not connect"),
+        ("image: adguard/adguardhome, expose: [80]", "its setup is at port 3000"),
+        ("command: sync https://git.example.com/a", "`https://git.example.com/a` is only an example"),
+        ("environment: [UPLOAD_DIR=/up], volumes: ['./a:/a']", "does not mount `/up`"),
+        ("volumes: ['./a:/app/a.sqlite']", "becomes a folder"),
+        ("volumes: ['/srv/site:/usr/share/nginx/html']", "none of your pages"),
+        ("ports: ['9401:9401'], healthcheck: {test: nc -z localhost 9401}", "only HTTP reaches port 9401"),
+    ] {
+        let notes = notes(&one_service(fields), &[]);
+        assert!(notes.contains(note), "{fields}: {notes}");
+    }
+}
+
+#[test]
+fn complete_file_gets_no_advice() {
+    let compose = r#"
+services:
+  web:
+    image: w
+    expose: [80]
+    links: ["db:store"]
+    environment: {DB_HOST: store, CACHE: "redis://fast:6379", SELF: "http://localhost:80", UPLOAD_DIR: /a/up,
+      OPENAI_API_KEY: "${OPENAI_API_KEY:-}", BUCKET: "s3://files/a"}
+    volumes: ["./a:/a"]
+  db: {image: postgres, environment: [POSTGRES_PASSWORD]}
+  cache: {image: redis, container_name: fast}
+"#;
+    assert!(!notes(compose, &[]).contains("services."), "{}", notes(compose, &[]));
+}
+
+#[test]
+fn names_keys_and_examples_in_mounted_files() {
+    let compose = one_service("volumes: ['./a.yml:/a.yml:ro']");
+    for (content, note) in [
+        ("jwt:\n  secret: tulip7", Some("`a.yml` has a value for `secret`")),
+        ("url = https://a.example.com", Some("only an example for `url`")),
+        ("# secret: tulip7\nsecret: ${SECRET}", None),
+    ] {
+        let notes = notes(&compose, &[("a.yml", content)]);
+        assert!(note.map_or(!notes.contains("a.yml"), |note| notes.contains(note)), "{content}: {notes}");
+    }
+}
+
+#[test]
+fn database_gets_a_password_or_a_warning() {
+    let compose = one_service("image: postgres, environment: ['POSTGRES_PASSWORD=${PW}']");
+    assert_eq!(environment(&app(&compose, &[(".env", "PW=")]).1["a"]), ["POSTGRES_PASSWORD=<PW>"]);
+    app(&one_service("image: postgres, environment: [POSTGRES_HOST_AUTH_METHOD=trust]"), &[]);
+    let report = imported(&one_service("image: mariadb"), &[]).report;
+    assert!(report.warnings[0].reason.contains("set `MYSQL_ROOT_PASSWORD`"));
+}
+
+#[test]
+fn comment_in_place_of_a_value_becomes_a_question() {
+    let compose = one_service("environment: ['LINK=https://a.${ZONE}']");
+    let question = app(&compose, &[(".env", "ZONE= # The name of the zone")]).0.questions.remove(0);
+    assert_eq!((question.required, question.help.as_deref()), (true, Some("The name of the zone")));
+}
+
+#[test]
+fn asks_for_password_that_has_to_be_complex() {
+    let spec = app(&one_service("environment: [MSSQL_SA_PASSWORD=changeme]"), &[]).0;
+    assert!(spec.secrets.is_empty() && spec.questions[0].required);
+}
+
+#[test]
+fn removes_option_only_for_mysql_that_refuses_it() {
+    for (tag, is_kept) in [("8.0.36", true), ("5.7", true), ("8", false), ("8.4", false), ("latest", false)] {
+        let fields = format!(
+            "image: 'mysql:{tag}', command: --default-authentication-plugin=a, environment: [MYSQL_ROOT_PASSWORD]"
+        );
+        assert_eq!(app(&one_service(&fields), &[]).1["a"].command.is_some(), is_kept, "{tag}");
+    }
+}
+
+#[test]
+fn health_check_with_a_command_line_gets_a_shell() {
+    let compose = one_service("healthcheck: {test: [CMD, 'curl -f http://localhost']}");
+    assert!(imported(&compose, &[]).package.unwrap().compose.contains("CMD-SHELL"));
+}
+
+#[test]
+fn generates_admin_password_that_the_database_also_has() {
+    let compose = r#"
+x-casaos: {main: web}
+services:
+  web: {image: w, environment: {ADMIN_PASSWORD: tulip, STORE: "postgres://u:tulip@db/a", WEB_AUTH: "me:rose"}}
+  db: {image: postgres, environment: {POSTGRES_PASSWORD: tulip}, healthcheck: {test: pg_isready -U tulip}}
+"#;
+    let expected = [
+        "ADMIN_PASSWORD=<ADMIN_PASSWORD>",
+        "STORE=postgres://u:tulip@db/a",
+        "WEB_AUTH=me:<WEB_AUTH_PASSWORD>",
+    ];
+    assert_eq!(environment(&app(compose, &[]).1["web"]), expected);
+}
+
+#[test]
+fn written_library_gets_the_shared_folder_beside_it() {
+    let (spec, services) = app(&one_service("volumes: ['./films:/movies']"), &[]);
+    assert_eq!((&*spec.data[0].path, &*services["a"].mounts[0].target), ("./films", "/movies"));
+    let request = &spec.permissions.folders[0];
+    assert_eq!((&*request.folder, &*request.path), ("media/movies", "/folders/movies"));
+    assert_eq!(request.need, Need::Recommended);
+}
+
+#[test]
+fn only_vpn_client_is_warned_of_its_kernel_settings() {
+    let sysctls = "sysctls: [net.ipv4.ip_forward=1, net.ipv4.conf.all.src_valid_mark=1]";
+    app(&one_service(&format!("{sysctls}, ports: ['51820:51820/udp']")), &[]);
+    assert_eq!(imported(&one_service(sysctls), &[]).report.warnings.len(), 1);
+    assert_eq!(imported(&one_service("sysctls: [net.ipv4.ip_forward=0]"), &[]).report.warnings.len(), 1);
+}
+
+#[test]
+fn vpn_that_opens_only_dns_keeps_its_page_closed() {
+    let compose = r#"
+configs: {serve: {content: "forward to http://127.0.0.1:81"}}
+services:
+  mesh: {image: m, cap_add: [net_admin], configs: [serve], ports: ["53:53"]}
+  names: {image: n, network_mode: "service:mesh"}
+"#;
+    let spec = app(compose, &[]).0;
+    assert_eq!((spec.main_port, spec.access), (Some(81), Access::Household));
+}
+
+#[test]
+fn url_of_a_catalogue_gets_its_missing_host() {
+    let compose = one_service("environment: ['LINK=http://${APP_DOMAIN}']") + "\nx-casaos: {main: a}";
+    assert_eq!(environment(&app(&compose, &[]).1["a"]), ["LINK=http://shop.local"]);
+}
