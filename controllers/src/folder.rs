@@ -18,11 +18,12 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::folder::{STANDARD_FOLDERS, split_reference};
-use hearth_kinds::{Container, Disk, Folder, FolderStatus, HOUSEHOLD, Share};
+use hearth_kinds::{Container, Disk, Folder, FolderStatus, HOUSEHOLD, MediaServer, Share};
 use hearth_meta::{Reason, Summary, labels};
 
 use crate::disk::{all_keys, is_usable};
 use crate::errors::{step_error, unavailable};
+use crate::media_server;
 use crate::ready::ready_condition;
 use crate::typed::{ResourceExt, TypedObjects};
 
@@ -73,6 +74,15 @@ impl FolderController {
                 used_by.insert(format!("share/{}", share.name()));
             }
         }
+        let is_shared = folder.metadata.namespace.as_deref() == Some(HOUSEHOLD);
+        if let Some(server) = self.store.get(&media_server::key()).filter(|_| is_shared) {
+            for (_, subfolder) in
+                media_server::offered_folders(&server).filter(|(name, _)| *name == folder.name())
+            {
+                subfolders.insert(subfolder.to_owned());
+                used_by.insert(format!("mediaserver/{}", server.name()));
+            }
+        }
         let folder = self.folders.inspect(&folder_ref(folder), &subfolders).await.map_err(unavailable)?;
         let disks = self.store.list(&Query::of::<Disk>()).items;
         let usable_disks =
@@ -119,7 +129,12 @@ impl Controller for FolderController {
         let disks = Watch::of::<Disk>(all_keys::<Folder>).if_changed(|old, new| {
             old.status()["mountPoint"] != new.status()["mountPoint"] || old.spec() != new.spec()
         });
-        Watches { owned: Vec::new(), related: vec![containers, Watch { kind: "Share", ..containers }, disks] }
+        let media =
+            Watch::of::<MediaServer>(all_keys::<Folder>).if_changed(|old, new| old.spec() != new.spec());
+        Watches {
+            owned: Vec::new(),
+            related: vec![containers, Watch { kind: "Share", ..containers }, disks, media],
+        }
     }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {

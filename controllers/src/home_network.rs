@@ -22,7 +22,9 @@ use hearth_engine::store::EventKind;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::home_network::{NAME, Reach, VISITOR_REFUSED};
 use hearth_kinds::permissions::{HostPort, Protocol};
-use hearth_kinds::{Container, HomeNetwork, HomeNetworkSpec, HomeNetworkStatus, Power, RemoteAccess, Share};
+use hearth_kinds::{
+    Container, HomeNetwork, HomeNetworkSpec, HomeNetworkStatus, MediaServer, Power, RemoteAccess, Share,
+};
 use hearth_meta::{ClaimHolder, Reason, Summary};
 
 use crate::errors::{step_error, unavailable};
@@ -96,6 +98,10 @@ impl HomeNetworkController {
         let surroundings = self.perimeter.surroundings().await.map_err(unavailable)?;
         let networks = machine::networks(&surroundings.addresses, spec.profile);
         let mut ports = self.granted_ports().await?;
+        // DLNA has no passwords, so it answers only at home whatever the reach.
+        let media = self.store.get(&crate::media_server::key()).and_then(|it| it.typed::<MediaServer>().ok());
+        let media = media.filter(|it| !it.spec.folders.is_empty());
+        ports.extend(media.map(|it| HostPort { port: it.spec.port, protocol: Protocol::Tcp }));
         if spec.reach == Reach::Home {
             // A server without Shares leaves Samba alone.
             let has_shares = !self.store.list(&Query::of::<Share>()).items.is_empty();
@@ -162,7 +168,8 @@ impl Controller for HomeNetworkController {
         let shares = Watch::of::<Share>(home).if_changed(|_, _| false);
         let remote = Watch::of::<RemoteAccess>(home)
             .if_changed(|old, new| old.status()["tailscale"] != new.status()["tailscale"]);
-        Watches { owned: Vec::new(), related: vec![containers, shares, remote] }
+        let media = Watch::of::<MediaServer>(home).if_changed(|old, new| old.spec() != new.spec());
+        Watches { owned: Vec::new(), related: vec![containers, shares, remote, media] }
     }
 
     /// Devices use a new IPv6 prefix as soon as a name leads into it.

@@ -41,6 +41,8 @@ pub mod home_network;
 pub mod user;
 mod host;
 pub mod machine;
+mod media_server;
+mod network_change;
 pub mod app;
 pub mod catalog_source;
 mod backup_space;

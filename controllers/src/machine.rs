@@ -4,7 +4,7 @@ use std::ops::RangeInclusive;
 use std::sync::Arc;
 
 use hearth_backends::{BackendError, Backends};
-use hearth_engine::controller::Unavailable;
+use hearth_engine::controller::{ExternalResource, Unavailable};
 use hearth_engine::{Engine, Object, Store};
 use hearth_meta::Resource;
 
@@ -13,9 +13,13 @@ use crate::disk::DiskController;
 use crate::erasure::ErasureController;
 use crate::errors::unavailable;
 use crate::exposure::ExposureController;
+use crate::media_server::MediaServerController;
+use crate::network_change::NetworkChangeController;
 use crate::remote_access::RemoteAccessController;
 use crate::remote_device::RemoteDeviceController;
 use crate::{FolderController, HomeNetworkController, MdnsNameController, ShareController, host};
+
+mod settings;
 
 type Check = dyn Fn(&Object) -> Result<(), BackendError> + Send + Sync;
 
@@ -30,6 +34,18 @@ impl CheckApproval {
             Err(BackendError::ApprovalRequired(message)) => Ok(Some(message)),
             other => other.map(|()| None).map_err(unavailable),
         }
+    }
+}
+
+/// Triggers a reconcile of the object when what is observed changes. Without a lineage, it is never an orphan.
+pub(crate) fn fingerprinted(object: &Object, observed: &impl std::fmt::Debug) -> ExternalResource {
+    ExternalResource {
+        uid: object.uid().to_owned(),
+        name: object.name().to_owned(),
+        fingerprint: format!("{observed:?}"),
+        lineage: String::new(),
+        store_version: 0,
+        keep_until: None,
     }
 }
 
@@ -62,6 +78,12 @@ pub fn add_controllers(
     engine.add(MdnsNameController::new(names.clone()));
     engine.add(HomeNetworkController::new(store.clone(), perimeter, host, names, ports.server));
     host::add_controllers(engine, store, &host_config);
+    engine.add(settings::MachineController { store: store.clone(), system: backends.system.clone() });
+    engine.add(MediaServerController { store: store.clone(), backends: backends.clone() });
+    engine.add(NetworkChangeController {
+        interfaces: backends.interfaces.clone(),
+        check_approval: check_approval.clone(),
+    });
     engine.add(DiskController {
         store: store.clone(),
         disks: disks.clone(),

@@ -4,6 +4,7 @@ import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, expectSignInRequired } from '../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
 import type { Box } from './box';
+import { useFiles } from './files';
 import {
   AGENT_PID,
   apply,
@@ -33,6 +34,7 @@ for (const [platform, tags] of Object.entries({ 'docker-28': QUICK, 'debian-13':
     withBoxes(launchOptions, ['--platform', platform], async (boxes) => {
       const home = await installHome(boxes);
       const { server } = home;
+      await timed('Ben uses Files', () => useFiles(home));
       await test.step('an app is isolated', () => probeFromApp(server));
       await test.step('the server is isolated', () => probeFromServer(server));
       await test.step('runc follows no link in /dev', () => probeRunc(server));

@@ -27,7 +27,8 @@ export default defineConfig({
     },
   ],
   globalSetup: './e2e/steady-network.ts',
-  testMatch: '*.e2e.ts',
+  // `testbed/benches` names the benchmarks that need a browser.
+  testMatch: process.env.HEARTH_BENCHMARK ?? '*.e2e.ts',
   workers: 2,
   timeout: 6 * PATIENCE,
   expect: { timeout: PATIENCE },

@@ -5,7 +5,7 @@ use hearth_kinds::backup_target::Location;
 use hearth_kinds::disk::split_path;
 use hearth_kinds::permissions::{CapabilityGrant, DeviceGrant, HOST_NETWORK_SENTENCE};
 use hearth_kinds::remote_access::RemoteAccessSpec;
-use hearth_kinds::{ErasureSpec, RestoreSpec, exposure};
+use hearth_kinds::{ErasureSpec, NetworkChangeSpec, RestoreSpec, exposure};
 use hearth_meta::{APP_CAPABILITIES, DeviceClass, ObjectRef, canonical_capability};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -64,6 +64,8 @@ pub enum Privilege {
     BackupSpace(u64),
     /// With the source of an Import.
     Original(String),
+    /// With the description of an address of the machine, which names all its settings.
+    Address(String),
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -114,7 +116,7 @@ impl Grant {
             Privilege::UsbDevice(path) => DeviceGrant { path, service: None }.sentence(),
             Privilege::HostPath(path) => format!("Apps and shares can be given everything in {path}."),
             Privilege::BackupLocation(place) => {
-                format!("All data, with all password hashes, is backed up to {place}.")
+                format!("All data, with all accounts and their passwords, is backed up to {place}.")
             }
             Privilege::RestoreHome(target) => {
                 format!("People and their passwords are restored from the backup target {target}.")
@@ -142,6 +144,7 @@ impl Grant {
                     "TCP port {port} answers the internet, and everybody with its code can store backups here."
                 )
             }
+            Privilege::Address(address) => format!("This machine gets {address}."),
             Privilege::Original(source) => hearth_kinds::import::sentence(&source),
             Privilege::Exposure { host, open_path } => exposure::sentence(&host, open_path.as_deref()),
             Privilege::SshKey(key) => {
@@ -188,6 +191,9 @@ fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
             let host = spec["host"].as_str().unwrap_or_default();
             let paths = [None].into_iter().chain(list("openPaths").map(|path| Some(path.to_owned())));
             paths.map(|open_path| Privilege::Exposure { host: host.into(), open_path }).collect()
+        }
+        "NetworkChange" => {
+            vec![Privilege::Address(NetworkChangeSpec::deserialize(spec).unwrap_or_default().describe())]
         }
         "Import" => vec![Privilege::Original(spec["source"].as_str().unwrap_or_default().into())],
         "BackupSpace" => vec![Privilege::BackupSpace(spec["port"].as_u64().unwrap_or_default())],

@@ -9,8 +9,9 @@ use futures::TryStreamExt;
 use hearth_backends::BackendError;
 use hearth_backends::archive::Archive;
 use hearth_backends::file_systems::SpaceUse;
+use hearth_backends::files::FileRef;
 use hearth_backends::networks::{RangeUser, UsedRange};
-use hearth_backends::remote::{AgentRequest, Message, NewDataDir, Transport};
+use hearth_backends::remote::{AgentRequest, Message, NewDataDir, Transport, to_segment};
 use hyper::Method;
 
 use crate::Client;
@@ -19,8 +20,10 @@ use crate::client::encode;
 /// Also answered for a server that the agent refuses, so that people can sign in and see what is wrong.
 pub const READ_PATH: &str = "/v1/read";
 pub const CHANGE_PATH: &str = "/v1/change";
-/// Followed by `/` and [`NewDataDir::to_segment`]. The body is the archive with the content, of any size.
+/// Followed by `/` and the [`NewDataDir`] as a segment. The body is the archive with the content, of any size.
 pub const UNPACK_PATH: &str = "/v1/unpack";
+/// Followed by `/` and the file with the offset as a segment. The body is a block of an upload.
+pub const UPLOAD_PATH: &str = "/v1/upload";
 
 #[async_trait]
 impl Transport for Client {
@@ -34,8 +37,13 @@ impl Transport for Client {
         let cause = Arc::new(OnceLock::new());
         let recorded = cause.clone();
         let body = Body::from_stream(content.map_err(move |error| recorded.get_or_init(|| error).clone()));
-        let result = self.request(Method::POST, &format!("{UNPACK_PATH}/{}", new.to_segment()), body).await;
+        let result = self.request(Method::POST, &format!("{UNPACK_PATH}/{}", to_segment(&new)), body).await;
         result.map(drop).map_err(|error| cause.get().cloned().unwrap_or(error))
+    }
+
+    async fn write(&self, at: &FileRef, offset: u64, bytes: Vec<u8>) -> Result<(), BackendError> {
+        let path = format!("{UPLOAD_PATH}/{}", to_segment(&(at, offset)));
+        self.request(Method::POST, &path, bytes.into()).await.map(drop)
     }
 }
 

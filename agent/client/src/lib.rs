@@ -6,7 +6,7 @@ mod backends;
 mod client;
 pub mod mirror;
 
-pub use backends::{CHANGE_PATH, READ_PATH, UNPACK_PATH};
+pub use backends::{CHANGE_PATH, READ_PATH, UNPACK_PATH, UPLOAD_PATH};
 pub use client::{Client, Link, is_agent_away};
 pub use hearth_backends::BackendError;
 

@@ -75,7 +75,13 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
     ));
     let disks =
         Arc::new(hearth_linux::LinuxDisks::new(config.agent_dir().join("disks"), config.data_dir.clone()));
+    let files = Arc::new(hearth_linux::LinuxFiles::new(folders.clone()));
     Ok(Backends {
+        files: files.clone(),
+        file_changes: files,
+        system: Arc::new(hearth_linux::LinuxSystem),
+        interfaces: Arc::new(hearth_linux::LinuxInterfaces::new(config.agent_dir().join("network"))),
+        dlna: Arc::new(hearth_linux::LinuxDlna { folders: folders.clone() }),
         disks: disks.clone(),
         disk_keys: disks,
         moves: Arc::new(hearth_linux::LinuxMoves::new(folders.clone(), (*volumes).clone())),

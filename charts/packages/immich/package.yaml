@@ -11,7 +11,7 @@ spec:
   summary: All photos and videos of your phones, safe at home
   description: |
     The phone app uploads new photos by itself. Immich sorts them by people, places and things, and family members
-    can share albums.
+    can share albums. It keeps the uploads in its own data, and not in the shared folder Photos.
   notes:
     - >-
       After an update is undone, photos that were added since then stay on the disk but leave the timeline. Upload

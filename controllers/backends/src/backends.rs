@@ -81,6 +81,11 @@ backends! {
     disks: Disks, DisksRequest;
     disk_keys: DiskKeys, DiskKeysRequest;
     folders: Folders, FoldersRequest;
+    files: Files, FilesRequest;
+    file_changes: FileChanges, FileChangesRequest;
+    system: System, SystemRequest;
+    interfaces: Interfaces, InterfacesRequest;
+    dlna: Dlna, DlnaRequest;
     moves: Moves, MovesRequest;
     shares: Shares, SharesRequest;
     accounts: Accounts, AccountsRequest;

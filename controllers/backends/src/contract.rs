@@ -39,6 +39,7 @@ pub mod tunnel;
 pub mod originals;
 pub mod receivers;
 pub mod folders;
+pub mod shared_files;
 pub mod shares;
 pub mod host;
 pub mod sensors;

@@ -11,13 +11,14 @@ use serde::de::DeserializeOwned;
 use serde::{Deserialize, Serialize};
 
 use crate::archive::Archive;
+use crate::files::{Block, FileRef};
 use crate::volumes::DataDir;
 use crate::{BackendError, Op, Request};
 
 pub(crate) mod by_hand;
 mod encoding;
 
-pub use encoding::Base64;
+pub use encoding::{Base64, from_segment, to_segment};
 
 /// The connection to the agent.
 #[async_trait]
@@ -27,6 +28,9 @@ pub trait Transport: Debug + Send + Sync {
 
     /// Creates a data directory from an archive of any size.
     async fn unpack(&self, new: NewDataDir, content: Archive) -> Result<(), BackendError>;
+
+    /// Writes a block of an upload. As JSON, it would cost more than the disk.
+    async fn write(&self, at: &FileRef, offset: u64, bytes: Vec<u8>) -> Result<(), BackendError>;
 }
 
 /// Everything that the server can ask of the agent's backends.
@@ -56,6 +60,8 @@ pub enum AgentRequest {
         id: String,
         port: u16,
     },
+    /// Its result is the bytes themselves, and not JSON.
+    ReadBlock(Block),
     Addresses,
     InterfaceRanges,
     /// It has no arguments: the agent measures its own data directory and nothing else.

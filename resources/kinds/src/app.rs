@@ -363,6 +363,7 @@ impl Kind for App {
             claims: Some(claims),
             privileged_fields: &PRIVILEGED_FIELDS,
             protected_fields: grants::protected_fields,
+            remove_own_values: grants::remove_own_folders,
             allocate: Arc::new(move |object, holder| {
                 [allocate(object, host_name.as_deref(), holder), grants::propose_ports(object, holder)]
                     .concat()

@@ -84,7 +84,7 @@ pub struct FolderStatus {
     /// Name of the Disk that holds the files. It differs from `spec.storage` until a move is complete.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<String>,
-    /// Apps and Shares of the same namespace that use it, such as `app/jellyfin` and `share/movies`.
+    /// Apps and Shares of the same namespace that use it, such as `app/jellyfin` and `share/movies`, and `mediaserver/home`.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub used_by: Vec<String>,
 }

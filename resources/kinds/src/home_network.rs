@@ -235,6 +235,11 @@ pub fn is_private(address: IpAddr) -> bool {
     PRIVATE.into_iter().filter_map(parse_network).any(|network| network.contains(&address))
 }
 
+/// For the gates of kinds that a rented server does not have.
+pub(crate) fn is_hosted(list: hearth_meta::resource::ListObjects<'_>) -> bool {
+    list("HomeNetwork").iter().any(|home| home["spec"]["profile"] == "Hosted")
+}
+
 impl Kind for HomeNetwork {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement =

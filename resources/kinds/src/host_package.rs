@@ -80,6 +80,9 @@ pub struct AllowedPackage {
 }
 
 impl AllowedPackage {
+    /// It is no HostPackage, because the MediaServer installs it without its service.
+    pub const MINIDLNA: Self = Self { name: "minidlna", min_version: None };
+
     /// # Errors
     /// If the package is not listed, or the version is malformed.
     pub fn new(name: &str, min_version: Option<&str>) -> Result<Self, Problem> {

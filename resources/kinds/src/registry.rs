@@ -75,6 +75,9 @@ pub static KINDS: &[Entry] = &[
     Entry::of::<crate::database::Database>(),
     Entry::of::<crate::database_server::DatabaseServer>(),
     Entry::of::<crate::import::Import>(),
+    Entry::of::<crate::machine::Machine>(),
+    Entry::of::<crate::network_change::NetworkChange>(),
+    Entry::of::<crate::media_server::MediaServer>(),
 ];
 
 /// What a kind declares about itself.

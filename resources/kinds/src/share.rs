@@ -101,8 +101,8 @@ pub const NOT_WHEN_HOSTED: &str =
     "A rented server shares no folders, because SMB is not made for the internet";
 
 fn check_profile(_new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
-    let is_hosted = || list("HomeNetwork").iter().any(|home| home["spec"]["profile"] == "Hosted");
-    (old.is_none() && is_hosted()).then(|| format!("{NOT_WHEN_HOSTED}; give the folder to an app instead"))
+    (old.is_none() && crate::home_network::is_hosted(list))
+        .then(|| format!("{NOT_WHEN_HOSTED}; give the folder to an app instead"))
 }
 
 impl Kind for Share {

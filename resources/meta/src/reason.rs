@@ -134,6 +134,10 @@ reasons! {
     MirrorDamaged: NeedsInput, "`dmesg` names the files; restore them from a backup, and check the drives and the memory of the machine";
     /// Erasing a drive was refused, has failed or was interrupted. It is never repeated by itself.
     EraseFailed: NeedsInput, "Remove this attempt with `hearth delete KIND/NAME`, and a new Disk too; then see what is on the drive with `hearth disk list`, and start again";
+    /// The machine has a new address, which it gives up unless a person confirms it.
+    NetworkUnconfirmed: NeedsInput, "Open Settings at the new address and keep it, or run `hearth machine confirm` there";
+    /// A new address of the machine did not work or was not confirmed.
+    NetworkReverted: NeedsInput, "Check the address and request it again, or remove this attempt with `hearth delete KIND/NAME`";
     /// The record of a domain cannot be written, or its name servers do not show it.
     DnsRecordWrong: NeedsInput, "`hearth domain` shows what was found and what to do; Hearth keeps trying";
     /// A domain has no certificate, or its certificate is not renewed.

@@ -114,6 +114,9 @@ pub struct SlowValidation {
     pub validate: fn(input: &Value) -> Vec<Problem>,
 }
 
+/// `exists` says whether the namespace of the object has one of this kind and name.
+pub type RemoveOwnValues = fn(object: &mut Value, exists: &dyn Fn(&str, &str) -> bool);
+
 /// Lists the stored objects of a kind.
 pub type ListObjects<'a> = &'a dyn Fn(&str) -> Vec<Value>;
 
@@ -142,6 +145,8 @@ pub struct KindInfo {
     /// Paths of further fields that only an admin may change in this object, because they decide which program uses
     /// what an admin has granted.
     pub protected_fields: fn(&Value) -> &'static [&'static str],
+    /// Removes the values of privileged fields that need no admin, before the rights to both lists are checked.
+    pub remove_own_values: RemoveOwnValues,
     /// Paths of fields that the API accepts but never returns, such as `spec.sha256`.
     pub write_only_fields: &'static [&'static str],
     pub columns: Vec<Column>,
@@ -182,6 +187,7 @@ impl KindInfo {
             has_status: false,
             is_secret: false,
             privileged_fields: &[],
+            remove_own_values: |_, _| {},
             protected_fields: |_| &[],
             write_only_fields: &[],
             columns: Vec::new(),

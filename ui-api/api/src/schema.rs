@@ -6,8 +6,8 @@ use schemars::{Schema, SchemaGenerator, json_schema};
 use serde_json::{Map, Value};
 
 use crate::{
-    backups, changes, doctor, install, notifications, oidc, overview, people, recover, shares, storage,
-    update, usage,
+    backups, changes, doctor, files, install, machine, notifications, oidc, overview, people, recover,
+    shares, storage, update, usage,
 };
 
 /// The schemas of requests and of responses, each by the name of its type. A type that others contain needs no line.
@@ -27,6 +27,10 @@ pub fn schemas() -> Value {
     requests.subschema_for::<backups::SetupCode>();
     requests.subschema_for::<backups::SetupRestore>();
     requests.subschema_for::<backups::SetupTarget>();
+    requests.subschema_for::<files::FileDeletion>();
+    requests.subschema_for::<files::FileRequest>();
+    requests.subschema_for::<files::FileTransfer>();
+    requests.subschema_for::<machine::PowerRequest>();
     requests.subschema_for::<storage::DiskKey>();
     requests.subschema_for::<storage::EraseRequest>();
 
@@ -41,6 +45,12 @@ pub fn schemas() -> Value {
     responses.subschema_for::<changes::HistoryPage>();
     responses.subschema_for::<changes::Preview>();
     responses.subschema_for::<doctor::Report>();
+    responses.subschema_for::<files::FileChange>();
+    responses.subschema_for::<files::FilePage>();
+    responses.subschema_for::<files::FileShares>();
+    responses.subschema_for::<files::FileUpload>();
+    responses.subschema_for::<files::FoundFiles>();
+    responses.subschema_for::<machine::MachineSettings>();
     responses.subschema_for::<install::InstallPlan>();
     responses.subschema_for::<install::ListedOriginal>();
     responses.subschema_for::<notifications::TestResult>();

@@ -274,6 +274,11 @@ impl Client {
         self.request_json(request).await
     }
 
+    /// Sends a piece of a file.
+    pub(super) async fn put_bytes(&self, path: &str, bytes: Vec<u8>) -> Result<Value, ClientError> {
+        self.request_json(Request::put(path).body(Body::from(bytes))).await
+    }
+
     /// Applies a merge patch to an object.
     pub(super) async fn patch(&self, target: &Target, change: &Value) -> Result<Value, ClientError> {
         let path = format!("{}?fieldManager=hearth", target.path());

@@ -38,7 +38,9 @@ mod events;
 mod explain;
 mod export;
 mod expose;
+mod files;
 mod get;
+mod machine;
 mod health;
 mod help;
 mod history;
@@ -247,6 +249,8 @@ enum Remote {
     Stop(power::Power),
     Restart(power::Restart),
     Share(share::Share),
+    Files(files::Files),
+    Machine(machine::Machine),
     Pause(pause::Pause),
     Resume(pause::Resume),
     Reconcile(reconcile::Reconcile),
@@ -392,6 +396,8 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Start(args) => power::run(args, "Running", client, out).await,
         Remote::Stop(args) => power::run(args, "Stopped", client, out).await,
         Remote::Restart(args) => power::restart(args, client, out).await,
+        Remote::Files(args) => files::run(args, client, out).await,
+        Remote::Machine(args) => machine::run(args, client, out).await,
         Remote::Share(args) => share::run(args, client, out).await,
         Remote::Pause(args) => pause::pause(args, client, out).await,
         Remote::Resume(args) => pause::resume(args, client, out).await,

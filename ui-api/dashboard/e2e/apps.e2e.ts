@@ -1,5 +1,5 @@
 /** What an admin does with apps, against a real server over a simulated machine. */
-import { expect, test, tile } from './browser';
+import { expect, showRareSettings, test, tile } from './browser';
 import { webApp } from './server';
 
 const COMPOSE = `services:\n  notes:\n    image: joplin/server:3\n    ports: ["22300:22300"]\n    environment: { TOKEN: "\${TOKEN}" }\n`;
@@ -57,6 +57,7 @@ test('an app of the Store is found, installed, and shows its first password', as
 
 test('a changed setting shows its effects, is saved, and is put back', async ({ page }) => {
   await page.goto('/apps/household/mealie/configuration');
+  await showRareSettings(page);
   await page.getByLabel('Memory it may use').selectOption('1Gi');
   await expect(page.getByText('Restarts Mealie')).toBeVisible();
   await page.getByRole('button', { name: 'Save changes' }).click();
@@ -106,6 +107,7 @@ test('an app that failed to start is tried again from its tile', async ({ ownHom
 test('two people change the same app, and nothing is lost', async ({ page, home }) => {
   const other = await home.newPage();
   for (const tab of [page, other]) await tab.goto('/apps/household/vaultwarden/configuration');
+  await showRareSettings(page);
   await page.getByLabel('Memory it may use').selectOption('2Gi');
   await other.getByLabel('It may use the internet').uncheck();
   for (const tab of [page, other]) {

@@ -49,6 +49,12 @@ export const heading = (page: Page) => page.getByRole('heading', { level: 1 });
 export const tile = (page: Page, name: string) =>
   page.getByRole('listitem').filter({ has: page.getByRole('button', { name: `More for ${name}` }) });
 
+/** In the configuration of an app. They are open already if the app has a grant or a problem. */
+export async function showRareSettings(page: Page): Promise<void> {
+  if ((await page.locator('.rare-settings').getAttribute('open')) === null)
+    await page.getByText('More settings').click();
+}
+
 interface TestFixtures {
   /** Starts a server for this test alone, empty unless told otherwise. The page is signed in and shows Home. */
   ownHome: (content?: HomeContent) => Promise<{ page: Page; server: Server }>;

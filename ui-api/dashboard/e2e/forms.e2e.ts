@@ -1,5 +1,5 @@
 /** Plans, updates and forms: what the command line does with flags and YAML. */
-import { expect, heading, PHONE, test, tile } from './browser';
+import { expect, heading, PHONE, showRareSettings, test, tile } from './browser';
 
 const manifest = (name: string, spec: object) =>
   JSON.stringify({ apiVersion: 'hearth.dev/v1', kind: 'App', metadata: { name }, spec });
@@ -26,6 +26,7 @@ test('an app of the Store is updated, shows its password, and is allowed more', 
   await page.getByRole('link', { name: 'Configuration' }).click();
   await page.getByLabel('Name at home').fill('Downloads');
   await page.getByRole('button', { name: /^Allow.*6881\/udp/i }).click();
+  await showRareSettings(page);
   await page.getByRole('button', { name: 'Add Address' }).click();
   const address = page.getByRole('textbox', { name: 'Address 1' });
   await address.fill('not a name');
@@ -95,6 +96,7 @@ test('a draft outlasts other pages and a conflict', { tag: '@long' }, async ({ o
   await server.cli('install', 'n8n', '--yes', '--no-wait');
   await page.setViewportSize(PHONE);
   await page.goto('/apps/household/n8n/configuration');
+  await showRareSettings(page);
   await page.getByLabel('Memory it may use').selectOption('2Gi');
   await page.getByRole('link', { name: 'Changes' }).click();
   await page.getByRole('button', { name: 'Leave, keep the draft' }).click();

@@ -7,7 +7,8 @@ const MACHINE_TEXT = {
   'a hash': /(?!^[\da-f]{18,}$)(?<!\d-)\b(?=[a-f]*\d)(?=\d*[a-f])[\da-f]{6,}\b/,
   'a place in a file': /\.ya?ml:\d+/,
   'the path of a field': /\b(spec|status|metadata|services)\.(?!db\b)[a-z]\w*|\w\[\d+\]/,
-  'the name of a kind': /hearth\.dev|\b(Container|MdnsName|Namespace|Revision|Secret|Volume|CatalogSource)s?\b/,
+  'the name of a kind':
+    /hearth\.dev|\b(Container|MdnsName|Namespace|Revision|Secret|Volume|CatalogSource)s?\b|[a-z] Folders?\b/,
   'the name of an object': /(?<![\w-])(app|container|folder|share|user|household)\/[a-z]|\bhousehold-[a-z]|-secrets\b/,
   'the id of a permission': /\b(folder|port|device|capability):[a-zA-Z]/,
   'an internal word': /\b(uid|lineage|controllers?|\d+ objects)\b/,
@@ -16,8 +17,20 @@ const MACHINE_TEXT = {
   'the name of an account': /\bZoe\b/,
   'a missing value': /\b(undefined|NaN|null)\b|\[object /,
 };
-const PAGES = ['/', '/store', '/updates', '/shares', '/shares/household/media', '/names', '/activity', '/account'];
-const FOR_ADMINS = ['/people', '/people/zoe', '/backups', '/disks', '/usage', '/health'];
+const PAGES = [
+  '/',
+  '/files',
+  '/store',
+  '/updates',
+  '/shares',
+  '/shares/household/media',
+  '/names',
+  '/activity',
+  '/account',
+  '/remote',
+  '/notifications',
+];
+const FOR_ADMINS = ['/people', '/people/zoe', '/backups', '/disks', '/usage', '/health', '/settings', '/files/zoe'];
 
 async function expectPlainWords(part: Locator, place: string): Promise<void> {
   await expect(part.locator('[aria-busy=true]')).toHaveCount(0);
@@ -61,8 +74,9 @@ test('no main screen shows machine text', { tag: '@long' }, async ({ ownHome, ne
   }
 
   for (const { metadata } of packages) {
+    await visit(page, `/store/${metadata.name}`);
     await visit(page, `/apps/household/${metadata.name}`);
-    for (const tab of ['Status', 'Updates', 'Changes']) {
+    for (const tab of ['Status', 'Updates', 'Changes', 'Configuration']) {
       const link = page.getByRole('navigation', { name: 'About this app' }).getByRole('link', { name: tab });
       await link.click();
       await expect(link).toHaveAttribute('aria-current', 'page');

@@ -81,7 +81,8 @@ test('a share that was edited by hand is put back or kept', { tag: '@long' }, as
 
 test('an existing directory is checked, and waits for its disk', { tag: '@long' }, async ({ ownHome }) => {
   const { page } = await ownHome();
-  await page.getByRole('link', { name: 'Files & shares' }).click();
+  await page.getByRole('link', { name: 'Files', exact: true }).click();
+  await page.getByRole('link', { name: 'Folders & sharing' }).click();
   await page.getByRole('button', { name: 'Add a folder' }).click();
   await page.getByLabel('Name').fill('Films');
   await page.getByLabel('The files are already on the server').check();

@@ -79,7 +79,7 @@ test('an own app gets a version, a variable and folders in its form', async ({ o
   await page.getByRole('button', { name: 'Let an app use it' }).click();
   await page.getByLabel('Which app').selectOption({ label: 'Diary' });
   await page.getByRole('button', { name: 'Allow Diary' }).click();
-  await expect(page.getByText('Reads media')).toBeVisible();
+  await expect(page.getByText('Reads Media')).toBeVisible();
   const { spec } = JSON.parse(await server.cli('get', 'app/diary', '-o', 'json'));
   expect(spec.permissions.folders).toMatchObject([{ path: '/mnt/photos' }, { path: '/media' }]);
   expect(spec.compose).toContain('PRICE: "5$$ each"');

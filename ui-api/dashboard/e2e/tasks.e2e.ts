@@ -1,31 +1,9 @@
 /** The everyday tasks of an admin, each from Home and within its number of clicks: on a phone, and without a mouse. */
 import type { Locator, Page } from '@playwright/test';
-import { expectAccessible, expectToFit } from './accessibility';
+import { expectAccessible } from './accessibility';
 import { expect, heading, PHONE, test, tile } from './browser';
 import { webApp } from './server';
-
-const MAX_KEYS = 100;
-
-async function tap(target: Locator): Promise<void> {
-  await expect(target).toBeVisible();
-  await expectToFit(target.page());
-  await target.click();
-}
-
-/** Moves the focus as a person would, and presses Enter. */
-async function reachWithKeys(target: Locator): Promise<void> {
-  await expect(target).toBeEnabled();
-  const { keyboard } = target.page();
-  const key = (await target.getAttribute('role')) === 'menuitem' ? 'ArrowDown' : 'Tab';
-  // A menu or a dialog takes the focus a moment after it appears.
-  const isFocusNear = (part: Element) =>
-    part.closest('[role=menu], [role=dialog], html')?.contains(document.activeElement);
-  await expect.poll(() => target.evaluate(isFocusNear)).toBe(true);
-  const hasFocus = () => target.evaluate((part) => part === document.activeElement);
-  for (let keys = 0; keys < MAX_KEYS && !(await hasFocus()); keys++) await keyboard.press(key);
-  await expect(target).toBeFocused();
-  await keyboard.press('Enter');
-}
+import { reachWithKeys, tap } from './ways';
 
 /** Each task is the list of its clicks, so a further click in the dashboard fails the test. */
 function tasksOn(page: Page) {

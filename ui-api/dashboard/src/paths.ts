@@ -1,5 +1,6 @@
 /** The only place where addresses of pages are written. */
 
+import type { FilePlace } from './api/files';
 import type { Metadata } from './api/resources';
 import { isMember } from './api/role';
 
@@ -12,6 +13,7 @@ export const paths = {
   home: '/',
   store: '/store',
   updates: '/updates',
+  files: '/files',
   shares: '/shares',
   backups: '/backups',
   newBackupTarget: '/backups?add=true',
@@ -25,6 +27,7 @@ export const paths = {
   usage: '/usage',
   notifications: '/notifications',
   account: '/account',
+  settings: '/settings',
   advanced: '/advanced',
   machine: '/advanced/machine',
   tokens: '/advanced/access',
@@ -37,18 +40,29 @@ export const paths = {
   /** The page of an app in the Store. */
   package: (name: string) => `/store/${encode(name)}`,
   share: ({ namespace = 'household', name }: Name) => `/shares/${encode(namespace)}/${encode(name)}`,
+  /** A folder in Files. The slash keeps the router from reading a name such as `1.50` as a number. */
+  folder: ({ share, path, trash }: FilePlace) =>
+    `/files/${encode(share)}${path || trash ? `?path=${encode(`/${path}`)}` : ''}${trash ? '&trash=true' : ''}`,
   backupKey: (target: string) => `/backups/${encode(target)}/key`,
   diskKey: (disk: string) => `/disks/${encode(disk)}/key`,
   /** The backups on a target, or only those of one item, such as `app/immich`. */
-  restore: (target: string, item?: string) =>
-    `/backups/${encode(target)}/restore${item ? `?item=${encode(item)}` : ''}`,
+  restore: (target: string, item?: string, path?: string) =>
+    `/backups/${encode(target)}/restore${item ? `?item=${encode(item)}` : ''}${path ? `&path=${encode(path)}` : ''}`,
   person: (name: string) => `/people/${encode(name)}`,
   kind: (plural: string) => `/advanced/${plural}`,
   object: (plural: string, { namespace = '-', name }: Name) =>
     `/advanced/${plural}/${encode(namespace)}/${encode(name)}`,
 };
 
-const FOR_ADMINS = [paths.health, paths.usage, paths.advanced, paths.people, paths.backups, paths.disks];
+const FOR_ADMINS = [
+  paths.health,
+  paths.usage,
+  paths.advanced,
+  paths.people,
+  paths.backups,
+  paths.disks,
+  paths.settings,
+];
 
 export function canVisit(path: string): boolean {
   return !isMember() || !FOR_ADMINS.some((place) => path.startsWith(place));

@@ -16,4 +16,5 @@ pub(crate) mod personal;
 pub(crate) mod roles;
 pub(crate) mod sessions;
 pub(crate) mod sign_in;
+pub(crate) mod tickets;
 pub(crate) mod tokens;

@@ -32,6 +32,8 @@ mod dashboard;
 mod proxy_socket;
 mod connection_close;
 mod pause_warnings;
+mod files;
+mod machine;
 mod former_names;
 mod state;
 mod backup;

@@ -5,12 +5,14 @@
 //! - `restore`: puts an app and its dependents from a record into a store, with their old uids.
 //! - `rebuild`: replaces a lost store, while no server runs.
 //! - `adopt`: lets a running server take over what another store created.
+//! - `delete_data`: deletes the data of a removed app, by adopting it for a moment.
 //!
-//! Recovery changes nothing on the machine, except the marker of a data directory that a person names.
+//! Otherwise, recovery changes nothing on the machine, except the marker of a data directory that a person names.
 
 pub mod inventory;
 pub mod restore;
 pub mod rebuild;
 pub mod adopt;
 pub mod backup;
+pub(crate) mod delete_data;
 pub mod store_condition;

@@ -20,6 +20,8 @@ pub(crate) struct SharedFolders {
     pub(crate) directories: BTreeSet<String>,
     /// Their texts by their paths.
     pub(crate) files: BTreeMap<String, String>,
+    /// The times of the files and directories that people have added, by their paths.
+    pub(crate) modified: BTreeMap<String, i64>,
     /// By the name of the folder's mount.
     pub(crate) placements: BTreeMap<String, Placement>,
     links: BTreeSet<String>,

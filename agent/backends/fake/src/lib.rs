@@ -54,6 +54,8 @@ mod volumes;
 mod snapshots;
 mod file_systems;
 mod disks;
+mod files;
+mod system;
 mod folders;
 mod moves;
 mod sensors;

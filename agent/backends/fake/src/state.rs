@@ -51,6 +51,7 @@ pub(crate) struct State {
     pub(crate) readings: Readings,
     pub(crate) filter_rules: Vec<String>,
     pub(crate) system: System,
+    pub(crate) computer: crate::system::Computer,
     /// How containers behave, by container name or image reference.
     pub(crate) behaviours: BTreeMap<String, Behaviour>,
     /// What containers write when they start: container name or image reference, file and text.

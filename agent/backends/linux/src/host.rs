@@ -29,10 +29,12 @@ pub const TIME_ZONES: &str = "/usr/share/zoneinfo";
 /// The name of the time zone: from `TZ`, unless that names a file, or else from the link `/etc/localtime`.
 pub fn time_zone() -> Option<String> {
     let variable = std::env::var("TZ").ok().filter(|zone| zone.starts_with(char::is_alphabetic));
-    variable.or_else(|| {
-        let file = std::fs::read_link("/etc/localtime").ok()?;
-        Some(file.to_str()?.split_once("zoneinfo/")?.1.trim_start_matches('/').to_owned())
-    })
+    variable.or_else(linked_time_zone)
+}
+
+pub(crate) fn linked_time_zone() -> Option<String> {
+    let file = std::fs::read_link("/etc/localtime").ok()?;
+    Some(file.to_str()?.split_once("zoneinfo/")?.1.trim_start_matches('/').to_owned())
 }
 
 #[async_trait]

@@ -12,11 +12,11 @@ use crate::file_systems::run_blocking;
 use crate::transient::Unit;
 
 mod files;
-mod packages;
-mod units;
+pub(crate) mod packages;
+pub(crate) mod units;
 
 /// All of `/etc`, since the directory of a drop-in may not exist yet, and systemctl also links init scripts.
-const CONFIGURATION: Unit = Unit {
+pub(crate) const CONFIGURATION: Unit = Unit {
     name: "configuration",
     properties: &[
         "ProtectSystem=strict",

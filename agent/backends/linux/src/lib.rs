@@ -10,6 +10,10 @@
 //! - [`originals`]: the files of apps that move in.
 //! - [`accounts`]: people's accounts, passwords and SSH keys.
 //! - [`shares`]: folders on the network, through Samba.
+//! - [`files`]: the files in shared folders, for the dashboard.
+//! - [`dlna`]: folders for televisions, through minidlna.
+//! - [`system`]: the name, the time zone and the power of the machine.
+//! - [`interfaces`]: its addresses, and trials of other ones.
 //! - [`host`]: ports in use, the firewall, and devices.
 //! - [`sensors`]: the health of drives and pools, memory pressure, and what the machine and its containers use.
 //! - [`host_config`]: drop-ins under `/etc`, systemd units and Debian packages.
@@ -27,6 +31,10 @@ pub mod data_disk;
 pub mod disk_usage;
 pub mod disks;
 pub mod file_systems;
+pub mod dlna;
+pub mod files;
+pub mod interfaces;
+pub mod system;
 pub mod folders;
 pub mod host;
 pub mod host_config;
@@ -53,11 +61,14 @@ pub mod volumes;
 pub use accounts::LinuxAccounts;
 pub use backups::LinuxBackups;
 pub use disks::LinuxDisks;
+pub use dlna::LinuxDlna;
 pub use file_systems::LinuxFileSystems;
+pub use files::LinuxFiles;
 pub use folders::LinuxFolders;
 pub use host::LinuxHost;
 pub use host_config::LinuxHostConfig;
 pub use installed_caddy::InstalledCaddy;
+pub use interfaces::LinuxInterfaces;
 pub use moves::LinuxMoves;
 pub use originals::LinuxOriginals;
 pub use perimeter::LinuxPerimeter;
@@ -65,6 +76,7 @@ pub use program::{check_executes, run_step};
 pub use receivers::LinuxReceivers;
 pub use sensors::LinuxSensors;
 pub use shares::Samba;
+pub use system::LinuxSystem;
 pub use tailnet::LinuxTailnet;
 pub use tunnel::LinuxTunnel;
 pub use uplink::LinuxUplink;

@@ -51,6 +51,19 @@ pub(crate) fn has_files(directory: BorrowedFd<'_>, depth: usize) -> Result<bool,
     Ok(false)
 }
 
+/// Calls `each` for this entry, or for all but the directories below it if it is a directory.
+pub(crate) fn visit(
+    parent: BorrowedFd<'_>,
+    name: &CStr,
+    depth: usize,
+    each: &mut dyn FnMut(BorrowedFd<'_>, &CStr) -> Result<(), Errno>,
+) -> Result<(), Errno> {
+    let Some(directory) = enter(parent, name)?.filter(|_| depth < MAX_DEPTH) else {
+        return each(parent, name);
+    };
+    list(&directory)?.iter().try_for_each(|entry| visit(directory.as_fd(), entry.name(), depth + 1, each))
+}
+
 /// All entries but `.` and `..`. A directory that was deleted meanwhile has none.
 pub(crate) fn list(directory: impl AsFd) -> Result<Vec<Entry>, Errno> {
     let read = || -> Result<Vec<Entry>, Errno> {

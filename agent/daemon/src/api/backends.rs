@@ -2,16 +2,17 @@
 
 use std::sync::Arc;
 
-use axum::body::Body;
+use axum::body::{Body, Bytes};
 use axum::extract::{Path, State};
 use axum::http::header::CONTENT_TYPE;
 use axum::response::IntoResponse;
 use axum::routing::post;
 use axum::{Json, Router};
 use futures::{StreamExt, stream};
-use hearth_agent_client::{CHANGE_PATH, READ_PATH, UNPACK_PATH};
+use hearth_agent_client::{CHANGE_PATH, READ_PATH, UNPACK_PATH, UPLOAD_PATH};
+use hearth_backends::files::FileRef;
 use hearth_backends::host::HostRequest;
-use hearth_backends::remote::{AgentRequest, Message, NewDataDir, encode};
+use hearth_backends::remote::{AgentRequest, Message, NewDataDir, encode, from_segment};
 use hearth_backends::{BackendError, Backends, Request};
 
 use super::{ApiError, Reply};
@@ -24,6 +25,7 @@ pub(super) fn routes() -> Router<Arc<Agent>> {
         .route(READ_PATH, post(execute))
         .route(CHANGE_PATH, post(execute))
         .route(&format!("{UNPACK_PATH}/{{data_dir}}"), post(unpack))
+        .route(&format!("{UPLOAD_PATH}/{{file}}"), post(write_upload))
 }
 
 async fn execute(
@@ -58,6 +60,7 @@ async fn execute_by_hand(agent: &Agent, request: AgentRequest) -> Result<Vec<u8>
         },
         AgentRequest::HealthCheck { id } => encode(&probes::run_health_check(agent, &id).await?),
         AgentRequest::IsListening { id, port } => encode(&probes::is_listening(agent, &id, port).await?),
+        AgentRequest::ReadBlock(block) => agent.backends.files.read(&block).await,
         AgentRequest::Addresses => encode(&hearth_avahi::reachable_addresses().map_err(|error| {
             BackendError::Unavailable(format!("cannot read the network addresses: {error}"))
         })?),
@@ -75,7 +78,7 @@ async fn unpack(State(agent): State<Arc<Agent>>, Path(segment): Path<String>, bo
     let content = stream::poll_fn(move |context| receiver.poll_recv(context)).boxed();
     let create = async {
         let invalid = || BackendError::Rejected("the path does not describe a data directory".into());
-        let new = NewDataDir::from_segment(&segment).ok_or_else(invalid)?;
+        let new: NewDataDir = from_segment(&segment).ok_or_else(invalid)?;
         let volumes = &backends_for_change(&agent)?.volumes;
         volumes.create(&new.data_dir, &new.marker, new.owner, new.mode, Some(content)).await
     };
@@ -92,6 +95,16 @@ async fn unpack(State(agent): State<Arc<Agent>>, Path(segment): Path<String>, bo
         }
     };
     Ok(Json(tokio::join!(create, forward).0?))
+}
+
+async fn write_upload(
+    State(agent): State<Arc<Agent>>,
+    Path(segment): Path<String>,
+    body: Bytes,
+) -> Reply<()> {
+    let invalid = || BackendError::Rejected("the path does not describe an upload".into());
+    let (at, offset): (FileRef, u64) = from_segment(&segment).ok_or_else(invalid)?;
+    Ok(Json(backends_for_change(&agent)?.file_changes.write(&at, offset, body.into()).await?))
 }
 
 /// A server with another store or an older copy changes nothing.

@@ -123,6 +123,39 @@ async fn accounts_and_host_keep_their_contracts() {
 }
 
 #[tokio::test]
+async fn files_keep_their_contract() {
+    let folder = TempDir::new().unwrap();
+    let Served { remote, machine, .. } = serve(folder.path(), None).await;
+    contract::shared_files::run_tests(&machine, &remote).await;
+}
+
+#[tokio::test]
+async fn refuses_forged_calls_about_files_and_the_machine() {
+    let folder = TempDir::new().unwrap();
+    let Served { client, remote, machine } = serve(folder.path(), None).await;
+    contract::shared_files::run_tests(&machine, &remote).await;
+    let writes = machine.write_count();
+    let removal = |path: &str| {
+        let mut at = json!(contract::shared_files::at(""));
+        at["path"] = path.into();
+        json!({ "RemoveSharedFile": at })
+    };
+    let change = json!({ "interface": "eth0" });
+    for forged in [
+        removal("../music"),
+        removal("/etc"),
+        // Only the agent's controllers do these, after they have checked the object and its approval.
+        json!({ "BeginTrial": { "uid": MARKER, "change": change } }),
+        json!({ "SetHostName": "other" }),
+        json!({ "StartDlna": { "folders": ["media"] } }),
+    ] {
+        assert!(client.post::<_, ()>(CHANGE_PATH, &forged).await.is_err(), "{forged}");
+    }
+    assert_eq!(machine.write_count(), writes);
+    assert_eq!(client.post::<_, ()>(CHANGE_PATH, &removal("new")).await, Ok(()));
+}
+
+#[tokio::test]
 async fn refuses_other_paths_of_the_host() {
     let folder = TempDir::new().unwrap();
     let client = serve(folder.path(), None).await.remote;

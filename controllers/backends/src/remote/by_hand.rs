@@ -2,9 +2,10 @@
 
 use futures::stream::{self, BoxStream, StreamExt};
 
-use super::{AgentRequest, NewDataDir, Remote, not_offered};
+use super::{AgentRequest, Message, NewDataDir, Remote, not_offered};
 use crate::archive::Archive;
 use crate::containers::ObservedContainer;
+use crate::files::{Block, FileRef};
 use crate::folders::FolderRef;
 use crate::probes::CheckResult;
 use crate::volumes::DataDir;
@@ -45,6 +46,19 @@ pub(crate) async fn is_listening(
     port: u16,
 ) -> Result<bool, BackendError> {
     remote.send_by_hand(AgentRequest::IsListening { id: container.id.clone(), port }).await
+}
+
+pub(crate) async fn read(remote: &Remote, block: &Block) -> Result<Vec<u8>, BackendError> {
+    remote.transport()?.send(&Message::ByHand(AgentRequest::ReadBlock(block.clone()))).await
+}
+
+pub(crate) async fn write(
+    remote: &Remote,
+    at: &FileRef,
+    offset: u64,
+    bytes: Vec<u8>,
+) -> Result<(), BackendError> {
+    remote.transport()?.write(at, offset, bytes).await
 }
 
 pub(crate) fn mount_path(remote: &Remote, folder: &FolderRef, subfolder: &str) -> String {

@@ -4,10 +4,9 @@ use std::collections::BTreeMap;
 
 use base64::Engine;
 use base64::prelude::BASE64_URL_SAFE_NO_PAD as BASE64;
-use serde::de::Error;
+use serde::de::{DeserializeOwned, Error};
 use serde::{Deserialize, Deserializer, Serialize, Serializer};
 
-use super::NewDataDir;
 use crate::instance_files::{MountedFile, MountedFiles};
 
 type Files = BTreeMap<String, Vec<u8>>;
@@ -66,13 +65,11 @@ impl<'de> Deserialize<'de> for MountedFiles {
     }
 }
 
-impl NewDataDir {
-    /// Encodes it as one segment of a URL's path.
-    pub fn to_segment(&self) -> String {
-        BASE64.encode(serde_json::to_vec(self).expect("it has only strings and numbers"))
-    }
+/// Encodes the arguments of a call whose body is not JSON as one segment of a URL's path.
+pub fn to_segment(arguments: &impl Serialize) -> String {
+    BASE64.encode(serde_json::to_vec(arguments).expect("they are only strings and numbers"))
+}
 
-    pub fn from_segment(segment: &str) -> Option<Self> {
-        serde_json::from_slice(&BASE64.decode(segment).ok()?).ok()
-    }
+pub fn from_segment<T: DeserializeOwned>(segment: &str) -> Option<T> {
+    serde_json::from_slice(&BASE64.decode(segment).ok()?).ok()
 }

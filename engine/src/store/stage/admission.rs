@@ -208,7 +208,8 @@ impl Stage<'_> {
         let Some(caller) = self.caller.as_ref().filter(|_| kind.is_secret) else { return Ok(()) };
         for kind in self.inner.kinds.values().filter(|kind| !kind.privileged_fields.is_empty()) {
             for reader in self.state.of_kind(kind.kind, Some(&secret.namespace)) {
-                let (key, value) = (reader.key(), reader.to_value());
+                let key = reader.key();
+                let value = self.without_own_values(&key, kind, reader.to_value());
                 let fields = (kind.protected_fields)(&value).iter();
                 for field in fields.filter(|field| refers_to_secret(read(&value, field), &secret.name)) {
                     caller.check_field_access(kind, &key, field).map_err(|reason| {
@@ -220,6 +221,14 @@ impl Stage<'_> {
             }
         }
         Ok(())
+    }
+
+    fn without_own_values(&self, key: &Key, kind: &KindInfo, mut value: Value) -> Value {
+        let exists = |kind: &str, name: &str| {
+            self.state.of_kind(kind, Some(&key.namespace)).any(|it| it.name() == name && !it.is_terminating())
+        };
+        (kind.remove_own_values)(&mut value, &exists);
+        value
     }
 
     /// Some fields grant access beyond the object, such as devices. The caller needs a permission to add values to
@@ -235,7 +244,8 @@ impl Stage<'_> {
         if kind.privileged_fields.is_empty() {
             return Ok(());
         }
-        let old = old.unwrap_or(&Value::Null);
+        let [new, old] =
+            &[new, old.unwrap_or(&Value::Null)].map(|it| self.without_own_values(key, kind, it.clone()));
         // An earlier version may have stored the same values in another form.
         let mut converted = old.clone();
         kind.set_defaults(&mut converted, None);

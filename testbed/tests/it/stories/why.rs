@@ -25,6 +25,7 @@ const UNREACHABLE: [(Reason, &str); 3] = [
 mod disks;
 mod domain;
 mod moving_in;
+mod network;
 mod remote;
 
 use disks::{
@@ -33,6 +34,7 @@ use disks::{
 };
 use domain::{authority_refuses, home_answers_everybody, router_drops_answers, token_is_wrong};
 use moving_in::app_starts_before_its_data_is_copied;
+use network::{address_is_on_trial, interface_is_unknown};
 use remote::{network_of_device_changes, nobody_has_signed_in, provider_shares_its_address};
 
 macro_rules! why_tests {
@@ -108,6 +110,8 @@ why_tests! {
     why_reports_device_not_paired: DeviceNotPaired by network_of_device_changes;
     why_reports_exposure_blocked: ExposureBlocked by home_answers_everybody;
     why_reports_erase_failed: EraseFailed by drive_has_changed;
+    why_reports_network_unconfirmed: NetworkUnconfirmed by address_is_on_trial;
+    why_reports_network_reverted: NetworkReverted by interface_is_unknown;
     why_reports_import_failed: ImportFailed by app_starts_before_its_data_is_copied;
     why_reports_invalid_spec: InvalidSpec by package_is_invalid;
     why_reports_image_not_present: ImageNotPresent by image_is_never_pulled;
@@ -141,6 +145,7 @@ async fn assert_why_finds_root_cause(server: &TestServer, (object, root): RootCa
             | "Domain"
             | "Erasure"
             | "Import"
+            | "NetworkChange"
             | "RemoteAccess"
     ) {
         format!("/{name}")

@@ -10,13 +10,13 @@ const GROUPS: [(&str, &str); 9] = [
         "status install logs restart stop start upgrade why backup uninstall get dashboard",
     ),
     ("Change apps", "rollback set edit confirm-setup oidc catalog import export"),
-    ("People and files", "person share disk notify"),
+    ("People and files", "person files share disk notify"),
     ("Reach it from outside", "domain remote expose"),
     ("Find a problem", "health doctor describe events history top tree support"),
     ("Repair", "recover restore drift pause resume reconcile"),
     ("Manifests and scripts", "apply diff delete validate wait explain schema api-resources"),
     ("Make packages", "package compose test"),
-    ("Connect and run", "login context token completion version serve agent"),
+    ("Connect and run", "machine login context token completion version serve agent"),
 ];
 
 const TEMPLATE: &str =

@@ -35,6 +35,9 @@ struct SecondFactor {
     /// Remove it instead.
     #[arg(long)]
     remove: bool,
+    /// Only show what would be removed; change nothing.
+    #[arg(long, requires = "remove")]
+    dry_run: bool,
 }
 
 /// Add a person if they are new, and print a link with which they choose their password.
@@ -62,8 +65,17 @@ enum Role {
 pub(super) async fn run(args: Person, client: &Client, out: &Output) -> Outcome {
     match args.command {
         PersonCommand::Invite(invite) => print_link(invite, client, out).await,
-        PersonCommand::SecondFactor(SecondFactor { remove: false }) => add_second_factor(client, out).await,
-        PersonCommand::SecondFactor(SecondFactor { remove: true }) => {
+        PersonCommand::SecondFactor(SecondFactor { remove: false, .. }) => {
+            add_second_factor(client, out).await
+        }
+        PersonCommand::SecondFactor(SecondFactor { dry_run: true, .. }) => {
+            out.add_fields(json!({ "dryRun": true }));
+            out.line(
+                "Any second factor of yours would be removed, and your password would work only at home",
+            );
+            Ok(Exit::Done)
+        }
+        PersonCommand::SecondFactor(SecondFactor { remove: true, .. }) => {
             let request = json!({ "currentPassword": prompt::read_hidden("Password:", out).await? });
             client.send(Method::POST, &format!("{SECOND_FACTOR_PATH}/remove"), JSON, &request).await?;
             out.add_fields(json!({ "hasSecondFactor": false }));

@@ -46,6 +46,9 @@ pub(super) struct Share {
     /// Print the change as a manifest.
     #[arg(long)]
     show: bool,
+    /// Only print the share as it would be; change nothing.
+    #[arg(long)]
+    dry_run: bool,
 }
 
 impl Share {
@@ -102,8 +105,12 @@ pub(super) async fn run(args: Share, client: &Client, out: &Output) -> Outcome {
     }
     let spec = args.spec(&before["spec"]);
     let manifest = patch_as_manifest(&target, &json!({ "spec": spec }));
-    if args.show {
+    if args.show || (args.dry_run && !out.is_json()) {
         out.data(&yaml::to_string(&manifest));
+    }
+    if args.dry_run {
+        out.record_fields(&target, json!({ "dryRun": true, "spec": spec }));
+        return Ok(Exit::Done);
     }
     if !before.is_null() {
         client.patch(&target, &json!({ "spec": spec })).await?;

@@ -91,6 +91,24 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("disk folder films tank", "/items/0/summary"),
     ("disk move folder/films --back", "/items/0/result"),
     ("share films --read anna", "/items/0/spec/read/0"),
+    ("share films --remove anna --dry-run", "/items/0/dryRun"),
+    ("wait share/films", "/items/0/wait"),
+    ("files", "/items/0/right"),
+    ("files upload DIR/photos.yaml films/old", "/path"),
+    ("files copy films/old films/new", "/path"),
+    ("files move films/new/photos.yaml films/a.yaml", "/path"),
+    ("files download films/old DIR/old.zip", "/bytes"),
+    ("files delete films/a.yaml", "/path"),
+    ("files list films --trash", "/items/0/bytes"),
+    ("files restore films/a.yaml", "/path"),
+    ("machine", "/interfaces/0/address"),
+    ("machine set --time-zone Europe/Berlin", "/items/0/result"),
+    ("machine address 192.168.1.20/24", "/items/0/result"),
+    ("machine televisions films", "/items/0/result"),
+    ("wait mediaserver/home", "/items/0/wait"),
+    ("machine confirm", "/items/0/result"),
+    ("machine restart --yes", "/result"),
+    ("machine switch-off --yes", "/result"),
     ("remote on", "/status/publicKey"),
     ("remote", "/status/publicKey"),
     ("remote add phone --no-wait", "/settings"),
@@ -120,7 +138,7 @@ const NOT_RUN: [(&str, &str); 7] = [
     ("an issue", "health snooze,health wake"),
 ];
 
-/// Words in a name or a description that say that a command deletes.
+/// Words in a name, a flag or a description that say that a command deletes.
 const DELETING: [&str; 10] =
     ["delete", "remove", "erase", "revoke", "prune", "uninstall", "purge", "wipe", "forget", "clear"];
 
@@ -169,7 +187,8 @@ fn every_command_takes_json_and_has_an_example() {
 fn every_command_that_deletes_has_dry_run() {
     let mut commands = runnable(&hearth_cli::command(), "");
     commands.retain(|(path, command)| {
-        let text = format!("{path} {}", command.get_about().unwrap()).to_lowercase();
+        let flags = Vec::from_iter(command.get_arguments().filter_map(|it| it.get_long())).join(" ");
+        let text = format!("{path} {flags} {}", command.get_about().unwrap()).to_lowercase();
         text.split(|letter: char| !letter.is_alphabetic()).any(|word| DELETING.contains(&word))
     });
     assert!(commands.len() >= 9, "only {} commands that delete were found", commands.len());
@@ -219,6 +238,6 @@ fn help_groups_every_command_and_fits_one_screen() {
     assert!(long.contains("Exit codes:"), "{long}");
     for name in names {
         assert!(short.split([' ', ',', '\n']).any(|word| word == name), "{name} is not in {short}");
-        assert_eq!(long.matches(&format!("\n  {name} ")).count(), 1, "{name} in {long}");
+        assert_eq!(long.matches(&format!("\n  {name}  ")).count(), 1, "{name} in {long}");
     }
 }

@@ -11,23 +11,26 @@ export interface RequestOptions {
   body?: unknown;
   contentType?: string;
   accept?: string;
+  /** A part of a file, such as `bytes=0-99`. */
+  range?: string;
   signal?: AbortSignal;
 }
 
 export async function send(path: string, options: RequestOptions = {}): Promise<Response> {
   const bundle = openedBundle();
   if (bundle) return answer(bundle, path, options);
-  const { method = 'GET', body, contentType = 'application/json', accept, signal } = options;
+  const { method = 'GET', body, contentType = 'application/json', accept, range, signal } = options;
   const headers: Record<string, string> = { ...sessionHeaders() };
   if (body !== undefined) headers['Content-Type'] = contentType;
   if (accept) headers.Accept = accept;
+  if (range) headers.Range = range;
   let response: Response;
   try {
     response = await fetch(path, {
       method,
       headers,
       signal,
-      body: body === undefined ? undefined : JSON.stringify(body),
+      body: body === undefined || body instanceof Blob ? body : JSON.stringify(body),
     });
   } catch (error) {
     if (signal?.aborted) throw error;

@@ -13,6 +13,11 @@ export type Conflict = Responses['Conflict'];
 export type Question = Responses['Question'];
 export type Grant = Responses['Grant'];
 
+/** What is said about a compose file begins with the path of a field. People know the service and the last word. */
+const FIELD = /^services\.([\w-]+)(?:\S*\.([\w-]+)\S*)?: /;
+const inWords = (sentence: string) =>
+  translate(sentence).replace(FIELD, (_, service, field) => (field ? `${service} (${field}): ` : `${service}: `));
+
 /** The plan with the server's sentences in the language of this person. */
 export function translatePlan<Plan extends { notes: string[]; warnings?: string[]; grants?: Grant[] }>(
   plan: Plan,
@@ -22,7 +27,7 @@ export function translatePlan<Plan extends { notes: string[]; warnings?: string[
     sentence: translate(grant.sentence),
     obstacle: grant.obstacle && translate(grant.obstacle),
   }));
-  return { ...plan, grants, notes: plan.notes.map(translate), warnings: plan.warnings?.map(translate) };
+  return { ...plan, grants, notes: plan.notes.map(inWords), warnings: plan.warnings?.map(inWords) };
 }
 
 export function loadPlan(wanted: PlanRequest): Promise<InstallPlan> {

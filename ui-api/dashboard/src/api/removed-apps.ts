@@ -3,6 +3,7 @@
 import { t } from '../texts/texts';
 import type { Responses } from './bodies';
 import { request } from './client';
+import { isStatus } from './errors';
 import { isMember } from './role';
 
 export interface RemovedApp {
@@ -31,4 +32,10 @@ export async function bringBack({ uid }: RemovedApp): Promise<void> {
   });
   const reason = refused[0]?.reason;
   if (reason) throw new Error(reason.includes('exists already') ? t.app.deleteData.hasNamesake : reason);
+}
+
+export async function deleteData({ uid }: RemovedApp): Promise<void> {
+  await request(`/hearth/v1/recover/instances/${encodeURIComponent(uid)}`, { method: 'DELETE' }).catch((error) => {
+    throw isStatus(error, 409) ? new Error(t.app.deleteData.hasNamesake) : error;
+  });
 }

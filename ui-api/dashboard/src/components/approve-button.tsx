@@ -1,6 +1,8 @@
 /** Shows what an app or a folder asks for, and approves it with an admin's password. */
 import { useDisclosure } from '@mantine/hooks';
+import { useQuery } from '@tanstack/react-query';
 import { useId } from 'react';
+import { type BackupDisk, loadDisks } from '../api/backup-targets';
 import { RequestError } from '../api/errors';
 import { applyFix, type FixRequest } from '../api/overview';
 import { translate } from '../texts/server';
@@ -20,10 +22,22 @@ interface ApproveButtonProps {
   look?: 'main' | 'plain';
 }
 
+const UUID = /\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b/;
+
+/** The start of its ID stays, because two disks can have one name. */
+const withDiskNames = (sentence: string, disks: BackupDisk[] = []) =>
+  sentence.replace(UUID, (uuid) => {
+    const disk = disks.find((each) => each.uuid === uuid);
+    return disk?.label || disk?.model
+      ? `${t.files.quoted(disk.label || disk.model || '')} (${uuid.slice(0, 4)}…)`
+      : uuid;
+  });
+
 export function ApproveButton({ request, grants, title, look }: ApproveButtonProps) {
   const texts = t.issues.approval;
   const [isOpen, sheet] = useDisclosure();
   const form = useId();
+  const disks = useQuery({ queryKey: ['approval disks'], queryFn: loadDisks, enabled: isOpen && UUID.test(grants) });
   const { run, error, unavailable, isAsked } = useAction(
     (data: FormData) => applyFix(request, String(data.get('password'))),
     sheet.close,
@@ -55,7 +69,7 @@ export function ApproveButton({ request, grants, title, look }: ApproveButtonPro
           <p>{texts.why}</p>
           <ul>
             {[...new Set(grants.split('\n'))].map((sentence) => (
-              <li key={sentence}>{translate(sentence)}</li>
+              <li key={sentence}>{withDiskNames(translate(sentence), disks.data)}</li>
             ))}
           </ul>
           <PasswordField

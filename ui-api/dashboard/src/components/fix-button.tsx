@@ -28,7 +28,8 @@ export function FixButton(props: FixButtonProps) {
   if (request) return <RequestButton key={key} {...props} request={request} />;
   if (!open) return null;
   const { object, view, plural } = open;
-  const page = isBackupKind(object) ? paths.backups : paths.object(plural, object);
+  const general = object.kind in t.settings.subjects ? paths.settings : paths.object(plural, object);
+  const page = isBackupKind(object) ? paths.backups : general;
   return (
     <a className={`btn ${props.look ?? ''}`} href={object.kind === 'App' ? paths.app(object, view) : page}>
       {fixWords(props.fix).title}

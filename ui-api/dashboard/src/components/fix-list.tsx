@@ -5,7 +5,7 @@ import { clock } from '../lib/format';
 import { canVisit, paths } from '../paths';
 import { t } from '../texts/texts';
 import { FixButton } from './fix-button';
-import { findDisk, fixWords, issueAdvice, issueTitle } from './issue-words';
+import { findDisk, fixWords, isAboutSettings, issueAdvice, issueTitle } from './issue-words';
 import './fix-list.css';
 
 const ICONS = { logs: FileText, updates: CircleArrowUp, configuration: Settings2 };
@@ -57,6 +57,15 @@ export function FixList({ issue }: { issue: Issue }) {
             <div>{t.storage.seeDisk}</div>
             <a className={`btn ${issue.fixes.length > 0 ? 'plain' : ''}`} href={paths.disks}>
               {t.storage.title}
+            </a>
+          </li>
+        )}
+        {isAboutSettings(issue) && canVisit(paths.settings) && (
+          <li>
+            <Settings2 className="i" aria-hidden="true" />
+            <div>{t.settings.see}</div>
+            <a className={`btn ${issue.fixes.length > 0 ? 'plain' : ''}`} href={paths.settings}>
+              {t.settings.title}
             </a>
           </li>
         )}

@@ -12,13 +12,17 @@ export const SEVERITY_MARKS = { Failed: 'fault', NeedsYou: 'need', Degraded: 'fl
 const MAX_NAMED = 3;
 
 export function subjectName({ object, chain }: Subject): string {
-  return t.backups.subjects[object.kind] ?? chain[0]?.label ?? displayName(object.name);
+  return (
+    t.backups.subjects[object.kind] ?? t.settings.subjects[object.kind] ?? chain[0]?.label ?? displayName(object.name)
+  );
 }
 
 /** In parts that may break apart. */
 export function sentenceOf({ sentence, work }: Overview): string[] {
   const [only] = work;
   if (sentence.code === 'Working' && sentence.count === 1 && only) {
+    const ofSettings = t.settings.work[only.object.kind];
+    if (ofSettings) return [`${ofSettings}.`];
     const ofBackups = t.backups.work[only.object.kind];
     if (ofBackups && !isRemoval(only)) return [ofBackups.sentence];
     return [(isRemoval(only) ? t.home.isRemoved : t.home.isOnItsWay)(subjectName(only))];
@@ -29,6 +33,12 @@ export function sentenceOf({ sentence, work }: Overview): string[] {
 /** The general words for an approval are about the access of an app. */
 const isBackupApproval = ({ reason, cause }: Issue) => reason === 'ApprovalRequired' && isBackupKind(cause?.object);
 
+const isNetworkApproval = ({ reason, cause }: Issue) =>
+  reason === 'ApprovalRequired' && cause?.object.kind === 'NetworkChange';
+
+/** Whether its cause is changed on the page Settings. */
+export const isAboutSettings = ({ cause }: Issue) => (cause?.object.kind ?? '') in t.settings.subjects;
+
 /** The name of the Disk that causes it. */
 export const findDisk = ({ cause }: Issue) =>
   ['Disk', 'Erasure'].includes(cause?.object.kind ?? '') ? cause?.object.name : undefined;
@@ -36,6 +46,7 @@ export const findDisk = ({ cause }: Issue) =>
 export function issueTitle(issue: Issue): string {
   const { reason, affected, params, message, cause } = issue;
   if (isBackupApproval(issue)) return t.backups.approval[cause?.object.kind === 'Restore' ? 'Restore' : 'BackupTarget'];
+  if (isNetworkApproval(issue)) return t.settings.network.approve;
   if (reason === 'CheckFailed') return translate(issue.title);
   const subject = affected[0] ? subjectName(affected[0]) : displayName(params.namespace ?? '');
   const name = findDisk(issue) ?? subject;
@@ -46,6 +57,7 @@ export function issueTitle(issue: Issue): string {
 
 export function issueAdvice(issue: Issue): string {
   if (isBackupApproval(issue)) return t.backups.approval.advice;
+  if (isNetworkApproval(issue)) return t.settings.network.approveAdvice;
   if (issue.reason === 'CheckFailed' && issue.message) return t.issues.checks[issue.params.check ?? ''] ?? issue.advice;
   return t.reasons[issue.reason]?.advice ?? issue.advice;
 }
@@ -78,6 +90,8 @@ export function fixWords({ id, params, title }: Fix): { title: string; effect?: 
 }
 
 export function workTitle(work: Subject): string {
+  const ofSettings = t.settings.work[work.object.kind];
+  if (ofSettings) return ofSettings;
   if (isRemoval(work)) return t.app.removingApp(subjectName(work));
   return t.backups.work[work.object.kind]?.title ?? t.app.settingUp(subjectName(work));
 }

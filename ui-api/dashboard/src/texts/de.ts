@@ -8,6 +8,7 @@ import { details } from './de/details';
 import { disk } from './de/disk';
 import { domain } from './de/domain';
 import { exposure } from './de/exposure';
+import { files } from './de/files';
 import { form } from './de/form';
 import { friends } from './de/friends';
 import { home } from './de/home';
@@ -22,6 +23,8 @@ import { purposes } from './de/purposes';
 import { reach } from './de/reach';
 import { reasons } from './de/reasons';
 import { remote } from './de/remote';
+import { search } from './de/search';
+import { settings } from './de/settings';
 import { shares } from './de/shares';
 import { shell } from './de/shell';
 import { account, signIn } from './de/sign-in';
@@ -59,6 +62,7 @@ export const de: Translation = {
   details,
   disk,
   exposure,
+  files,
   form,
   friends,
   home,
@@ -73,6 +77,8 @@ export const de: Translation = {
   purposes,
   reach,
   reasons,
+  search,
+  settings,
   shares,
   shell,
   signIn,

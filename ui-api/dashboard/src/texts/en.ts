@@ -8,6 +8,7 @@ import { details } from './en/details';
 import { disk } from './en/disk';
 import { domain } from './en/domain';
 import { exposure } from './en/exposure';
+import { files } from './en/files';
 import { form } from './en/form';
 import { friends } from './en/friends';
 import { home } from './en/home';
@@ -23,6 +24,7 @@ import { reach } from './en/reach';
 import { reasons } from './en/reasons';
 import { remote } from './en/remote';
 import { search } from './en/search';
+import { settings } from './en/settings';
 import { shares } from './en/shares';
 import { shell } from './en/shell';
 import { account, signIn } from './en/sign-in';
@@ -43,6 +45,7 @@ export const en = {
   details,
   disk,
   exposure,
+  files,
   form,
   friends,
   home,
@@ -58,6 +61,7 @@ export const en = {
   reach,
   reasons,
   search,
+  settings,
   shares,
   shell,
   signIn,

@@ -8,6 +8,7 @@ import { details } from './es/details';
 import { disk } from './es/disk';
 import { domain } from './es/domain';
 import { exposure } from './es/exposure';
+import { files } from './es/files';
 import { form } from './es/form';
 import { friends } from './es/friends';
 import { home } from './es/home';
@@ -22,6 +23,8 @@ import { purposes } from './es/purposes';
 import { reach } from './es/reach';
 import { reasons } from './es/reasons';
 import { remote } from './es/remote';
+import { search } from './es/search';
+import { settings } from './es/settings';
 import { shares } from './es/shares';
 import { shell } from './es/shell';
 import { account, signIn } from './es/sign-in';
@@ -59,6 +62,7 @@ export const es: Translation = {
   details,
   disk,
   exposure,
+  files,
   form,
   friends,
   home,
@@ -73,6 +77,8 @@ export const es: Translation = {
   purposes,
   reach,
   reasons,
+  search,
+  settings,
   shares,
   shell,
   signIn,

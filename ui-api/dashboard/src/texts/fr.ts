@@ -8,6 +8,7 @@ import { details } from './fr/details';
 import { disk } from './fr/disk';
 import { domain } from './fr/domain';
 import { exposure } from './fr/exposure';
+import { files } from './fr/files';
 import { form } from './fr/form';
 import { friends } from './fr/friends';
 import { home } from './fr/home';
@@ -22,6 +23,8 @@ import { purposes } from './fr/purposes';
 import { reach } from './fr/reach';
 import { reasons } from './fr/reasons';
 import { remote } from './fr/remote';
+import { search } from './fr/search';
+import { settings } from './fr/settings';
 import { shares } from './fr/shares';
 import { shell } from './fr/shell';
 import { account, signIn } from './fr/sign-in';
@@ -59,6 +62,7 @@ export const fr: Translation = {
   details,
   disk,
   exposure,
+  files,
   form,
   friends,
   home,
@@ -73,6 +77,8 @@ export const fr: Translation = {
   purposes,
   reach,
   reasons,
+  search,
+  settings,
   shares,
   shell,
   signIn,

@@ -8,7 +8,7 @@ use axum::http::header::{COOKIE, HOST, ORIGIN};
 use axum::http::{Extensions, HeaderMap, Method};
 
 /// The header with the key.
-const KEY: &str = "hearth-session";
+pub(super) const KEY: &str = "hearth-session";
 /// Browsers accept this prefix only in cookies that no other host and no page without HTTPS can set.
 const SECURE_COOKIE: &str = "__Host-hearth-session";
 const PLAIN_COOKIE: &str = "hearth-session";

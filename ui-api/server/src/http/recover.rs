@@ -3,6 +3,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use axum::Json;
+use axum::extract::Path;
 use axum::http::StatusCode;
 use axum::response::{IntoResponse, Response};
 use hearth_api::recover::{
@@ -12,6 +13,7 @@ use hearth_api::recover::{
 use hearth_engine::{Query, Store, WriteOptions};
 use hearth_kinds::{App, SYSTEM, Volume};
 use hearth_meta::Reason;
+use hearth_wire::ApiError;
 use serde::Deserialize;
 use serde_json::json;
 
@@ -20,6 +22,7 @@ use super::state::{Authorized, ServerAccess};
 use crate::auth::tokens;
 use crate::machine::MachineAccess;
 use crate::recover::adopt::{Adoption, system_resources};
+use crate::recover::delete_data::delete_data;
 use crate::recover::inventory::{Inventory, qualified_name, read_inventory};
 use crate::recover::restore::has_secret;
 use crate::system::bundle;
@@ -193,4 +196,18 @@ pub(super) async fn adopt(Authorized(access): Authorized, Json(request): Json<Ad
     }
     let refused = report.refused.into_iter().map(|(item, reason)| RefusedItem { item, reason }).collect();
     Json(AdoptionReport { adopted: report.adopted, refused, missing: report.missing }).into_response()
+}
+
+/// `DELETE /hearth/v1/recover/instances/UID`. It goes on if the client leaves.
+pub(super) async fn delete_instance(
+    Authorized(access): Authorized,
+    Path(uid): Path<String>,
+) -> Result<StatusCode, ApiError> {
+    let deletion = tokio::spawn(async move {
+        let MachineAccess { backends, naming, .. } =
+            access.state().machine.as_ref().ok_or_else(ApiError::path_not_found)?;
+        let options = WriteOptions { source: "adopt".into(), ..access.write_options(false) };
+        delete_data(Adoption { store: access.store(), backends, naming, options }, &uid).await
+    });
+    deletion.await.map_err(|error| ApiError::internal(error.to_string()))?.map(|()| StatusCode::NO_CONTENT)
 }

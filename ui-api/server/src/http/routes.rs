@@ -3,7 +3,7 @@
 
 use std::path::Path;
 
-use axum::middleware::{from_fn, from_fn_with_state};
+use axum::middleware::{from_fn, from_fn_with_state, map_request_with_state};
 use axum::routing::{delete, get, post, put};
 use axum::{Extension, Router};
 use hearth_backends::proxy::CHECK_PATH;
@@ -27,6 +27,7 @@ use crate::auth::sessions;
 use crate::auth::sign_in::{
     SignInState, account, invites, links, passkeys, passwords, recovery, second_factor, setup, setup_restore,
 };
+use crate::auth::tickets::{self, Tickets};
 use crate::certificates::web_authority::{self, WebAuthority};
 use crate::paths;
 
@@ -62,8 +63,12 @@ pub(super) fn router(
         .with_state(sign_in.clone())
         .route("/hearth/v1/live", get(live::connect))
         .with_state(live);
+    let tickets = Tickets::default();
     let endpoints = own_endpoints()
         .layer(from_fn(former_names::translate))
+        // People's files are on the disks, and no objects.
+        .merge(super::files::routes(tickets.clone(), data_dir))
+        .merge(machine_endpoints())
         .layer(Extension(authenticator.oidc.clone()))
         .with_state(authorizer.clone())
         // A part of objects that the caller may not read.
@@ -85,6 +90,7 @@ pub(super) fn router(
         .layer(from_fn_with_state(Refusals::new(store.clone()), refusals::record))
         .layer(from_fn_with_state(store, pause_warnings::add))
         .layer(from_fn_with_state(authenticator, authentication::authenticate))
+        .layer(map_request_with_state(tickets, tickets::redeem))
         .merge(own_authentication)
         .merge(oidc_endpoints().with_state(provider))
         // The proxy asks about a visitor of an app.
@@ -159,6 +165,7 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         // Whether the store can be trusted concerns all objects at once.
         .route("/hearth/v1/recover", get(recover::status).post(recover::accept))
         .route("/hearth/v1/recover/adopt", post(recover::adopt))
+        .route("/hearth/v1/recover/instances/{uid}", delete(recover::delete_instance))
         // Orphans have no object that could carry the decision.
         .route("/hearth/v1/recover/orphans", post(orphans::decide))
         // The manifests folder is no object, and its removals concern many objects at once.
@@ -188,6 +195,14 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/storage/disks/{name}/key/confirm", post(super::storage::confirm_key))
         // Creates a Token and returns its secret, which the object never contains.
         .route("/hearth/v1/tokens", post(new_token::create))
+}
+
+/// What the machine has is read on request, since no object need declare it. The two actions are no desired state.
+fn machine_endpoints() -> Router<ServerAuthorizer> {
+    Router::new()
+        .route(hearth_api::machine::PATH, get(super::machine::show))
+        .route("/hearth/v1/machine/power", post(super::machine::shut_down))
+        .route("/hearth/v1/machine/network-changes/{name}/confirm", post(super::machine::confirm))
 }
 
 /// The ways in, for visitors without a session. Passwords and codes are secret, and no objects that others could read.

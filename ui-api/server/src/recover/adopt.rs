@@ -117,7 +117,11 @@ impl Adoption<'_> {
     }
 
     /// Returns what could not be restored.
-    async fn adopt_app(&self, app: &AdoptableApp<'_>, inventory: &Inventory) -> Result<Vec<String>, String> {
+    pub(super) async fn adopt_app(
+        &self,
+        app: &AdoptableApp<'_>,
+        inventory: &Inventory,
+    ) -> Result<Vec<String>, String> {
         let key = app.record.app.key();
         if let Some(existing) = self.store.get(&key) {
             return Err(format!(

@@ -18,6 +18,8 @@ use tempfile::TempDir;
 
 use super::test_server::{Answer, ApiClient, client};
 
+mod files;
+mod machine;
 mod hosted;
 mod internet;
 mod personal;

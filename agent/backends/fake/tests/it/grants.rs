@@ -59,3 +59,9 @@ async fn folders_and_host_keep_their_contracts() {
     host::run_tests(&fixture).await;
     hearth_backends::contract::sensors::run_tests(&fixture.0).await;
 }
+
+#[tokio::test]
+async fn files_keep_their_contract() {
+    let machine = Machine::new(Arc::new(ManualClock::new(Timestamp::UNIX_EPOCH)));
+    hearth_backends::contract::shared_files::run_tests(&machine, &machine).await;
+}

@@ -75,7 +75,7 @@ fn is_busy() -> Result<bool, BackendError> {
     Ok(holder.is_some() || matches!(units::inspect(UNIT)?, ObservedUnit::Loaded { is_active: true, .. }))
 }
 
-pub(super) async fn install(package: &AllowedPackage, repair: bool) -> Result<(), BackendError> {
+pub(crate) async fn install(package: &AllowedPackage, repair: bool) -> Result<(), BackendError> {
     let before = inspect_when_idle(package).await?;
     if before.is_satisfied {
         return Ok(());

@@ -6,7 +6,7 @@ use hearth_backends::host_config::{AllowedUnit, ObservedUnit};
 use super::{CONFIGURATION, unreadable};
 use crate::program::{run, run_in};
 
-pub(super) fn inspect(name: &str) -> Result<ObservedUnit, BackendError> {
+pub(crate) fn inspect(name: &str) -> Result<ObservedUnit, BackendError> {
     let shown =
         run(&["systemctl", "show", "--property=Id,LoadState,UnitFileState,ActiveState,Job", "--", name], "")?;
     parse(name, &shown).ok_or_else(|| unreadable(name, format!("see `systemctl status {name}`")))

@@ -12,8 +12,7 @@ use rustix::io::Errno;
 
 use crate::tree;
 
-/// Media servers skip `#recycle`, and phones show it. The inner name keeps Hearth out of the bin of another server.
-pub(super) const PATH: &str = "#recycle/Last 30 days";
+pub(super) const PATH: &str = hearth_backends::files::TRASH;
 const RETENTION: Duration = Duration::from_secs(30 * 24 * 3600);
 
 /// A disk is short of space when less than a tenth of it is free, and less than this.

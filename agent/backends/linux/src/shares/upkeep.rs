@@ -78,6 +78,11 @@ impl Upkeep {
         }
         let (mut bins, mut errors) = (Vec::new(), Vec::new());
         for mount in mounts {
+            if is_due && let Ok(share) = Directory::open_root(&host_path(mount)) {
+                errors.extend(
+                    crate::files::remove_abandoned(share.fd(), now).err().map(|it| it.message().to_owned()),
+                );
+            }
             let opened = Directory::open_root(&host_path(mount)).and_then(|share| Bin::open(share.fd()));
             let expired = opened.and_then(|bin| {
                 let Some(bin) = bin else { return Ok(0) };

@@ -11,6 +11,8 @@ use hearth_kinds::permissions::Protocol;
 use hearth_linux::{LinuxFolders, LinuxHost};
 use tempfile::TempDir;
 
+mod files;
+
 struct Fixture {
     directory: TempDir,
     folders: LinuxFolders,

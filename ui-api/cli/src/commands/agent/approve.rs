@@ -31,6 +31,9 @@ pub(crate) struct Approver {
     /// Remove the password instead.
     #[arg(long)]
     remove: bool,
+    /// Only show what would be removed; change nothing.
+    #[arg(long, requires = "remove")]
+    dry_run: bool,
 }
 
 pub(super) async fn approve(args: &Approve, agent: &Client, out: &Output) -> Outcome {
@@ -76,6 +79,11 @@ pub(super) async fn approve(args: &Approve, agent: &Client, out: &Output) -> Out
 }
 
 pub(super) async fn change_approver(args: &Approver, agent: &Client, out: &Output) -> Outcome {
+    if args.dry_run {
+        out.add_fields(json!({ "name": args.name, "dryRun": true }));
+        out.line(&format!("Any approval password of {} would be removed", args.name));
+        return Ok(Exit::Done);
+    }
     let mut change = ApproverChange { name: args.name.clone(), password: None };
     if !args.remove {
         let line = prompt::read_secret(&format!("Approval password of {}:", args.name), out).await?;

@@ -66,6 +66,37 @@ export interface components {
             /** @description The last four characters of its serial number, or the name of its device if it has none. */
             serialEnd: string;
         };
+        /** @description The body of `POST /hearth/v1/files/SHARE/delete`. */
+        FileDeletion: {
+            path: string;
+            /**
+             * @description Required in the trash, and in a Share that has none.
+             * @default false
+             */
+            permanently?: boolean;
+            /**
+             * @description Whether the path is one in the trash. An empty one is then the whole trash.
+             * @default false
+             */
+            trash?: boolean;
+        };
+        /** @description The body of `POST /hearth/v1/files/SHARE/create-folder`, and of `restore`, whose path is one in the trash. */
+        FileRequest: {
+            path: string;
+        };
+        /** @description The body of `POST /hearth/v1/files/SHARE/move` and `copy`. */
+        FileTransfer: {
+            /** @default Refuse */
+            ifExists?: components["schemas"]["IfExists"];
+            path: string;
+            /** @description The new path, including the name. */
+            to: string;
+            /**
+             * @description Defaults to the same Share.
+             * @default null
+             */
+            toShare?: string | null;
+        };
         /** @description The field `secondFactor` of the first run, an invitation and a recovery. A rented server requires it. */
         FirstSecondFactor: {
             /** @description What the app shows for that secret. */
@@ -73,6 +104,8 @@ export interface components {
             /** @description 20 random bytes in base32. */
             secret: string;
         };
+        /** @description What happens if the name is taken. */
+        IfExists: "Refuse" | "KeepBoth" | "Replace";
         /** @description The body of `POST /hearth/v1/backup-targets/NAME/key/show`. */
         KeyRequest: {
             /** @description An approver's password. The agent asks for it once the key was confirmed. */
@@ -203,6 +236,12 @@ export interface components {
              * @default null
              */
             url?: string | null;
+        };
+        /** @enum {string} */
+        PowerAction: "Restart" | "SwitchOff";
+        /** @description The body of `POST /hearth/v1/machine/power`. */
+        PowerRequest: {
+            action: components["schemas"]["PowerAction"];
         };
         RollbackOptions: {
             /**

@@ -276,6 +276,82 @@ export interface components {
              */
             willRetryAt?: string;
         };
+        /** @description The answer of each change. */
+        FileChange: {
+            /** @description The new path. After a deletion it is the one in the trash, or `None` if that was final. */
+            path: string | null;
+            /**
+             * Format: uint64
+             * @description The number of links and special files that were not copied.
+             */
+            skipped: number;
+        };
+        FileEntry: {
+            /**
+             * Format: uint64
+             * @description Zero for a folder.
+             */
+            bytes: number;
+            hasThumbnail: boolean;
+            isFolder: boolean;
+            /**
+             * Format: int64
+             * @description When its content was last changed, in seconds since 1970.
+             */
+            modified: number;
+            path: string;
+            /** @description How a browser may show it. Without one, it is only downloaded. */
+            preview: components["schemas"]["FilePreview"] | null;
+            /** @description It changes with the content. In the query of `thumbnail`, it lets a browser keep the picture. */
+            version: string;
+        };
+        /** @description `GET /hearth/v1/files/SHARE/entries`: a part of a folder's entries. Folders come first. */
+        FilePage: {
+            items: components["schemas"]["FileEntry"][];
+            /**
+             * Format: uint
+             * @description The number of links, special files and names that are not UTF-8. They are not listed.
+             */
+            skipped: number;
+            /** Format: uint */
+            total: number;
+        };
+        /** @enum {string} */
+        FilePreview: "Picture" | "Video" | "Sound" | "Pdf" | "Text";
+        /** @description A Share whose files the caller may open. */
+        FileShare: {
+            description: string | null;
+            /** @description Its Folder or a directory in it, such as `media/movies`. */
+            folder: string;
+            /** @description Without a trash, deleting is final. */
+            hasTrash: boolean;
+            name: string;
+            namespace: string;
+            /** @description The display name of the person whose folder it is; `None` for a folder of the household. */
+            owner: string | null;
+            right: components["schemas"]["ShareRight"];
+        };
+        /** @description `GET /hearth/v1/files` */
+        FileShares: {
+            items: components["schemas"]["FileShare"][];
+            /**
+             * @description Only for a browser session. In the query of a link to `content`, `thumbnail` or `archive`, it replaces the header
+             *     with the session's key. It is valid only together with the session's cookie, and until the server restarts.
+             */
+            ticket: string | null;
+        };
+        /** @description The answer of `GET` and `PUT /hearth/v1/files/SHARE/upload`. */
+        FileUpload: {
+            /** @description Whether another file or a folder has its name. */
+            isNameTaken: boolean;
+            /** @description Where the file is, once it is complete. One with the same name, size and time counts as this one. */
+            path: string | null;
+            /**
+             * Format: uint64
+             * @description The offset at which the upload continues.
+             */
+            receivedBytes: number;
+        };
         /** @description How the first person signs in. Shown after the installation. */
         FirstSignIn: {
             /** @description What to do, in one or two sentences. */
@@ -332,6 +408,12 @@ export interface components {
         ForeignStore: {
             lineage: string;
             things: string[];
+        };
+        /** @description `GET /hearth/v1/files/SHARE/search` */
+        FoundFiles: {
+            /** @description False if the search ended at its limit of results or of time. */
+            isComplete: boolean;
+            items: components["schemas"]["FileEntry"][];
         };
         /** @description Access outside the sandbox that the package requests. */
         Grant: {
@@ -540,6 +622,26 @@ export interface components {
             message: string | null;
             name: string;
             reason: string;
+        };
+        MachineInterface: {
+            /** @description Such as `192.168.1.20/24`. */
+            address: string | null;
+            /** @description Whether ifupdown, NetworkManager or systemd-networkd manages it. */
+            canChange: boolean;
+            gateway: string | null;
+            /** @description False if the router assigns the address. */
+            isFixed: boolean;
+            name: string;
+            nameServers: string[];
+        };
+        /** @description `GET /hearth/v1/machine`: what the machine has at present. The kinds Machine and NetworkChange change it. */
+        MachineSettings: {
+            hostName: string;
+            /** @description The one that leads to the router comes first. */
+            interfaces: components["schemas"]["MachineInterface"][];
+            timeZone: string;
+            /** @description The zones that the machine knows. */
+            timeZones: string[];
         };
         /** @description `GET /hearth/v1/usage/machine?period=PERIOD` */
         MachineUsage: {
@@ -785,7 +887,7 @@ export interface components {
         /** @description The kind of answer to a question. */
         QuestionType: "Text" | "Password" | "Number" | "Boolean" | "Choice";
         /** @description A stable code for the state of an object. */
-        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "ImportFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
+        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "ImportFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
         RecoveryStatus: {
             /**
              * @default {

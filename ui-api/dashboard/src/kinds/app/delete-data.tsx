@@ -1,34 +1,14 @@
 import { useQueryClient } from '@tanstack/react-query';
-import { request } from '../../api/client';
-import { bringBack, type RemovedApp } from '../../api/removed-apps';
-import { type App, objectPath } from '../../api/resources';
+import { deleteData, type RemovedApp } from '../../api/removed-apps';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
-import { removeApp, stopApp } from './actions';
 import { appName } from './status';
 
 const texts = t.app.deleteData;
-const POLL_INTERVAL = 200;
-const POLLS = 150;
-
-/** Only an App can delete its data, so the app is brought back first. If this is cut short, it is on Home again. */
-async function deleteData(removed: RemovedApp): Promise<void> {
-  await bringBack(removed);
-  const [namespace, name = ''] = removed.name.split('/');
-  const load = () => request<App>(objectPath('apps', { namespace, name }));
-  await stopApp(await load());
-  for (let poll = 0; poll < POLLS; poll++) {
-    const app = await load();
-    // Before its controller has seen it, the App would be removed without its data.
-    if (app.status?.observedGeneration === app.metadata.generation) return removeApp(app, true);
-    await new Promise((resolve) => setTimeout(resolve, POLL_INTERVAL));
-  }
-  throw new Error(texts.slow);
-}
 
 /** Deletes the data that a removed app has left. */
 export function DeleteDataButton({ app }: { app: RemovedApp }) {

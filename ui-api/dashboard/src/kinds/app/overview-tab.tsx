@@ -120,9 +120,7 @@ function AppFacts({ app }: { app: App }) {
             ? facts.memoryOf(memory(used), memory(parseBytes(limit)))
             : facts.memoryLimit(memory(parseBytes(limit)))}
       </Fact>
-      <Fact label={facts.data} note={volumes.map((volume) => volume.spec.path).join(', ')}>
-        {volumes.length > 0 ? facts.folders(volumes.length) : facts.noData}
-      </Fact>
+      <Fact label={facts.data}>{volumes.length > 0 ? facts.folders(volumes.length) : facts.noData}</Fact>
       {spec.databases && (
         <Fact label={facts.database} note={facts.databaseNote}>
           {spec.databases.map(({ engine, version }) => `${engine} ${version}`).join(', ')}

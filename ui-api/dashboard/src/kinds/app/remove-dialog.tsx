@@ -7,6 +7,7 @@ import { Button } from '../../ui/button';
 import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
 import { removeApp } from './actions';
+import { DataSize } from './data-size';
 import { appName } from './status';
 
 /** Says what is removed, what stays, and how it can be undone. */
@@ -26,7 +27,10 @@ export function RemoveDialog({ app, onClose }: { app: App; onClose: () => void }
         {withData ? (
           <li>
             <X className="i" aria-hidden="true" />
-            <b>{texts.dataRemoved}</b>
+            <span>
+              <b>{texts.dataRemoved}</b>{' '}
+              <DataSize kind="AppData" namespace={app.metadata.namespace} name={app.metadata.name} />
+            </span>
           </li>
         ) : (
           <>

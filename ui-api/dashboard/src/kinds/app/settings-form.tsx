@@ -1,6 +1,6 @@
 /** The settings that people change most. Everything else is in the text. */
 
-import { lazy, Suspense } from 'react';
+import { lazy, Suspense, useState } from 'react';
 import type { Access } from '../../api/app-access';
 import { useObjects } from '../../api/live';
 import { usePackageOf } from '../../api/packages';
@@ -20,6 +20,7 @@ import { appName } from './status';
 
 const PartFields = lazy(() => import('./part-fields'));
 const FolderGrants = lazy(() => import('./folder-grants'));
+const OwnFolder = lazy(() => import('./own-folder'));
 const UpdateSettings = lazy(() => import('./updates/settings'));
 
 const texts = t.configuration.form;
@@ -44,6 +45,11 @@ export function SettingsForm({ app, form, spec }: { app: App; form: Form; spec: 
     'spec.permissions.apps': useNames('apps').filter((name) => name !== app.metadata.name),
   };
   const access = (form.get(ACCESS) as Access | undefined) ?? app.spec.access;
+  // What is granted is never out of sight, and neither is what keeps an app from working.
+  const isGranted = GRANTS.some((name) => [form.get(['spec', 'permissions', name])].flat().some(Boolean));
+  const [isOpen, setOpen] = useState(
+    isGranted || ['Failed', 'Degraded', 'NeedsYou'].includes(app.status?.summary ?? ''),
+  );
   const worded = { ...form, words: t.form.app, suggestions };
   const field = (...path: string[]) => (
     <SchemaField key={path.join()} form={worded} schema={schemaAt(spec, path) ?? {}} path={['spec', ...path]} />
@@ -73,31 +79,45 @@ export function SettingsForm({ app, form, spec }: { app: App; form: Form; spec: 
       <h2>{texts.permissions}</h2>
       {field('permissions', 'internet')}
       {isMember() ? (
-        <p className="small soft">{t.access.askAdmin}</p>
+        <>
+          <Suspense>
+            <OwnFolder form={form} />
+          </Suspense>
+          <p className="small soft">{t.access.askAdmin}</p>
+        </>
       ) : (
         <>
           <RequestedGrants app={app} form={form} />
           <Suspense>
             <FolderGrants app={app} form={form} />
           </Suspense>
-          {GRANTS.map((name) => field('permissions', name))}
-          <h2>{texts.addresses}</h2>
-          {field('webPort')}
-          {field('hostNames')}
         </>
       )}
       <Suspense>
         <UpdateSettings app={app} form={form} />
       </Suspense>
-      <h2>{texts.limits}</h2>
-      {LIMITS.map((limit) => (
-        <Limit key={limit.name} form={form} {...limit} />
-      ))}
-      {field('healthDeadlineSeconds')}
-      {field('migrationDeadlineSeconds')}
-      <h2>{texts.care}</h2>
-      {field('dataPolicy')}
-      {field('driftPolicy')}
+      <details className="rare-settings" open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
+        <summary>{texts.more}</summary>
+        <div>
+          {!isMember() && (
+            <>
+              {GRANTS.map((name) => field('permissions', name))}
+              <h2>{texts.addresses}</h2>
+              {field('webPort')}
+              {field('hostNames')}
+            </>
+          )}
+          <h2>{texts.limits}</h2>
+          {LIMITS.map((limit) => (
+            <Limit key={limit.name} form={form} {...limit} />
+          ))}
+          {field('healthDeadlineSeconds')}
+          {field('migrationDeadlineSeconds')}
+          <h2>{texts.care}</h2>
+          {field('dataPolicy')}
+          {field('driftPolicy')}
+        </div>
+      </details>
     </>
   );
 }

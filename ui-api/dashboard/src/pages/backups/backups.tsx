@@ -18,6 +18,9 @@ import './backups.css';
 const texts = t.backups;
 const MANUAL = ['back-up', 'restore', 'new-machine', 'friends'] as const;
 
+const isBeingSetUp = ({ status }: { status?: { reason?: string | null } | null }) =>
+  ['ApprovalRequired', 'BackupKeyUnconfirmed'].includes(status?.reason ?? '');
+
 export default function BackupsPage() {
   const { items: targets, isComplete, denial } = useTargets();
   const backups = useBackups().items;
@@ -35,7 +38,9 @@ export default function BackupsPage() {
     <div className="backups">
       <h1>
         <span>{best ? lastBackupSentence(best, now) : texts.nothing}</span>{' '}
-        {targets.some(hasProblem) && <span>{texts.needsYou}</span>}
+        {targets.some(hasProblem) && (
+          <span>{targets.filter(hasProblem).every(isBeingSetUp) ? texts.nextStep : texts.needsYou}</span>
+        )}
       </h1>
       <p className="soft lead">{isEmpty ? `${texts.nothingHint} ${texts.lead}` : texts.lead}</p>
       <RestoreList />

@@ -1,5 +1,6 @@
 /** Browses the files of one item of a backup, and collects those to restore. */
 import { useQuery } from '@tanstack/react-query';
+import { useLocation } from '@tanstack/react-router';
 import { File, Folder } from 'lucide-react';
 import { useState } from 'react';
 import { loadSavedDirectory, type SavedBackup, type SavedItem } from '../../api/backup-targets';
@@ -25,7 +26,8 @@ interface FilesSheetProps {
 
 export function FilesSheet({ target, backup, saved, onClose }: FilesSheetProps) {
   const name = useItems().nameOf(saved.item);
-  const [steps, setSteps] = useState<string[]>([]);
+  const start = new URLSearchParams(useLocation().searchStr).get('path');
+  const [steps, setSteps] = useState(start?.split('/') ?? []);
   const [chosen, setChosen] = useState<string[]>([]);
   const [isConfirming, setConfirming] = useState(false);
   const { data, error, refetch } = useQuery({

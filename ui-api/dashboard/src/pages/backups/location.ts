@@ -15,7 +15,7 @@ export const diskName = ({ label, model }: BackupDisk) => label || model || text
 
 /** With everything that a person needs to find it again. */
 export function describeLocation({ disk, folder, sftp, s3, rest }: Location): string {
-  if (disk) return texts.onDisk(disk.path ?? DEFAULT_PATH, disk.uuid);
+  if (disk) return texts.onDisk(disk.path ?? DEFAULT_PATH, disk.uuid.replace(/^(.{4}).{20,}/, '$1…'));
   if (sftp) return `sftp://${sftp.user}@${sftp.host}:${sftp.port ?? 22}/${sftp.path ?? DEFAULT_PATH}`;
   if (s3) return `s3:${s3.url}${s3.region ? ` (${s3.region})` : ''}`;
   return rest ? `rest:${rest.url}` : (folder ?? '');
@@ -35,7 +35,7 @@ export function readPlace(kind: PlaceKind, value: (name: string) => string, disk
       const uuid = text('uuid');
       const disk = disks.find((disk) => disk.uuid === uuid);
       return {
-        title: disk?.label || disk?.model || texts.kinds.disk,
+        title: disk?.label || disk?.model ? texts.diskTitle(diskName(disk)) : texts.kinds.disk,
         location: { disk: { uuid, path: path('path') } },
       };
     }

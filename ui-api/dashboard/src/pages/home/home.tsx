@@ -1,6 +1,7 @@
 import { Fragment, lazy, Suspense, useState } from 'react';
 import { openedBundle } from '../../api/bundle';
 import { isAwake, isOutage, useOverview } from '../../api/overview';
+import { isHosted } from '../../api/sign-in';
 import { IssueList } from '../../components/issue-list';
 import { sentenceOf } from '../../components/issue-words';
 import { useTitle } from '../../components/use-title';
@@ -17,7 +18,7 @@ import { Glance } from '../usage/glance';
 import { AppRequests } from './app-requests';
 import { BackupLine } from './backup-line';
 import { SetupReminders } from './setup-reminders';
-import { InviteLine } from './suggestions';
+import { FilesLine, InviteLine } from './suggestions';
 import { UpdateNews } from './update-news';
 import { Wall } from './wall';
 import './home.css';
@@ -59,6 +60,7 @@ export default function HomePage() {
       {!openedBundle() && <AppRequests requests={appRequests} apps={home.apps} onInstall={setWanted} />}
       <SetupReminders apps={home.apps} />
       <UpdateNews apps={home.apps} now={now} />
+      {total === 0 && !isHosted() && !openedBundle() && <FilesLine />}
       <Wall apps={home.apps} overview={overview} now={now} onInstall={setWanted} />
       {total === 0 && backups}
       {canVisit(paths.people) && !openedBundle() && <InviteLine />}

@@ -1,11 +1,14 @@
 /** What a new home could do next. */
 import { useLocalStorage } from '@mantine/hooks';
-import { UserPlus } from 'lucide-react';
+import { Folder, UserPlus } from 'lucide-react';
+import { useFileShares } from '../../api/files';
 import { obstacleOf, usePackages } from '../../api/packages';
 import { usePeople } from '../../api/people';
+import { HOUSEHOLD } from '../../api/resources';
 import { Picture } from '../../kinds/app/picture';
 import { namedPurpose } from '../../kinds/app/status';
 import { Row } from '../../kinds/app/updates/rows';
+import { readableName } from '../../lib/known-apps';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
@@ -26,6 +29,28 @@ export function SuggestedTiles({ onInstall }: { onInstall: (name: string) => voi
       </button>
     </li>
   ));
+}
+
+/** A home without apps can already keep files. */
+export function FilesLine() {
+  const { title, hint, action } = t.home.files;
+  const shared = useFileShares().data?.items.filter(({ namespace }) => namespace === HOUSEHOLD) ?? [];
+  const names = shared.map(({ name }) => readableName(name)).join(', ');
+  const actions = (
+    <a className="btn" href={paths.files}>
+      {action}
+    </a>
+  );
+  return (
+    <section className="news">
+      <h2 className="sr">{t.files.title}</h2>
+      <ul className="updates">
+        <Row icon={<Folder className="i soft" aria-hidden="true" />} {...{ title, actions }}>
+          <p>{names ? t.home.sharedFolders(names) : hint}</p>
+        </Row>
+      </ul>
+    </section>
+  );
 }
 
 /** For an admin who is alone in the home. Somebody who lives alone can hide it in this browser. */

@@ -28,6 +28,7 @@ export function InviteSheet({ onInvited, onClose }: { onInvited: () => void; onC
   const [isSamePerson, setSamePerson] = useState(false);
   const [role, setRole] = useState<Role>('Member');
   const [ticked, setTicked] = useState<Record<string, boolean>>({});
+  const [onlyLooks, setOnlyLooks] = useState(false);
   const folders = useEntries().entries.filter(({ namespace }) => namespace === HOUSEHOLD);
   const { run, error, unavailable, isAsked, invite, earlierName } = useInvitation(onInvited);
   const name = chosenName ?? accountName(displayName);
@@ -40,6 +41,7 @@ export function InviteSheet({ onInvited, onClose }: { onInvited: () => void; onC
       name,
       spec: { displayName: displayName.trim(), role, adopt: (name === earlierName && isSamePerson) || undefined },
       folders: folders.filter((folder) => ticked[folder.name]),
+      right: onlyLooks ? 'read' : 'write',
     });
   };
   return (
@@ -96,6 +98,9 @@ export function InviteSheet({ onInvited, onClose }: { onInvited: () => void; onC
             ))}
             <p className="small soft">{t.people.foldersHint}</p>
           </fieldset>
+          {Object.values(ticked).some(Boolean) && (
+            <Tick label={texts.onlyLook} checked={onlyLooks} onChange={setOnlyLooks} />
+          )}
           <div className="acts">
             <Button look="main" type="submit" unavailable={unavailable || (isAsked && t.shell.asked(texts.action))}>
               {texts.action}

@@ -15,6 +15,7 @@ interface Invitation {
   name: string;
   spec: UserChange;
   folders: ShareTarget[];
+  right: 'read' | 'write';
 }
 
 /** Creates a person, their access and their link. After a failure, the next attempt continues with the same person. */
@@ -23,7 +24,7 @@ export function useInvitation(onInvited: () => void) {
   /** The name of an account that outlived a lost store. */
   const [earlierName, setEarlierName] = useState<string>();
   const created = useRef<User>(undefined);
-  const action = useAction(async ({ name, spec, folders }: Invitation) => {
+  const action = useAction(async ({ name, spec, folders, right }: Invitation) => {
     const user = await (created.current?.metadata.name === name
       ? changeUser(created.current, spec)
       : createUser(name, spec));
@@ -37,7 +38,7 @@ export function useInvitation(onInvited: () => void) {
         { field: 'metadata.name', message: texts.nameOnMachine },
       ]);
     }
-    await Promise.all(folders.map((folder) => setRight(folder, name, 'write')));
+    await Promise.all(folders.map((folder) => setRight(folder, name, right)));
     setInvite(await createInvite(name));
   }, onInvited);
   return { ...action, invite, earlierName };

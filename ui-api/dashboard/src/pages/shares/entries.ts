@@ -3,6 +3,7 @@ import { DISPLAY_NAME, type Folder, HOUSEHOLD, type Share } from '../../api/reso
 import type { SharedWithMe, ShareTarget } from '../../api/shares';
 import { capitalise } from '../../lib/field-name';
 import { readableName } from '../../lib/known-apps';
+import { translate } from '../../texts/server';
 import { t } from '../../texts/texts';
 import type { MarkName } from '../../ui/mark';
 
@@ -30,7 +31,9 @@ export function listEntries(
     const [parent = '', part] = folder.split('/');
     const source = folders.find(({ metadata }) => metadata.namespace === namespace && metadata.name === parent);
     const title = (!part && source?.metadata.annotations?.[DISPLAY_NAME]) || titleOf(namespace, name);
-    const description = part ? texts.partOf(readableName(parent)) : source?.spec.description;
+    const description = part
+      ? texts.partOf(readableName(parent))
+      : translate(source?.spec.description ?? '') || undefined;
     return { namespace, name, folder, title, description, source, share };
   };
   const entries = shares.map((share) =>

@@ -1,5 +1,6 @@
 import { useParams } from '@tanstack/react-router';
 import { Folder as FolderIcon } from 'lucide-react';
+import { useFileShares } from '../../api/files';
 import { useObjects } from '../../api/live';
 import { type Issue, useOverview } from '../../api/overview';
 import { type App, type Folder, HOUSEHOLD, refKey, refOf } from '../../api/resources';
@@ -9,6 +10,7 @@ import { Differences } from '../../components/differences';
 import { FixList } from '../../components/fix-list';
 import { issueTitle } from '../../components/issue-words';
 import { useTitle } from '../../components/use-title';
+import { folderTitle } from '../../kinds/app/folder-choices';
 import { GiveFolderButton } from '../../kinds/app/give-folder';
 import { AppPicture } from '../../kinds/app/picture';
 import { appName } from '../../kinds/app/status';
@@ -16,6 +18,7 @@ import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Mark } from '../../ui/mark';
 import { Empty, Failure, Forbidden, Loading } from '../../ui/states';
+import { Televisions } from '../settings/televisions';
 import { Connect } from './connect';
 import { type Entry, peopleOf, stateOf } from './entries';
 import { RemoveFolderButton } from './remove-folder';
@@ -29,6 +32,7 @@ export default function FolderPage() {
   const { namespace, name } = useParams({ strict: false }) as Record<string, string>;
   const { entries, isComplete, denial, error } = useEntries();
   const entry = entries.find((each) => each.namespace === namespace && each.name === name);
+  const canOpen = useFileShares().data?.items.some((share) => share.name === name);
   useTitle(entry?.title ?? texts.title);
   if (denial) return <Forbidden denial={denial} />;
   if (!isComplete) return <Loading lines={6} />;
@@ -48,6 +52,7 @@ export default function FolderPage() {
             <Mark name={mark}>{state}</Mark>
             {received ? texts.youMay[received.right] : entry.description}
           </p>
+          {canOpen && <a href={paths.folder({ share: entry.name, path: '' })}>{t.files.open}</a>}
         </div>
       </header>
       <div className="two">
@@ -56,6 +61,7 @@ export default function FolderPage() {
             <Problems entry={entry} />
             {!isHosted() && <Rights entry={entry} />}
             {source && <Apps folder={source} />}
+            {source && namespace === HOUSEHOLD && !isMember() && !isHosted() && <Televisions only={entry.folder} />}
             {!isMember() && <Objects entry={entry} />}
           </div>
         )}
@@ -91,6 +97,7 @@ function Apps({ folder }: { folder: Folder }) {
       ...(spec.permissions?.folders ?? []),
       ...(spec.data ?? []).map(({ folder }) => ({ folder: folder ?? '', access: 'Write' as const })),
     ].filter((grant) => grant.folder.split('/')[0] === name);
+  const titleOf = (reference: string) => folderTitle(folder) + reference.slice(name.length);
   const apps = useObjects<App>('apps').items.filter(
     (app) => namespaceFor(app) === namespace && grantsOf(app).length > 0,
   );
@@ -104,11 +111,11 @@ function Apps({ folder }: { folder: Folder }) {
             <AppPicture app={app} />
             <div>
               <b>{appName(app)}</b>
-              {[...new Set(grantsOf(app).map((grant) => texts.appMay[grant.access ?? 'Read'](grant.folder)))].map(
-                (line) => (
-                  <p key={line}>{line}</p>
-                ),
-              )}
+              {[
+                ...new Set(grantsOf(app).map((grant) => texts.appMay[grant.access ?? 'Read'](titleOf(grant.folder)))),
+              ].map((line) => (
+                <p key={line}>{line}</p>
+              ))}
             </div>
             <a href={paths.app(app.metadata, 'configuration')}>
               {t.shell.change}

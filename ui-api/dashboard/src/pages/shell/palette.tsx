@@ -15,7 +15,7 @@ import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
 import type { Entry } from '../shares/entries';
 import { FolderSource, filterActions, useFurtherActions } from './palette-search';
-import { ADVANCED, PLACES } from './places';
+import { ADVANCED, PLACES, SHARES } from './places';
 
 const [store, palette] = createSpotlight();
 export const openPalette = palette.open;
@@ -55,7 +55,7 @@ export default function Palette({ apps }: { apps: App[] }) {
     leftSection: <ExternalLink className="i" />,
     onClick: () => void window.open(openUrl({ spec: app, status: app })),
   }));
-  const places = [...PLACES, ADVANCED]
+  const places = [...new Set([...PLACES, SHARES, ADVANCED])]
     .filter(({ path }) => canVisit(path))
     .map(({ path, title, Icon }) => ({
       id: path,

@@ -3,11 +3,23 @@ import { Menu } from '@mantine/core';
 import { BookOpen, CircleUser, Ellipsis } from 'lucide-react';
 import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
-import { ACTIVITY, ADDRESSES, ADVANCED, BACKUPS, HEALTH, HOME, PEOPLE, SHARES, STORE, UPDATES } from './places';
+import {
+  ACTIVITY,
+  ADDRESSES,
+  ADVANCED,
+  BACKUPS,
+  FILES,
+  HEALTH,
+  HOME,
+  PEOPLE,
+  SETTINGS,
+  STORE,
+  UPDATES,
+} from './places';
 import { PlaceLink } from './rail';
 
 export function PhoneBar({ needed, person }: { needed: number; person: string }) {
-  const third = canVisit(HEALTH.path) ? HEALTH : SHARES;
+  const third = canVisit(HEALTH.path) ? HEALTH : FILES;
   return (
     <nav className="bar" aria-label={t.shell.navigation}>
       <PlaceLink place={HOME} />
@@ -21,7 +33,7 @@ export function PhoneBar({ needed, person }: { needed: number; person: string })
           </button>
         </Menu.Target>
         <Menu.Dropdown>
-          {[UPDATES, SHARES, PEOPLE, ADDRESSES, BACKUPS, ACTIVITY, ADVANCED]
+          {[UPDATES, FILES, PEOPLE, ADDRESSES, BACKUPS, ACTIVITY, SETTINGS, ADVANCED]
             .filter((place) => place !== third && canVisit(place.path))
             .map(({ path, title, Icon }) => (
               <Menu.Item key={path} component="a" href={path} leftSection={<Icon className="i" />}>

@@ -4,6 +4,7 @@ import { useDisclosure, useHotkeys } from '@mantine/hooks';
 import { Outlet, useLocation } from '@tanstack/react-router';
 import { Search } from 'lucide-react';
 import { lazy, Suspense, useEffect, useRef } from 'react';
+import { useHasUploads } from '../../api/files/uploads';
 import { isAwake, useOverview } from '../../api/overview';
 import { useHome } from '../../kinds/app/use-home';
 import { canVisit } from '../../paths';
@@ -25,6 +26,7 @@ import { useSingleKeys } from './use-single-keys';
 import './shell.css';
 
 const Palette = lazy(() => import('./palette'));
+const UploadPanel = lazy(() => import('../files/upload-panel'));
 const search = () => void import('./palette').then(({ openPalette }) => openPalette());
 
 export function Shell({ person }: { person: string }) {
@@ -34,6 +36,7 @@ export function Shell({ person }: { person: string }) {
   useCurrentVersion();
   useHotkeys([['mod+K', search]]);
   const isAway = useAway();
+  const hasUploads = useHasUploads();
   const home = useHome();
   const overview = useOverview();
   const { issues = [], work = [] } = overview ?? {};
@@ -65,6 +68,7 @@ export function Shell({ person }: { person: string }) {
       </div>
       {overview && <Announcer overview={overview} />}
       <Tray work={work} />
+      <Suspense>{hasUploads && <UploadPanel />}</Suspense>
       <PhoneBar needed={needed} person={person} />
       <Sheet isOpen={isHelping} onClose={help.close} title={t.shell.shortcuts.title}>
         <Keys />

@@ -23,7 +23,7 @@ export function useCopies(isNeeded = true): (name: string) => Copy | undefined {
   const keyOf = (name: string) => listed.get(name) ?? name;
   // An admin also sees personal apps, which the home cannot use.
   const apps = useHome().apps.filter(({ metadata }) => isMember() || metadata.namespace === HOUSEHOLD);
-  const shared: (SharedApp & { package?: string })[] = useOverview()?.sharedApps ?? [];
+  const shared: SharedApp[] = useOverview()?.sharedApps ?? [];
   const copies = new Map<string, Copy>();
   for (const app of shared) {
     const url = openUrl({ spec: app, status: app });

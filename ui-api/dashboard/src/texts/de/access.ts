@@ -13,7 +13,8 @@ export const access: Translation['access'] = {
   publicPaths: (paths) => `Ohne Anmeldung erreichbar: ${paths.join(', ')}`,
   bypass: 'Die Ports, die der App erlaubt wurden, sind ohne Anmeldung erreichbar.',
   keptOnPutBack: 'Wer die App öffnen darf, ändert sich nicht.',
-  askAdmin: 'Nur ein Admin kann der App Ordner, Ports oder Geräte geben. Danach kann nur ein Admin sie aktualisieren.',
+  askAdmin:
+    'Nur ein Admin kann der App andere Ordner, Ports oder Geräte geben. Danach kann nur ein Admin sie aktualisieren.',
   belongsTo: (name) => `Gehört ${name}`,
   changed: 'hat geändert, wer die App öffnen darf',
   shared: 'Für dich freigegeben',

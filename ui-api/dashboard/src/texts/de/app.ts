@@ -52,8 +52,6 @@ export const app: Translation['app'] = {
     title: (name) => `${name} neu starten?`,
     text: 'Die App stoppt und startet wieder. Ihre Daten bleiben erhalten.',
     action: (name) => `${name} neu starten`,
-    stopping: 'Die App stoppt gerade. Lass diese Seite offen, bis sie wieder startet.',
-    notStopped: 'Die App hat nicht rechtzeitig gestoppt. Unter Status steht, warum.',
   },
   pause: {
     title: (name) => `Reparaturen von ${name} pausieren?`,
@@ -70,8 +68,21 @@ export const app: Translation['app'] = {
     copiesRemoved:
       'Kopien aus der Zeit vor ihren Updates werden gelöscht, ebenso Daten, die beim Zurücksetzen beiseitegelegt wurden.',
     undo: 'Du kannst sie im Store mit ihren Daten zurückholen.',
+    dataSize: (size, count) =>
+      `Das sind ${size} in ${count} Dateien, mit allen Fotos und Dokumenten, die sie aufbewahrt.`,
     dataRemoved: 'Ihre Daten werden gelöscht. Niemand kann sie zurückholen.',
     deleteData: 'Auch ihre Daten löschen',
     action: (name) => `${name} entfernen`,
+  },
+  deleteData: {
+    start: 'Ihre Daten löschen',
+    title: (name) => `Die Daten von ${name} löschen?`,
+    how: 'Dazu gehören die Fotos und Dateien, die sie für dich aufbewahrt hat, aber kein freigegebener Ordner.',
+    action: 'Endgültig löschen',
+    hasNamesake: 'Eine App mit diesem Namen ist installiert. Entferne sie zuerst.',
+  },
+  otherPasswords: {
+    title: 'Ihre anderen Passwörter',
+    hint: 'Die App nutzt sie selbst. Zum Anmelden brauchst du sie nicht, und eine Änderung kann die App lahmlegen.',
   },
 };

@@ -6,6 +6,7 @@ export const backups: Translation['backups'] = {
   nothingHint: 'Wenn die Festplatte dieses Servers ausfällt, sind deine Fotos, Dateien und Passwörter verloren.',
   lead: 'Hearth sichert Apps, Ordner und Personen, verschlüsselt die Sicherungen und testet, ob sie sich wiederherstellen lassen.',
   last: (ago) => `Letzte Sicherung ${ago}.`,
+  nextStep: 'Schließe die Einrichtung unten ab.',
   needsYou: 'Etwas braucht dich.',
   firstRunning: 'Die erste Sicherung läuft.',
   setUp: 'Sicherungen einrichten',
@@ -28,7 +29,7 @@ export const backups: Translation['backups'] = {
   approval: {
     BackupTarget: 'Genehmige den Ort für deine Sicherungen',
     Restore: 'Genehmige die Wiederherstellung deines Zuhauses',
-    advice: 'Sicherungen enthalten alles, auch die Passwörter der Personen. Ein Admin muss das zuerst genehmigen.',
+    advice: 'Ein Schritt fehlt noch: Sicherungen enthalten alles, deshalb bestätigt ein Admin das mit seinem Passwort.',
   },
   items: {
     home: 'Personen und Einstellungen',
@@ -64,7 +65,7 @@ export const backups: Translation['backups'] = {
     next: 'Nächste Sicherung',
     suspended: 'Keine, die Sicherungen sind pausiert',
     test: 'Test der Wiederherstellung',
-    noTest: 'Noch keiner',
+    noTest: 'Noch nicht. Der erste folgt eine Stunde nach der Einrichtung.',
     testsOff: 'Ausgeschaltet',
     leftOut: 'Ausgenommen',
     byChoice: (names) => `${names}, wie in den Einstellungen gewählt`,
@@ -95,6 +96,7 @@ export const backups: Translation['backups'] = {
       rest: 'Ein Computer, auf dem der REST-Server des Sicherungsprogramms restic läuft.',
     },
     disk: 'Festplatte',
+    diskTitle: (name) => `Festplatte „${name}“`,
     unnamedDisk: 'Festplatte ohne Namen',
     absentDisk: 'Die zuvor gewählte Festplatte, die nicht angeschlossen ist',
     noDisks: 'Keine Festplatte gefunden',
@@ -131,7 +133,7 @@ export const backups: Translation['backups'] = {
     title: 'Schlüssel deiner Sicherungen',
     paperTitle: 'Hearth: der Schlüssel deiner Sicherungen',
     sentence: 'Drucke diesen Schlüssel aus und bewahre ihn gut auf.',
-    lead: 'Deine Sicherungen sind verschlüsselt. Wenn dieser Server verloren geht, kann sie ohne den Schlüssel niemand öffnen.',
+    lead: 'Deine Sicherungen sind verschlüsselt. Geht dieser Server verloren, kann sie ohne den Schlüssel niemand öffnen. Er ist nicht dein Wiederherstellungscode, der nur ein vergessenes Passwort ersetzt.',
     key: 'Schlüssel',
     printed: 'Gedruckt',
     howTo:
@@ -218,7 +220,7 @@ export const backups: Translation['backups'] = {
     files: (count) => (count === 1 ? '1 Datei' : `${count.toLocaleString('de-DE')} Dateien`),
     browse: 'Dateien ansehen',
     restore: 'Wiederherstellen',
-    restoreAll: 'Alles wiederherstellen',
+    restoreAll: 'Das ganze Zuhause wiederherstellen',
   },
   files: {
     title: (name) => `Dateien von ${name}`,

@@ -134,6 +134,7 @@ export const details: Translation['details'] = {
       'hearth.dev/migration-requested-at': 'hat das Umwandeln einer Datenbank erlaubt',
       'hearth.dev/rollback': 'hat eine frühere Version angefordert',
       'hearth.dev/check-requested-at': 'hat nach einem Update gesucht',
+      'hearth.dev/restart-requested-at': 'hat sie neu gestartet',
     },
     checked: 'hat eine Prüfung angefordert',
     compose: 'hat geändert, was die App ausführt',
@@ -160,5 +161,6 @@ export const details: Translation['details'] = {
     dataKept: 'Die Daten bleiben erhalten',
     becomes: 'wird zu',
     unknown: 'Hearth kann die Folgen gerade nicht nennen',
+    dropsImage: 'Verwendet die frühere Version nicht mehr',
   },
 };

@@ -32,7 +32,7 @@ export const issues: Translation['issues'] = {
   },
   approval: {
     button: 'Genehmigen',
-    why: 'Das greift tief in deinen Server ein. Deshalb prüft Hearth, ob wirklich du es erlaubst.',
+    why: 'Das betrifft deinen ganzen Server, deshalb stellt Hearth sicher, dass du es selbst erlaubst.',
     password: 'Admin-Passwort',
     hint: 'Das Passwort der Person, die diesen Server eingerichtet hat.',
     failed: 'Es wurde nicht genehmigt',
@@ -78,4 +78,6 @@ export const issues: Translation['issues'] = {
       effect: () => 'Die Konfiguration zeigt vor dem Speichern, was eine Änderung bewirkt.',
     },
   },
+  missingDevice: (path) =>
+    `Die App wartet auf ${path.startsWith('/dev/dri') ? 'einen Grafikchip' : `das Gerät ${path}`}. Schließe die Hardware an, oder entferne sie in der Konfiguration der App.`,
 };

@@ -63,7 +63,8 @@ export const people: Translation['people'] = {
     samePerson: 'Das ist dieselbe Person',
     samePersonHint:
       'Hearth hat dieses Konto früher erstellt. Die Person bekommt es mit Passwort, Dateien und Apps zurück.',
-    folders: 'Ordner, die die Person lesen und ändern darf',
+    onlyLook: 'Sie darf nur ansehen und nichts ändern',
+    folders: 'Ordner, die die Person öffnen darf',
     action: 'Link erstellen',
     failed: 'Die Einladung wurde nicht abgeschlossen',
     slow: 'Das Konto ist noch nicht bereit. Auf der Seite dieser Person steht, warum.',
@@ -84,7 +85,7 @@ export const people: Translation['people'] = {
     account:
       'Das Konto der Person und ihr Zugang zu allen Ordnern und Apps enden jetzt. Das lässt sich nicht rückgängig machen.',
     folder:
-      'Ihr eigener Ordner verschwindet aus „Dateien & Freigaben“, auch für dich. Kopiere vorher, was sie mitnehmen möchte.',
+      'Ihr eigener Ordner verschwindet aus „Ordner & Freigaben“, auch für dich. Kopiere vorher, was sie mitnehmen möchte.',
     apps: (names) => `Ihre Apps werden entfernt: ${names}. Die Daten bleiben auf dem Server.`,
     files: 'Ihre Dateien bleiben auf dem Server, in:',
     nothingCreated: 'Hearth hat für die Person kein Konto erstellt. Auf dem Server ändert sich also nichts.',

@@ -58,4 +58,5 @@ export const purposes: Translation['purposes'] = {
   wallabag: 'Artikel zum Lesen',
   wordpress: 'Website',
   zigbee2mqtt: 'Zigbee-Geräte',
+  homebridge: 'Geräte in Apple Home',
 };

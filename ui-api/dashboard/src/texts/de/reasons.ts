@@ -354,4 +354,15 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Reparaturen für ${name} sind pausiert`,
     advice: 'Die Apps laufen weiter, aber bis zum Ende der Pause wird nichts eingerichtet oder repariert.',
   },
+  NetworkUnconfirmed: {
+    state: 'wartet auf deine Bestätigung',
+    title: () => 'Bestätige die neue Adresse des Rechners',
+    advice: 'Öffne die Einstellungen unter der neuen Adresse und behalte sie, sonst kommt die alte zurück.',
+  },
+  NetworkReverted: {
+    state: 'wurde rückgängig gemacht',
+    title: () => 'Der Rechner hat wieder seine alte Adresse',
+    advice:
+      'Die neue Adresse hat nicht funktioniert oder wurde nicht rechtzeitig bestätigt. Versuche es in den Einstellungen erneut oder blende dies dort aus.',
+  },
 };

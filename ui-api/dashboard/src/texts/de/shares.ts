@@ -3,7 +3,7 @@ import type { Translation } from '../translation';
 const PASTE = 'Gib diese Adresse ein:';
 
 export const shares: Translation['shares'] = {
-  title: 'Dateien & Freigaben',
+  title: 'Ordner & Freigaben',
   sentence: (count) =>
     count === 0
       ? 'Noch ist kein Ordner freigegeben.'
@@ -94,5 +94,14 @@ export const shares: Translation['shares'] = {
     pathHint: 'Zum Beispiel /mnt/disk/films. Nichts wird verschoben, und die Dateien behalten ihre Besitzer.',
     action: 'Hinzufügen',
     failed: 'Der Ordner wurde nicht hinzugefügt',
+  },
+  someShared: (count, all) => `${count} von ${all} Ordnern ${count === 1 ? 'ist' : 'sind'} freigegeben.`,
+  remove: {
+    start: 'Diesen Ordner entfernen',
+    effect: 'Niemand kann ihn mehr im Netzwerk öffnen, und er wird nicht mehr gesichert.',
+    kept: (path) => `Seine Dateien bleiben auf dem Server, in ${path}.`,
+    isUsed: 'Eine App nutzt diesen Ordner. Nimm ihn zuerst aus der Konfiguration dieser App.',
+    action: 'Ordner entfernen',
+    failed: 'Der Ordner wurde nicht entfernt',
   },
 };

@@ -72,4 +72,10 @@ export const shell: Translation['shell'] = {
       'Schalte sie aus, wenn du sie versehentlich drückst. Auf der Seite deines Kontos schaltest du sie wieder ein.',
     help: 'Diese Liste anzeigen',
   },
+  away: {
+    sentence: 'Hearth ist gerade nicht erreichbar.',
+    hint: 'Prüfe, ob der Server eingeschaltet und dieses Gerät in seinem Netzwerk ist. Alles Weitere kann veraltet sein.',
+    page: 'Diese Seite ist nicht angekommen',
+    pageHint: 'Sie öffnet sich von selbst, sobald Hearth antwortet.',
+  },
 };

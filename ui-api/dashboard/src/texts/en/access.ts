@@ -15,7 +15,7 @@ export const access = {
   publicPaths: (paths: string[]) => `Open without signing in: ${paths.join(', ')}`,
   bypass: 'The ports that it was allowed to use can be reached without signing in.',
   keptOnPutBack: 'Who may open it stays as it is now.',
-  askAdmin: 'Only an admin can give it folders, ports or devices. After that, only an admin can update it.',
+  askAdmin: 'Only an admin can give it other folders, ports or devices. After that, only an admin can update it.',
   belongsTo: (name: string) => `Belongs to ${name}`,
   changed: 'changed who may open it',
   shared: 'Shared with you',

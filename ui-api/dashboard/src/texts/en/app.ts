@@ -52,8 +52,6 @@ export const app = {
     title: (name: string) => `Restart ${name}?`,
     text: 'It stops and starts again. Its data is kept.',
     action: (name: string) => `Restart ${name}`,
-    stopping: 'It is stopping. Keep this page open until it starts again.',
-    notStopped: 'It did not stop in time. Its status says why.',
   },
   pause: {
     title: (name: string) => `Pause repairs of ${name}?`,
@@ -66,9 +64,8 @@ export const app = {
   deleteData: {
     start: 'Delete its data',
     title: (name: string) => `Delete the data of ${name}?`,
-    how: 'That includes the photos and files that it kept for you, but no shared folder. Hearth brings the app back for a moment to do this, so keep this page open.',
+    how: 'That includes the photos and files that it kept for you, but no shared folder.',
     action: 'Delete it for good',
-    slow: 'The app is back on Home, and its data is still there. Remove it there, with its data.',
     hasNamesake: 'An app of this name is installed. Remove it first.',
   },
   otherPasswords: {
@@ -81,6 +78,8 @@ export const app = {
     dataKept: 'Its data stays on this server.',
     copiesRemoved: 'Copies from before its updates are deleted, and so is data that going back to a version set aside.',
     undo: 'You can bring it back with its data, from the Store.',
+    dataSize: (size: string, count: string) =>
+      `That is ${size} in ${count} files, with all photos and documents that it keeps.`,
     dataRemoved: 'Its data is deleted. Nobody can bring it back.',
     deleteData: 'Also delete its data',
     action: (name: string) => `Remove ${name}`,

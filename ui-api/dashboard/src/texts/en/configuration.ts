@@ -64,7 +64,7 @@ export const configuration = {
     insideHint: 'Empty means all of it.',
     badInside: 'Enter the name of one folder, without a slash.',
     pathHint: 'Enter this path in the settings of the app.',
-    none: 'Create a folder under Files & shares first.',
+    none: 'Create a folder under Folders & sharing first.',
     mainPart: 'The main part',
     give: 'Let an app use it',
     giveTitle: (folder: string) => `Let an app use ${folder}`,
@@ -86,6 +86,7 @@ export const configuration = {
     allow: 'Allow',
     addresses: 'Addresses',
     limits: 'Limits',
+    more: 'More settings',
     care: 'Removal and repairs',
   },
 };

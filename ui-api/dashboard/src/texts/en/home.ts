@@ -32,6 +32,12 @@ export const home = {
   addAppHint: 'From the store or your own',
   moreFor: (name: string) => `More for ${name}`,
   firstApps: 'Good apps to start with',
+  files: {
+    title: 'Photos, films and documents',
+    hint: 'Upload, see and share them, without any app.',
+    action: 'Go to your files',
+  },
+  sharedFolders: (names: string) => `Shared with you: ${names}.`,
   invite: {
     heading: 'Next step',
     title: 'Who else lives here?',

@@ -40,7 +40,7 @@ export const issues = {
   } as Record<string, string>,
   approval: {
     button: 'Approve',
-    why: 'This reaches deep into your server, so Hearth makes sure that it is you who allows it.',
+    why: 'This affects your whole server, so Hearth makes sure that it is you who allows it.',
     password: 'Admin password',
     hint: 'The password of the person who set up this server.',
     failed: 'It was not approved',

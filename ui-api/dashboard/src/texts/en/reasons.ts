@@ -334,4 +334,15 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `Repairs are paused for ${name}`,
     advice: 'Its apps keep running, but nothing is set up or repaired until the pause ends.',
   },
+  NetworkUnconfirmed: {
+    state: 'waits for your confirmation',
+    title: () => 'Confirm the new address of the machine',
+    advice: 'Open the page Settings at the new address and keep it, or else the old address returns.',
+  },
+  NetworkReverted: {
+    state: 'was undone',
+    title: () => 'The machine has its old address again',
+    advice:
+      'The new address did not work or was not confirmed in time. Try again or dismiss this on the page Settings.',
+  },
 };

@@ -1,7 +1,7 @@
 const PASTE = 'Enter this address:';
 
 export const shares = {
-  title: 'Files & shares',
+  title: 'Folders & sharing',
   sentence: (count: number) =>
     count === 0
       ? 'No folder is shared yet.'

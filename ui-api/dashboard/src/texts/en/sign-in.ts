@@ -48,7 +48,7 @@ export const signIn = {
     lost: 'Lost the code too? This command on the server prints a link that lets you in, so that you can reset your password under People:',
     saveTitle: 'Save your recovery code',
     saveText:
-      'It lets you back in if you forget your password. Keep it away from this server. You see it only now, and earlier codes no longer work.',
+      'It lets you back in if you forget your password. Keep it away from this server. You see it only now. Only your newest code works.',
     saved: 'I have saved it',
   },
 };

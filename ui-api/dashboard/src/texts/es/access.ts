@@ -14,7 +14,7 @@ export const access: Translation['access'] = {
   bypass: 'A los puertos que tiene permitidos se llega sin iniciar sesión.',
   keptOnPutBack: 'No cambia quién puede abrirla.',
   askAdmin:
-    'Solo un administrador puede darle carpetas, puertos o dispositivos. Después, solo un administrador puede actualizarla.',
+    'Solo un administrador puede darle otras carpetas, puertos o dispositivos. Después, solo un administrador puede actualizarla.',
   belongsTo: (name) => `Es de ${name}`,
   changed: 'cambió quién puede abrirla',
   shared: 'Compartida contigo',

@@ -55,8 +55,6 @@ export const app: Translation['app'] = {
     title: (name) => `¿Reiniciar ${name}?`,
     text: 'Se detiene y vuelve a iniciarse. Sus datos se conservan.',
     action: (name) => `Reiniciar ${name}`,
-    stopping: 'Se está deteniendo. Deja esta página abierta hasta que vuelva a iniciarse.',
-    notStopped: 'No se detuvo a tiempo. Su estado dice por qué.',
   },
   pause: {
     title: (name) => `¿Pausar las reparaciones de ${name}?`,
@@ -73,8 +71,20 @@ export const app: Translation['app'] = {
     copiesRemoved:
       'Se eliminan las copias previas a sus actualizaciones y los datos que se apartaron al volver a otra versión.',
     undo: 'Puedes recuperarla con sus datos desde la Tienda.',
+    dataSize: (size, count) => `Son ${size} en ${count} archivos, con todas las fotos y los documentos que guarda.`,
     dataRemoved: 'Sus datos se eliminan. Nadie podrá recuperarlos.',
     deleteData: 'Eliminar también sus datos',
     action: (name) => `Quitar ${name}`,
+  },
+  deleteData: {
+    start: 'Eliminar sus datos',
+    title: (name) => `¿Eliminar los datos de ${name}?`,
+    how: 'Incluye las fotos y los archivos que guardaba para ti, pero ninguna carpeta compartida.',
+    action: 'Eliminar para siempre',
+    hasNamesake: 'Hay una app instalada con este nombre. Quítala primero.',
+  },
+  otherPasswords: {
+    title: 'Sus otras contraseñas',
+    hint: 'La app las usa por su cuenta. No las necesitas para iniciar sesión, y cambiar una puede detener la app.',
   },
 };

@@ -6,6 +6,7 @@ export const backups: Translation['backups'] = {
   nothingHint: 'Si falla el disco de este servidor, perderás tus fotos, archivos y contraseñas.',
   lead: 'Hearth hace copias de seguridad de apps, carpetas y personas, las cifra y prueba que se pueden restaurar.',
   last: (ago) => `Última copia de seguridad: ${ago}.`,
+  nextStep: 'Termina la configuración abajo.',
   needsYou: 'Algo necesita tu atención.',
   firstRunning: 'La primera copia de seguridad está en curso.',
   setUp: 'Configurar copias',
@@ -34,8 +35,7 @@ export const backups: Translation['backups'] = {
   approval: {
     BackupTarget: 'Aprueba el destino de tus copias de seguridad',
     Restore: 'Aprueba la restauración de tu hogar',
-    advice:
-      'Las copias de seguridad lo contienen todo, también las contraseñas de las personas. Un administrador tiene que aprobarlo antes.',
+    advice: 'Falta un paso: las copias lo contienen todo, así que un administrador lo confirma con su contraseña.',
   },
   items: {
     home: 'Personas y ajustes',
@@ -71,7 +71,7 @@ export const backups: Translation['backups'] = {
     next: 'Próxima copia',
     suspended: 'Ninguna, las copias están en pausa',
     test: 'Prueba de restauración',
-    noTest: 'Aún ninguna',
+    noTest: 'Aún no. La primera llega una hora después de configurarlas.',
     testsOff: 'Desactivada',
     leftOut: 'No incluye',
     byChoice: (names) => `${names}, según los ajustes`,
@@ -100,6 +100,7 @@ export const backups: Translation['backups'] = {
       rest: 'Un equipo con el servidor REST del programa de copias restic.',
     },
     disk: 'Disco',
+    diskTitle: (name) => `Disco «${name}»`,
     unnamedDisk: 'Disco sin nombre',
     absentDisk: 'El disco elegido antes, que no está conectado',
     noDisks: 'No se encontró ningún disco',
@@ -136,7 +137,7 @@ export const backups: Translation['backups'] = {
     title: 'Clave de tus copias de seguridad',
     paperTitle: 'Hearth: la clave de tus copias de seguridad',
     sentence: 'Imprime esta clave y guárdala bien.',
-    lead: 'Tus copias están cifradas. Si pierdes este servidor, nadie podrá abrirlas sin la clave.',
+    lead: 'Tus copias están cifradas. Si se pierde este servidor, nadie puede abrirlas sin la clave. No es tu código de recuperación, que solo sustituye una contraseña olvidada.',
     key: 'Clave',
     printed: 'Impresa',
     howTo:
@@ -219,7 +220,7 @@ export const backups: Translation['backups'] = {
     files: (count) => (count === 1 ? '1 archivo' : `${count.toLocaleString('es-ES')} archivos`),
     browse: 'Ver archivos',
     restore: 'Restaurar',
-    restoreAll: 'Restaurar todo',
+    restoreAll: 'Restaurar todo el hogar',
   },
   files: {
     title: (name) => `Archivos de ${name}`,

@@ -134,6 +134,7 @@ export const details: Translation['details'] = {
       'hearth.dev/migration-requested-at': 'permitió convertir una base de datos',
       'hearth.dev/rollback': 'pidió una versión anterior',
       'hearth.dev/check-requested-at': 'buscó una actualización',
+      'hearth.dev/restart-requested-at': 'la reinició',
     },
     checked: 'pidió una comprobación',
     compose: 'cambió lo que ejecuta',
@@ -160,5 +161,6 @@ export const details: Translation['details'] = {
     dataKept: 'Sus datos se conservan',
     becomes: 'pasa a ser',
     unknown: 'Hearth no puede saber ahora qué efectos tendrá',
+    dropsImage: 'Deja de usar la versión anterior',
   },
 };

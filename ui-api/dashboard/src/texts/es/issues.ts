@@ -32,7 +32,7 @@ export const issues: Translation['issues'] = {
   },
   approval: {
     button: 'Aprobar',
-    why: 'Esto da mucho acceso a tu servidor, así que Hearth se asegura de que eres tú quien lo permite.',
+    why: 'Esto afecta a todo tu servidor, así que Hearth comprueba que eres tú quien lo permite.',
     password: 'Contraseña de administrador',
     hint: 'La contraseña de la persona que configuró este servidor.',
     failed: 'No se aprobó',
@@ -65,4 +65,6 @@ export const issues: Translation['issues'] = {
       effect: () => 'Su configuración muestra qué hace un cambio antes de que lo guardes.',
     },
   },
+  missingDevice: (path) =>
+    `Espera ${path.startsWith('/dev/dri') ? 'un chip gráfico' : `el dispositivo ${path}`}. Conéctalo, o quítalo en la configuración de la app.`,
 };

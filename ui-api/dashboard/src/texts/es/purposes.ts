@@ -58,4 +58,5 @@ export const purposes: Translation['purposes'] = {
   wallabag: 'Artículos por leer',
   wordpress: 'Sitio web',
   zigbee2mqtt: 'Dispositivos Zigbee',
+  homebridge: 'Dispositivos en Casa de Apple',
 };

@@ -343,4 +343,15 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Las reparaciones de ${name} están en pausa`,
     advice: 'Sus apps siguen en marcha, pero no se prepara ni se repara nada hasta que termine la pausa.',
   },
+  NetworkUnconfirmed: {
+    state: 'espera tu confirmación',
+    title: () => 'Confirma la nueva dirección de la máquina',
+    advice: 'Abre los ajustes en la nueva dirección y consérvala; si no, vuelve la anterior.',
+  },
+  NetworkReverted: {
+    state: 'se ha deshecho',
+    title: () => 'La máquina vuelve a tener su dirección anterior',
+    advice:
+      'La nueva dirección no funcionó o no se confirmó a tiempo. Reinténtalo o descarta este aviso en los ajustes.',
+  },
 };

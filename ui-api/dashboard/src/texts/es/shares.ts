@@ -3,7 +3,7 @@ import type { Translation } from '../translation';
 const PASTE = 'Escribe esta dirección:';
 
 export const shares: Translation['shares'] = {
-  title: 'Archivos y carpetas',
+  title: 'Carpetas compartidas',
   sentence: (count) =>
     count === 0
       ? 'Aún no hay ninguna carpeta compartida.'
@@ -94,5 +94,14 @@ export const shares: Translation['shares'] = {
     pathHint: 'Por ejemplo, /mnt/disk/films. No se mueve nada y los archivos conservan sus propietarios.',
     action: 'Añadir',
     failed: 'La carpeta no se añadió',
+  },
+  someShared: (count, all) => `${count} de ${all} carpetas ${count === 1 ? 'está compartida' : 'están compartidas'}.`,
+  remove: {
+    start: 'Quitar esta carpeta',
+    effect: 'Nadie podrá abrirla en la red, y dejará de tener copias de seguridad.',
+    kept: (path) => `Sus archivos se quedan en el servidor, en ${path}.`,
+    isUsed: 'Una app usa esta carpeta. Quítala primero de la configuración de esa app.',
+    action: 'Quitar la carpeta',
+    failed: 'No se quitó la carpeta',
   },
 };

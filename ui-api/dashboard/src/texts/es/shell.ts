@@ -71,4 +71,10 @@ export const shell: Translation['shell'] = {
     singleHint: 'Desactívalos si los presionas sin querer. Puedes volver a activarlos en la página de tu cuenta.',
     help: 'Mostrar esta lista',
   },
+  away: {
+    sentence: 'Ahora mismo no se puede contactar con Hearth.',
+    hint: 'Comprueba que el servidor está encendido y que este dispositivo está en su red. Lo que sigue puede estar desactualizado.',
+    page: 'Esta página no ha llegado',
+    pageHint: 'Se abrirá sola en cuanto Hearth responda.',
+  },
 };

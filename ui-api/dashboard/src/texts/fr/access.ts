@@ -20,7 +20,7 @@ export const access: Translation['access'] = {
   bypass: 'Les ports qu’elle a le droit d’utiliser sont accessibles sans se connecter.',
   keptOnPutBack: 'Les personnes qui peuvent l’ouvrir restent les mêmes.',
   askAdmin:
-    'Seul un admin peut lui donner des dossiers, des ports ou des appareils. Ensuite, seul un admin peut la mettre à jour.',
+    'Seul un admin peut lui donner d’autres dossiers, des ports ou des appareils. Ensuite, seul un admin peut la mettre à jour.',
   belongsTo: (name) => `Appartient à ${name}`,
   changed: 'a modifié qui peut l’ouvrir',
   shared: 'Partagées avec vous',

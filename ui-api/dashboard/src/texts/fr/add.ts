@@ -35,6 +35,33 @@ export const add: Translation['add'] = {
     version: (version) => `Version ${version}`,
     cannotRun: (reason) => `Elle ne peut pas fonctionner ici : ${reason}`,
     screenshot: (number) => `Capture d’écran ${number}`,
+    pictures: 'Images',
+    what: 'Ce qu’elle fait',
+    permissions: 'Ce qu’elle demande',
+    noPermissions: 'Elle ne voit que ses propres données.',
+    youDecide: 'Vous voyez tout le plan avant toute installation.',
+    needs: {
+      Required: 'Nécessaire',
+      Recommended: 'Recommandé',
+      Optional: 'Seulement si vous le souhaitez',
+    },
+    password: 'Hearth crée le premier mot de passe et l’affiche après l’installation.',
+    details: 'Détails',
+    versionLabel: 'Version',
+    catalogue: 'Catalogue',
+    links: 'Liens',
+    linkNames: {
+      homepage: 'Site web',
+      documentation: 'Mode d’emploi',
+      source: 'Code source',
+    },
+    news: 'Nouveautés de cette version',
+    otherOffers: 'Dans d’autres catalogues',
+    unknown: 'Cette appli n’est pas dans la Boutique',
+    unknownHint: 'Son catalogue a peut-être été retiré.',
+    toStore: 'Aller à la Boutique',
+    label: 'À propos',
+    readMore: 'En savoir plus dans la Boutique',
   },
   catalogues: {
     title: 'Des centaines d’autres',
@@ -48,6 +75,12 @@ export const add: Translation['add'] = {
         ? 'Aucune de ses applis ne peut être installée.'
         : `${count} de ses applis ${count === 1 ? 'peut être installée' : 'peuvent être installées'}.`,
     failed: 'Il n’a pas été modifié',
+    address: 'Adresse du catalogue',
+    addressHint: 'Ses auteurs la publient. Elle se termine par index.json ou .tar.gz.',
+    name: 'Le nom que vous lui donnez',
+    badName: 'Utilisez au moins une lettre latine ou un chiffre.',
+    addOwn: 'Ajouter le catalogue',
+    notAdded: 'Il n’a pas été ajouté',
   },
   bring: {
     title: 'Importer vos applis',
@@ -79,6 +112,9 @@ export const add: Translation['add'] = {
     adopt: 'Laisser sur place',
     copied: 'L’appli reçoit une copie.',
     adopted: 'Les données restent sur place, l’original voit donc chaque modification.',
+    undoText: (name) =>
+      `Hearth arrête ${name} et démarre l’original avec les données qu’il avait. Ce qui a été ajouté depuis l’import reste dans l’appli arrêtée.`,
+    undoConfirm: (name) => `Arrêter ${name} dans Hearth`,
   },
   shelves: [
     { title: 'Pour la famille', categories: ['Photos', 'Files', 'Security'] },
@@ -138,6 +174,7 @@ export const add: Translation['add'] = {
     replaceWarning:
       'Copiez d’abord l’ancien : Hearth l’oublie, mais un compte ou une base de données qui existe déjà le demande toujours.',
     done: 'Terminé',
+    server: 'Adresse IP de ce serveur',
   },
   plan: {
     title: (name) => `Installer ${name} ?`,
@@ -184,5 +221,14 @@ export const add: Translation['add'] = {
     notes: 'Bon à savoir',
     warnings: 'Avertissements',
     failed: 'Elle n’a pas été installée',
+  },
+  found: (count) => (count === 1 ? 'Une appli correspond' : `${count} applis correspondent`),
+  copy: {
+    atHome: 'Votre maison l’a déjà',
+    exists: (name) => `Votre maison a déjà ${name}.`,
+    starts: 'Cela installe un second exemplaire, avec ses propres comptes et données.',
+    open: 'Ouvrir',
+    manage: 'Aller à l’appli',
+    install: 'Installer un second exemplaire',
   },
 };

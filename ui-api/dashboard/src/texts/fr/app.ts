@@ -57,8 +57,6 @@ export const app: Translation['app'] = {
     title: (name) => `Redémarrer ${name} ?`,
     text: 'L’appli s’arrête, puis redémarre. Ses données sont conservées.',
     action: (name) => `Redémarrer ${name}`,
-    stopping: 'Elle s’arrête. Gardez cette page ouverte jusqu’à son redémarrage.',
-    notStopped: 'Elle ne s’est pas arrêtée à temps. Son état en donne la raison.',
   },
   pause: {
     title: (name) => `Mettre en pause les réparations ${de(name)} ?`,
@@ -75,8 +73,21 @@ export const app: Translation['app'] = {
     copiesRemoved:
       'Les copies faites avant ses mises à jour sont supprimées, ainsi que les données mises de côté lors d’un retour à une version précédente.',
     undo: 'Vous pouvez la récupérer avec ses données, depuis la Boutique.',
+    dataSize: (size, count) =>
+      `Cela fait ${size} dans ${count} fichiers, avec toutes les photos et tous les documents qu’elle garde.`,
     dataRemoved: 'Ses données sont supprimées. Personne ne pourra les récupérer.',
     deleteData: 'Supprimer aussi ses données',
     action: (name) => `Retirer ${name}`,
+  },
+  deleteData: {
+    start: 'Supprimer ses données',
+    title: (name) => `Supprimer les données ${de(name)} ?`,
+    how: 'Cela comprend les photos et fichiers qu’elle gardait pour vous, mais aucun dossier partagé.',
+    action: 'Supprimer définitivement',
+    hasNamesake: 'Une appli de ce nom est installée. Retirez-la d’abord.',
+  },
+  otherPasswords: {
+    title: 'Ses autres mots de passe',
+    hint: 'L’appli les utilise elle-même. Ils ne servent pas à vous connecter, et en changer un peut arrêter l’appli.',
   },
 };

@@ -7,6 +7,7 @@ export const backups: Translation['backups'] = {
   nothingHint: 'Si le disque de ce serveur tombe en panne, vos photos, vos fichiers et vos mots de passe sont perdus.',
   lead: 'Hearth sauvegarde les applis, les dossiers et les personnes, chiffre les sauvegardes et teste leur restauration.',
   last: (ago) => `Dernière sauvegarde ${ago}.`,
+  nextStep: 'Terminez la configuration ci-dessous.',
   needsYou: 'Quelque chose a besoin de vous.',
   firstRunning: 'La première sauvegarde est en cours.',
   setUp: 'Configurer les sauvegardes',
@@ -32,8 +33,7 @@ export const backups: Translation['backups'] = {
   approval: {
     BackupTarget: 'Approuvez l’emplacement de vos sauvegardes',
     Restore: 'Approuvez la restauration de votre maison',
-    advice:
-      'Les sauvegardes contiennent tout, même les mots de passe de chacun. Un admin doit d’abord donner son approbation.',
+    advice: 'Il reste une étape : les sauvegardes contiennent tout, donc un admin confirme avec son mot de passe.',
   },
   items: {
     home: 'Personnes et réglages',
@@ -70,7 +70,7 @@ export const backups: Translation['backups'] = {
     next: 'Prochaine sauvegarde',
     suspended: 'Aucune, les sauvegardes sont en pause',
     test: 'Test de restauration',
-    noTest: 'Aucun pour l’instant',
+    noTest: 'Pas encore. Le premier a lieu une heure après la configuration.',
     testsOff: 'Désactivé',
     leftOut: 'Exclus',
     byChoice: (names) => `${names}, comme choisi dans les réglages`,
@@ -101,6 +101,7 @@ export const backups: Translation['backups'] = {
       rest: 'Un ordinateur qui exécute le serveur REST du programme de sauvegarde restic.',
     },
     disk: 'Disque',
+    diskTitle: (name) => `Disque « ${name} »`,
     unnamedDisk: 'Disque sans nom',
     absentDisk: 'Le disque déjà choisi, qui n’est pas branché',
     noDisks: 'Aucun disque trouvé',
@@ -137,7 +138,7 @@ export const backups: Translation['backups'] = {
     title: 'Clé de vos sauvegardes',
     paperTitle: 'Hearth : la clé de vos sauvegardes',
     sentence: 'Imprimez cette clé et mettez-la à l’abri.',
-    lead: 'Vos sauvegardes sont chiffrées. Si ce serveur est perdu, personne ne peut les ouvrir sans la clé.',
+    lead: 'Vos sauvegardes sont chiffrées. Si ce serveur est perdu, personne ne peut les ouvrir sans la clé. Ce n’est pas votre code de récupération, qui ne remplace qu’un mot de passe oublié.',
     key: 'Clé',
     printed: 'Date d’impression',
     howTo:
@@ -224,7 +225,7 @@ export const backups: Translation['backups'] = {
     files: (count) => counted(count, 'fichier'),
     browse: 'Parcourir les fichiers',
     restore: 'Restaurer',
-    restoreAll: 'Tout restaurer',
+    restoreAll: 'Restaurer toute la maison',
   },
   files: {
     title: (name) => `Fichiers ${de(name)}`,

@@ -135,6 +135,7 @@ export const details: Translation['details'] = {
       'hearth.dev/migration-requested-at': 'a autorisé la conversion d’une base de données',
       'hearth.dev/rollback': 'a demandé une version précédente',
       'hearth.dev/check-requested-at': 'a cherché une mise à jour',
+      'hearth.dev/restart-requested-at': 'l’a redémarrée',
     },
     checked: 'a demandé une vérification',
     compose: 'a modifié ce que l’appli exécute',
@@ -162,5 +163,6 @@ export const details: Translation['details'] = {
     dataKept: 'Ses données sont conservées',
     becomes: 'devient',
     unknown: 'Hearth ne peut pas prévoir les effets pour le moment',
+    dropsImage: 'Cesse d’utiliser la version précédente',
   },
 };

@@ -40,7 +40,7 @@ export const issues: Translation['issues'] = {
   },
   approval: {
     button: 'Approuver',
-    why: 'Cela touche au cœur de votre serveur. Hearth s’assure donc que c’est bien vous qui l’autorisez.',
+    why: 'Cela concerne tout votre serveur : Hearth vérifie donc que c’est bien vous qui l’autorisez.',
     password: 'Mot de passe admin',
     hint: 'Le mot de passe de la personne qui a installé ce serveur.',
     failed: 'Cela n’a pas été approuvé',
@@ -92,4 +92,6 @@ export const issues: Translation['issues'] = {
       effect: () => 'Sa configuration montre l’effet d’une modification avant l’enregistrement.',
     },
   },
+  missingDevice: (path) =>
+    `Elle attend ${path.startsWith('/dev/dri') ? 'une puce graphique' : `l’appareil ${path}`}. Branchez ce matériel, ou retirez-le de la configuration de l’appli.`,
 };

@@ -67,7 +67,8 @@ export const people: Translation['people'] = {
     samePerson: 'C’est la même personne',
     samePersonHint:
       'Hearth avait créé ce compte. La personne le récupère, avec son mot de passe, ses fichiers et ses applis.',
-    folders: 'Dossiers que cette personne peut lire et modifier',
+    onlyLook: 'Elle peut seulement regarder, sans rien modifier',
+    folders: 'Dossiers que cette personne peut ouvrir',
     action: 'Créer le lien',
     failed: 'L’invitation n’a pas abouti',
     slow: 'Le compte n’est pas encore prêt. La page de cette personne en donne la raison.',
@@ -88,7 +89,7 @@ export const people: Translation['people'] = {
     account:
       'Son compte et son accès à tous les dossiers et à toutes les applis prennent fin maintenant. C’est définitif.',
     folder:
-      'Son propre dossier disparaît de Fichiers et partages, pour vous aussi. Copiez d’abord ce que cette personne veut emporter.',
+      'Son propre dossier disparaît de Dossiers et partages, pour vous aussi. Copiez d’abord ce que cette personne veut emporter.',
     apps: (names) => `Ses applis sont retirées : ${names}. Les données restent sur le serveur.`,
     files: 'Ses fichiers restent sur le serveur, dans :',
     nothingCreated: 'Hearth ne lui a pas créé de compte, rien ne change donc sur le serveur.',

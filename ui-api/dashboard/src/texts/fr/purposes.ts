@@ -58,4 +58,5 @@ export const purposes: Translation['purposes'] = {
   wallabag: 'Articles à lire',
   wordpress: 'Site web',
   zigbee2mqtt: 'Appareils Zigbee',
+  homebridge: 'Appareils dans Apple Maison',
 };

@@ -350,4 +350,15 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Les réparations sont en pause pour ${name}`,
     advice: 'Ses applis restent en marche, mais rien n’est mis en place ni réparé avant la fin de la pause.',
   },
+  NetworkUnconfirmed: {
+    state: 'attend votre confirmation',
+    title: () => 'Confirmez la nouvelle adresse de la machine',
+    advice: 'Ouvrez les réglages à la nouvelle adresse et gardez-la, sinon l’ancienne revient.',
+  },
+  NetworkReverted: {
+    state: 'a été annulée',
+    title: () => 'La machine a retrouvé son ancienne adresse',
+    advice:
+      'La nouvelle adresse n’a pas fonctionné ou n’a pas été confirmée à temps. Réessayez ou masquez cet avis dans les réglages.',
+  },
 };

@@ -4,7 +4,7 @@ import { counted, de } from './numbers';
 const PASTE = 'Saisissez cette adresse :';
 
 export const shares: Translation['shares'] = {
-  title: 'Fichiers et partages',
+  title: 'Dossiers et partages',
   sentence: (count) =>
     count === 0
       ? 'Aucun dossier n’est encore partagé.'
@@ -99,5 +99,15 @@ export const shares: Translation['shares'] = {
     pathHint: 'Par exemple, /mnt/disk/films. Rien n’est déplacé, et les fichiers gardent leurs propriétaires.',
     action: 'Ajouter',
     failed: 'Le dossier n’a pas été ajouté',
+  },
+  someShared: (count, all) =>
+    `${count} ${count === 1 ? 'dossier' : 'dossiers'} sur ${all} ${count === 1 ? 'est partagé' : 'sont partagés'}.`,
+  remove: {
+    start: 'Retirer ce dossier',
+    effect: 'Plus personne ne peut l’ouvrir sur le réseau, et il n’est plus sauvegardé.',
+    kept: (path) => `Ses fichiers restent sur le serveur, dans ${path}.`,
+    isUsed: 'Une appli utilise ce dossier. Retirez-le d’abord de la configuration de cette appli.',
+    action: 'Retirer le dossier',
+    failed: 'Le dossier n’a pas été retiré',
   },
 };

@@ -76,4 +76,10 @@ export const shell: Translation['shell'] = {
       'Désactivez-les si vous les déclenchez par erreur. Vous pouvez les réactiver sur la page de votre compte.',
     help: 'Afficher cette liste',
   },
+  away: {
+    sentence: 'Hearth est injoignable pour le moment.',
+    hint: 'Vérifiez que le serveur est allumé et que cet appareil est sur son réseau. Ce qui suit n’est peut-être plus à jour.',
+    page: 'Cette page n’est pas arrivée',
+    pageHint: 'Elle s’ouvre d’elle-même dès que Hearth répond.',
+  },
 };

@@ -35,10 +35,16 @@ export const de: Sentences = {
     'eigene Programme auf ein Verzeichnis beschränken, wie ein SSH-Server es tut ({name})',
   'give its programs priority over others ({name})': 'eigenen Programmen Vorrang vor anderen geben ({name})',
   'use a privilege of Linux ({name})': 'ein Sonderrecht von Linux nutzen ({name})',
+  // The descriptions of the folders that Hearth creates.
+  'Movies, series, music and downloads': 'Filme, Serien, Musik und Downloads',
+  'Photos and home videos': 'Fotos und eigene Videos',
+  'Documents and scans': 'Dokumente und Scans',
+  'Personal files': 'Persönliche Dateien',
+
   // What an admin approves.
   'Apps and shares can be given everything in {path}.': 'Apps und Freigaben können alles in {path} erhalten.',
-  'All data, with all password hashes, is backed up to {place}.':
-    'Alle Daten samt allen Passwort-Hashes werden nach {place} gesichert.',
+  'All data, with all accounts and their passwords, is backed up to {place}.':
+    'Alle Daten samt allen Konten und ihren Passwörtern werden nach {place} gesichert.',
   'People and their passwords are restored from the backup target {name}.':
     'Personen und ihre Passwörter werden aus der Sicherung auf {name} wiederhergestellt.',
   'The file system {name} is mounted, and apps and shares can be given everything on it.':
@@ -47,6 +53,12 @@ export const de: Sentences = {
     'Alles auf {drives} wird gelöscht. Das lässt sich nicht rückgängig machen.',
   'Devices that people add reach apps and shares from anywhere, through UDP port {port} and the network {network}.':
     'Hinzugefügte Geräte erreichen Apps und Freigaben von überall, über den UDP-Port {port} und das Netzwerk {network}.',
+  'This machine gets an address from the router on {name}.': 'Dieser Server bekommt an {name} eine Adresse vom Router.',
+  'This machine gets the address {address} on {name}, with the router {router} and the name server {servers}.':
+    'Dieser Server bekommt an {name} die Adresse {address}, mit dem Router {router} und dem Nameserver {servers}.',
+  'The new address was not confirmed, so the machine has its former address': 'Die neue Adresse wurde nicht bestätigt',
+  'Another device has the address {address}, so the machine has its former address':
+    'Ein anderes Gerät hat die Adresse {address}',
   'The router is asked to open UDP port {port} to the internet.':
     'Der Router wird gebeten, den UDP-Port {port} zum Internet zu öffnen.',
   'This machine joins a network at {server}. Every device in it reaches the machine as if it were at home.':
@@ -55,7 +67,14 @@ export const de: Sentences = {
     'Der TCP-Port {port} antwortet dem Internet, und alle mit seinem Code können hier Sicherungen ablegen.',
   // Plans of installations and updates.
   'Only an admin can allow it': 'Nur ein Admin kann das erlauben',
-  'There is no Folder {name} yet': 'Es gibt noch keinen Ordner {name}',
+  'There is no folder called {name} yet': 'Es gibt noch keinen Ordner {name}',
+  'It may not start, because one of its ports is in use.':
+    'Die App startet vielleicht nicht, weil einer ihrer Ports belegt ist.',
+  'It does not start until there is a folder called {name}.': 'Die App startet erst, wenn es einen Ordner {name} gibt.',
+  'It does not start until the device {name} is plugged in.':
+    'Die App startet erst, wenn das Gerät {name} angeschlossen ist.',
+  'It gets port {free}, because {name} uses port {port}. Devices that expect port {same} do not reach this app.':
+    'Die App bekommt Port {free}, weil {name} Port {port} nutzt. Geräte, die Port {same} erwarten, erreichen diese App nicht.',
   'This machine has no such device; the app would wait for it':
     'Dieser Server hat kein solches Gerät; die App würde darauf warten',
   'Devices that expect port {port} reach {name} instead':

@@ -36,11 +36,17 @@ export const es: Sentences = {
     'confinar sus programas a un directorio, como hace un servidor SSH ({name})',
   'give its programs priority over others ({name})': 'dar prioridad a sus programas sobre otros ({name})',
   'use a privilege of Linux ({name})': 'usar un privilegio de Linux ({name})',
+  // The descriptions of the folders that Hearth creates.
+  'Movies, series, music and downloads': 'Películas, series, música y descargas',
+  'Photos and home videos': 'Fotos y vídeos caseros',
+  'Documents and scans': 'Documentos y escaneos',
+  'Personal files': 'Archivos personales',
+
   // What an admin approves.
   'Apps and shares can be given everything in {path}.':
     'Las apps y las carpetas compartidas pueden recibir todo lo que hay en {path}.',
-  'All data, with all password hashes, is backed up to {place}.':
-    'Todos los datos, con todos los hashes de las contraseñas, se copian en {place}.',
+  'All data, with all accounts and their passwords, is backed up to {place}.':
+    'Todos los datos, con todas las cuentas y sus contraseñas, se copian en {place}.',
   'People and their passwords are restored from the backup target {name}.':
     'Las personas y sus contraseñas se restauran desde la copia en {name}.',
   'The file system {name} is mounted, and apps and shares can be given everything on it.':
@@ -49,6 +55,12 @@ export const es: Sentences = {
     'Se borra todo lo que hay en {drives}, y no se puede deshacer.',
   'Devices that people add reach apps and shares from anywhere, through UDP port {port} and the network {network}.':
     'Los dispositivos añadidos llegan a las apps y a las carpetas compartidas desde cualquier lugar, por el puerto UDP {port} y la red {network}.',
+  'This machine gets an address from the router on {name}.': 'Este servidor recibe una dirección del router en {name}.',
+  'This machine gets the address {address} on {name}, with the router {router} and the name server {servers}.':
+    'Este servidor recibe la dirección {address} en {name}, con el router {router} y el servidor de nombres {servers}.',
+  'The new address was not confirmed, so the machine has its former address': 'No se confirmó la nueva dirección',
+  'Another device has the address {address}, so the machine has its former address':
+    'Otro dispositivo tiene la dirección {address}',
   'The router is asked to open UDP port {port} to the internet.':
     'Se pide al router que abra el puerto UDP {port} a internet.',
   'This machine joins a network at {server}. Every device in it reaches the machine as if it were at home.':
@@ -57,7 +69,14 @@ export const es: Sentences = {
     'El puerto TCP {port} responde a internet, y cualquiera que tenga su código puede guardar copias aquí.',
   // Plans of installations and updates.
   'Only an admin can allow it': 'Solo un administrador puede permitirlo',
-  'There is no Folder {name} yet': 'Todavía no existe la carpeta {name}',
+  'There is no folder called {name} yet': 'Aún no hay ninguna carpeta {name}',
+  'It may not start, because one of its ports is in use.':
+    'Puede que la app no arranque, porque uno de sus puertos está ocupado.',
+  'It does not start until there is a folder called {name}.': 'La app no arranca hasta que haya una carpeta {name}.',
+  'It does not start until the device {name} is plugged in.':
+    'La app no arranca hasta que se conecte el dispositivo {name}.',
+  'It gets port {free}, because {name} uses port {port}. Devices that expect port {same} do not reach this app.':
+    'La app recibe el puerto {free}, porque {name} usa el puerto {port}. Los dispositivos que esperan el puerto {same} no llegan a esta app.',
   'This machine has no such device; the app would wait for it':
     'Este servidor no tiene ese dispositivo; la app lo esperaría',
   'Devices that expect port {port} reach {name} instead':

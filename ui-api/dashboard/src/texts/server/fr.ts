@@ -36,11 +36,17 @@ export const fr: Sentences = {
     'confiner ses programmes dans un répertoire, comme le fait un serveur SSH ({name})',
   'give its programs priority over others ({name})': 'donner la priorité à ses programmes ({name})',
   'use a privilege of Linux ({name})': 'utiliser un privilège de Linux ({name})',
+  // The descriptions of the folders that Hearth creates.
+  'Movies, series, music and downloads': 'Films, séries, musique et téléchargements',
+  'Photos and home videos': 'Photos et vidéos de famille',
+  'Documents and scans': 'Documents et numérisations',
+  'Personal files': 'Fichiers personnels',
+
   // What an admin approves.
   'Apps and shares can be given everything in {path}.':
     'Les applis et les partages peuvent recevoir tout le contenu de {path}.',
-  'All data, with all password hashes, is backed up to {place}.':
-    'Toutes les données, avec toutes les empreintes des mots de passe, sont sauvegardées vers {place}.',
+  'All data, with all accounts and their passwords, is backed up to {place}.':
+    'Toutes les données, avec tous les comptes et leurs mots de passe, sont sauvegardées sur {place}.',
   'People and their passwords are restored from the backup target {name}.':
     'Les personnes et leurs mots de passe sont restaurés depuis la sauvegarde sur {name}.',
   'The file system {name} is mounted, and apps and shares can be given everything on it.':
@@ -49,6 +55,13 @@ export const fr: Sentences = {
     'Tout le contenu de {drives} est effacé, sans retour possible.',
   'Devices that people add reach apps and shares from anywhere, through UDP port {port} and the network {network}.':
     'Les appareils ajoutés atteignent les applis et les partages de partout, par le port UDP {port} et le réseau {network}.',
+  'This machine gets an address from the router on {name}.': 'Ce serveur reçoit une adresse du routeur sur {name}.',
+  'This machine gets the address {address} on {name}, with the router {router} and the name server {servers}.':
+    'Ce serveur reçoit l’adresse {address} sur {name}, avec le routeur {router} et le serveur de noms {servers}.',
+  'The new address was not confirmed, so the machine has its former address':
+    'La nouvelle adresse n’a pas été confirmée',
+  'Another device has the address {address}, so the machine has its former address':
+    'Un autre appareil a l’adresse {address}',
   'The router is asked to open UDP port {port} to the internet.':
     'Hearth demande au routeur d’ouvrir le port UDP {port} sur Internet.',
   'This machine joins a network at {server}. Every device in it reaches the machine as if it were at home.':
@@ -57,7 +70,15 @@ export const fr: Sentences = {
     'Le port TCP {port} répond à Internet, et toute personne qui a son code peut stocker des sauvegardes ici.',
   // Plans of installations and updates.
   'Only an admin can allow it': 'Seul un admin peut l’autoriser',
-  'There is no Folder {name} yet': 'Il n’y a pas encore de dossier {name}',
+  'There is no folder called {name} yet': 'Il n’y a pas encore de dossier {name}',
+  'It may not start, because one of its ports is in use.':
+    'L’appli risque de ne pas démarrer, car un de ses ports est occupé.',
+  'It does not start until there is a folder called {name}.':
+    'L’appli ne démarre pas tant qu’il n’y a pas de dossier {name}.',
+  'It does not start until the device {name} is plugged in.':
+    'L’appli ne démarre pas tant que le périphérique {name} n’est pas branché.',
+  'It gets port {free}, because {name} uses port {port}. Devices that expect port {same} do not reach this app.':
+    'L’appli reçoit le port {free}, car {name} utilise le port {port}. Les appareils qui attendent le port {same} ne l’atteignent pas.',
   'This machine has no such device; the app would wait for it':
     'Ce serveur n’a pas cet appareil ; l’appli l’attendrait',
   'Devices that expect port {port} reach {name} instead':

@@ -144,7 +144,7 @@ impl Grants<'_> {
         let RequestedFolder { folder, service, path, access, need, reason } = request.clone();
         let name = folder.split('/').next().unwrap_or_default();
         let obstacle =
-            (!self.observed.folders.contains(name)).then(|| format!("There is no Folder {name} yet"));
+            (!self.observed.folders.contains(name)).then(|| format!("There is no folder called {name} yet"));
         let access = match access {
             package::FolderAccess::Read => FolderAccess::Read,
             package::FolderAccess::Write => FolderAccess::Write,

@@ -73,6 +73,7 @@ impl Situation<'_> {
             | R::AgentUnavailable | R::AgentRefused
             | R::BackupKeyRequired | R::BackupKeyUnconfirmed | R::BackupFailed | R::BackupOverdue | R::RestoreFailed
             | R::DiskMissing | R::DiskUnusable | R::DiskLocked | R::DiskKeyUnconfirmed | R::MirrorDegraded | R::MirrorDamaged | R::EraseFailed | R::ImportFailed
+            | R::NetworkUnconfirmed | R::NetworkReverted
             // Nothing is wrong, or it only takes time.
             | R::InSync | R::AllServicesHealthy | R::Stopped | R::Ejected | R::Completed | R::Applying | R::Pulling | R::Starting
             | R::DependencyNotReady | R::WaitingForInstallSlot | R::Removing => Vec::new(),

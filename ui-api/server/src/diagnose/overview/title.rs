@@ -48,6 +48,8 @@ pub(super) fn of(issue: &Issue) -> String {
         D::Status(Reason::DeviceNotPaired) => "The device NAME must be added again",
         D::Status(Reason::ExposureBlocked) => "NAME cannot be reached from the internet",
         D::Status(Reason::EraseFailed) => "Erasing the drive for NAME has failed",
+        D::Status(Reason::NetworkUnconfirmed) => "The new address of the server must be confirmed",
+        D::Status(Reason::NetworkReverted) => "The server has its former address again",
         D::Status(Reason::ImportFailed) => "NAME could not move in",
         D::Status(Reason::DeviceMissing) => "A device of NAME is not plugged in",
         D::Status(Reason::Drifted) => "NAME was changed outside Hearth",

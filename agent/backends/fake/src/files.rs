@@ -1,0 +1,235 @@
+//! [`Files`] and [`FileChanges`] of the fake machine. They use the same files as its folders and backups.
+//!
+//! Those keep texts. Other content is kept as a text with one character for each byte.
+
+use std::collections::BTreeMap;
+
+use async_trait::async_trait;
+use hearth_backends::files::{
+    BLOCK_BYTES, Block, FileInfo, FilePath, FileRef, Found, Listing, MAX_FOUND, Page, changed_meanwhile,
+    check_upload, matcher, name_taken, not_available, not_found,
+};
+use hearth_backends::{Backend, BackendError, FileChanges, Files};
+
+use crate::folders::SharedFolders;
+use crate::machine::Machine;
+use crate::state::fingerprint;
+
+/// Begins content that is not UTF-8.
+const BINARY: char = '\u{f8ff}';
+
+fn encode(bytes: Vec<u8>) -> String {
+    match str::from_utf8(&bytes) {
+        Ok(text) if !text.starts_with(BINARY) => text.to_owned(),
+        _ => [BINARY].into_iter().chain(bytes.into_iter().map(char::from)).collect(),
+    }
+}
+
+fn decode(text: &str) -> Vec<u8> {
+    let bytes = |rest: &str| rest.chars().filter_map(|c| u8::try_from(c).ok()).collect();
+    text.strip_prefix(BINARY).map_or_else(|| text.as_bytes().to_vec(), bytes)
+}
+
+/// The rest of `path` with its slash, if it is `top` or below it.
+fn rest<'a>(path: &'a str, top: &str) -> Option<&'a str> {
+    path.strip_prefix(top).filter(|rest| rest.is_empty() || rest.starts_with('/'))
+}
+
+impl SharedFolders {
+    fn locate(&self, at: &FileRef) -> Result<String, BackendError> {
+        let top = self.path_of(&at.folder, &at.subfolder);
+        let is_mounted = self.mounts.contains_key(&at.mount_name()) && self.is_reachable(&top);
+        let path = || [top.as_str()].into_iter().chain(at.path.names()).collect::<Vec<_>>().join("/");
+        is_mounted.then(path).ok_or_else(not_available)
+    }
+
+    /// Whether each entry below a directory is one too, by its path from there. Files imply the directories above them.
+    fn descendants(&self, directory: &str) -> BTreeMap<&str, bool> {
+        let all = self
+            .files
+            .keys()
+            .map(|path| (path, false))
+            .chain(self.directories.iter().map(|path| (path, true)));
+        let mut found = BTreeMap::new();
+        for (path, is_directory) in all {
+            let Some(below) = rest(path, directory).and_then(|rest| rest.strip_prefix('/')) else { continue };
+            found.insert(below, is_directory);
+            found.extend(below.match_indices('/').map(|(end, _)| (&below[..end], true)));
+        }
+        found
+    }
+
+    fn describe(&self, path: &str, name: &str) -> Option<FileInfo> {
+        let text = self.files.get(path);
+        let exists = text.is_some() || self.directories.contains(path) || !self.descendants(path).is_empty();
+        exists.then(|| FileInfo {
+            name: name.to_owned(),
+            is_directory: text.is_none(),
+            bytes: text.map_or(0, |text| decode(text).len() as u64),
+            modified: self.modified.get(path).copied().unwrap_or_default(),
+            version: fingerprint(text.map_or("", String::as_str))[..16].to_owned(),
+        })
+    }
+
+    fn visible(&self, directory: &str, is_included: impl Fn(&str) -> bool) -> Vec<FileInfo> {
+        let paths = self.descendants(directory).into_keys();
+        let paths = paths.filter(|path| is_included(path) && !path.split('/').any(FilePath::is_reserved));
+        paths.filter_map(|path| self.describe(&format!("{directory}/{path}"), path)).collect()
+    }
+
+    fn ensure_directory(&mut self, at: &FileRef, now: i64) -> Result<(), BackendError> {
+        let (path, Some(parent)) = (self.locate(at)?, at.path.parent()) else { return Ok(()) };
+        self.ensure_directory(&at.at(parent), now)?;
+        if self.files.contains_key(&path) {
+            return Err(name_taken(at.path.name()));
+        }
+        self.modified.entry(path.clone()).or_insert(now);
+        self.directories.insert(path);
+        Ok(())
+    }
+
+    fn duplicate(&mut self, from: &FileRef, to: &FileRef) -> Result<(), BackendError> {
+        let (old, new, parent) = (self.locate(from)?, self.locate(to)?, to.path.parent().unwrap_or_default());
+        self.describe(&old, "").ok_or_else(|| not_found(&from.path))?;
+        let directory = self.describe(&self.locate(&to.at(parent.clone()))?, "");
+        directory.filter(|it| it.is_directory).ok_or_else(|| not_found(&parent))?;
+        if self.describe(&new, "").is_some() {
+            return Err(name_taken(to.path.name()));
+        }
+        let moved = |path: &String| Some(format!("{new}{}", rest(path, &old)?));
+        self.directories.extend(Vec::from_iter(self.directories.iter().filter_map(moved)));
+        self.files.extend(Vec::from_iter(
+            self.files.iter().filter_map(|(path, it)| Some((moved(path)?, it.clone()))),
+        ));
+        self.modified
+            .extend(Vec::from_iter(self.modified.iter().filter_map(|(path, it)| Some((moved(path)?, *it)))));
+        Ok(())
+    }
+
+    fn delete(&mut self, at: &FileRef) -> Result<(), BackendError> {
+        at.path.parent().ok_or_else(|| BackendError::Rejected("name something in the folder".into()))?;
+        let top = self.locate(at)?;
+        self.directories.retain(|path| rest(path, &top).is_none());
+        self.files.retain(|path, _| rest(path, &top).is_none());
+        self.modified.retain(|path, _| rest(path, &top).is_none());
+        Ok(())
+    }
+}
+
+impl Machine {
+    fn read_files<T>(
+        &self,
+        at: &FileRef,
+        read: impl FnOnce(&SharedFolders, &str) -> Result<T, BackendError>,
+    ) -> Result<T, BackendError> {
+        self.check_reachable(Backend::Disk)?;
+        self.read_state(|state| read(&state.disk.shared, &state.disk.shared.locate(at)?))
+    }
+
+    fn change_files<T>(
+        &self,
+        change: impl FnOnce(&mut SharedFolders, i64) -> Result<T, BackendError>,
+    ) -> Result<T, BackendError> {
+        self.check_reachable(Backend::Disk)?;
+        self.update(|state| change(&mut state.disk.shared, state.now.wall.0.as_second()))
+    }
+}
+
+#[async_trait]
+impl Files for Machine {
+    async fn list(&self, at: &FileRef, page: Page) -> Result<Option<Listing>, BackendError> {
+        self.read_files(at, |folders, path| {
+            Ok(folders.describe(path, "").filter(|it| it.is_directory).map(|_| {
+                let entries = folders.visible(path, |below| !below.contains('/'));
+                Listing { total: entries.len(), entries: page.select(entries), skipped: 0 }
+            }))
+        })
+    }
+
+    async fn search(&self, at: &FileRef, text: &str) -> Result<Found, BackendError> {
+        let matches = matcher(text);
+        self.read_files(at, |folders, path| {
+            let mut files =
+                folders.visible(path, |below| matches(below.rsplit('/').next().unwrap_or_default()));
+            files.truncate(MAX_FOUND);
+            Ok(Found { is_cut_short: files.len() == MAX_FOUND, files })
+        })
+    }
+
+    async fn inspect(&self, at: &FileRef) -> Result<Option<FileInfo>, BackendError> {
+        self.read_files(at, |folders, path| Ok(folders.describe(path, at.path.name())))
+    }
+
+    async fn read(&self, Block { file, version, offset, bytes }: &Block) -> Result<Vec<u8>, BackendError> {
+        self.read_files(file, |folders, path| {
+            let text = folders.files.get(path).ok_or_else(|| not_found(&file.path))?;
+            folders
+                .describe(path, "")
+                .filter(|it| it.version == *version)
+                .ok_or_else(|| changed_meanwhile(&file.path))?;
+            let rest = decode(text).into_iter().skip(usize::try_from(*offset).unwrap_or(usize::MAX));
+            Ok(rest.take(BLOCK_BYTES.min(*bytes)).collect())
+        })
+    }
+}
+
+#[async_trait]
+impl FileChanges for Machine {
+    async fn create_directory(&self, at: &FileRef) -> Result<(), BackendError> {
+        self.change_files(|folders, now| folders.ensure_directory(at, now))
+    }
+
+    async fn write(&self, at: &FileRef, offset: u64, bytes: Vec<u8>) -> Result<(), BackendError> {
+        check_upload(&at.path)?;
+        self.change_files(|folders, _| {
+            let path = folders.locate(at)?;
+            let mut content = folders.files.get(&path).map(|text| decode(text)).unwrap_or_default();
+            let start = usize::try_from(offset).ok().filter(|it| *it <= content.len());
+            let start = start.ok_or_else(|| changed_meanwhile(&at.path))?;
+            content.splice(start..content.len().min(start + bytes.len()), bytes);
+            folders.files.insert(path, encode(content));
+            Ok(())
+        })
+    }
+
+    async fn flush(&self, upload: &FileRef) -> Result<(), BackendError> {
+        check_upload(&upload.path)?;
+        self.inspect(upload).await?.map(drop).ok_or_else(|| not_found(&upload.path))
+    }
+
+    async fn finish(&self, upload: &FileRef, to: &FilePath, modified: i64) -> Result<(), BackendError> {
+        check_upload(&upload.path)?;
+        self.change_files(|folders, _| {
+            let to = upload.at(to.clone());
+            folders.duplicate(upload, &to)?;
+            folders.modified.insert(folders.locate(&to)?, modified);
+            folders.delete(upload)
+        })
+    }
+
+    async fn rename(&self, from: &FileRef, to: &FilePath) -> Result<(), BackendError> {
+        if to.below(&from.path).is_some_and(|rest| !rest.is_empty()) {
+            return Err(BackendError::Rejected("a folder cannot be moved into itself".into()));
+        }
+        self.change_files(|folders, _| {
+            folders.duplicate(from, &from.at(to.clone())).and_then(|()| folders.delete(from))
+        })
+    }
+
+    async fn copy(&self, from: &FileRef, to: &FileRef) -> Result<u64, BackendError> {
+        self.change_files(|folders, _| folders.duplicate(from, to).map(|()| 0))
+    }
+
+    async fn remove(&self, at: &FileRef) -> Result<(), BackendError> {
+        self.change_files(|folders, _| folders.delete(at))
+    }
+
+    async fn remove_if_empty(&self, at: &FileRef) -> Result<(), BackendError> {
+        self.change_files(|folders, _| {
+            let top = folders.locate(at)?;
+            let inside =
+                folders.directories.iter().chain(folders.files.keys()).filter(|it| rest(it, &top).is_some());
+            if inside.eq([&top]) && folders.directories.contains(&top) { folders.delete(at) } else { Ok(()) }
+        })
+    }
+}

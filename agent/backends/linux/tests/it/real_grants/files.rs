@@ -1,0 +1,101 @@
+//! People's files on a real disk, with the links that an app can put among them.
+
+use std::io::Write as _;
+use std::sync::atomic::{AtomicBool, Ordering};
+
+use hearth_backends::contract::shared_files::{self, at, upload};
+use hearth_backends::files::{Block, Page, TRASH};
+use hearth_backends::{FileChanges, Files};
+use hearth_linux::LinuxFiles;
+use rustix::fs::{CWD, RenameFlags, renameat_with};
+
+use super::Fixture;
+
+const MOVIES: &str = "data/folders/household/media/movies";
+
+async fn mounted() -> Option<(Fixture, LinuxFiles)> {
+    let fixture = Fixture::new()?;
+    let files = LinuxFiles::new(fixture.folders.clone());
+    shared_files::run_tests(&fixture.folders, &files).await;
+    assert!(fixture.shell(&format!("mkdir other; echo secret >other/key; ln -s $PWD/other {MOVIES}/link")));
+    Some((fixture, files))
+}
+
+#[tokio::test]
+async fn files_keep_their_contract_and_follow_no_link() {
+    let Some((fixture, files)) = mounted().await else { return };
+    assert!(fixture.shell(&format!("cd {MOVIES}; test $(stat -c %u:%a 'new/summer/film 2') = 1000:666")));
+    assert!(fixture.shell(&format!("ln -s $PWD/other/key {MOVIES}/new/key; mkfifo {MOVIES}/new/pipe")));
+    assert_eq!(files.list(&at("link"), Page::default()).await, Ok(None));
+    assert_eq!(files.search(&at(""), "key").await.unwrap().files, []);
+    for path in ["link/key", "new/key", "new/pipe"] {
+        assert_eq!(files.inspect(&at(path)).await, Ok(None));
+        assert!(
+            files.read(&Block { file: at(path), version: String::new(), offset: 0, bytes: 9 }).await.is_err()
+        );
+        assert!(files.copy(&at(path), &at("taken")).await.is_err());
+    }
+    assert!(upload(&files, "link/new", b"x").await.is_err());
+    assert!(files.create_directory(&at("link/new")).await.is_err());
+    assert!(files.rename(&at("link/key"), &at("taken").path).await.is_err());
+    assert_eq!(files.copy(&at("new"), &at("copy")).await, Ok(2));
+    for path in ["link/key", "new", "link"] {
+        assert_eq!(files.remove(&at(path)).await, Ok(()));
+    }
+    assert!(fixture.shell("test \"$(ls other) $(cat other/key)\" = 'key secret'"));
+}
+
+#[tokio::test]
+async fn link_that_is_swapped_in_leads_nowhere() {
+    static IS_DONE: AtomicBool = AtomicBool::new(false);
+    let Some((fixture, files)) = mounted().await else { return };
+    let [directory, link] = ["new", "link"].map(|name| fixture.path(&format!("{MOVIES}/{name}")));
+    let swapping = std::thread::spawn(move || {
+        while !IS_DONE.load(Ordering::Relaxed) {
+            renameat_with(CWD, &directory, CWD, &link, RenameFlags::EXCHANGE).unwrap();
+        }
+    });
+    let mut uploaded = 0;
+    for number in 0..200 {
+        assert_eq!(files.inspect(&at("new/key")).await.unwrap_or_default(), None);
+        uploaded += usize::from(upload(&files, &format!("new/{number}"), b"x").await.is_ok());
+        let _ = files.remove(&at("new/key")).await;
+    }
+    IS_DONE.store(true, Ordering::Relaxed);
+    swapping.join().unwrap();
+    assert!(uploaded > 0 && fixture.shell("test \"$(ls other)\" = key"));
+}
+
+#[tokio::test]
+async fn files_of_a_deleted_folder_count_as_deleted_now() {
+    let Some((fixture, files)) = mounted().await else { return };
+    let accessed =
+        |path: &str| std::fs::metadata(fixture.path(&format!("{MOVIES}/{path}/summer/film 2"))).unwrap();
+    let before = accessed("new");
+    assert_eq!(files.create_directory(&at(TRASH)).await, Ok(()));
+    assert_eq!(files.rename(&at("new"), &at(&format!("{TRASH}/new")).path).await, Ok(()));
+    let after = accessed(&format!("{TRASH}/new"));
+    assert_eq!(after.modified().unwrap(), before.modified().unwrap());
+    assert!(after.accessed().unwrap() > before.accessed().unwrap());
+}
+
+#[tokio::test]
+async fn file_that_still_grows_is_not_copied() {
+    static IS_DONE: AtomicBool = AtomicBool::new(false);
+    let Some((fixture, files)) = mounted().await else { return };
+    let mut film = std::fs::File::create(fixture.path(&format!("{MOVIES}/new/growing"))).unwrap();
+    let writing = std::thread::spawn(move || {
+        while !IS_DONE.load(Ordering::Relaxed) {
+            film.write_all(b"x").unwrap();
+            std::thread::sleep(std::time::Duration::from_micros(50));
+        }
+    });
+    // The writer may happen to rest during one copy.
+    while files.copy(&at("new"), &at("copy")).await.is_ok() {
+        files.remove(&at("copy")).await.unwrap();
+    }
+    assert_eq!(files.inspect(&at("copy")).await, Ok(None));
+    IS_DONE.store(true, Ordering::Relaxed);
+    writing.join().unwrap();
+    assert_eq!(files.copy(&at("new"), &at("copy")).await, Ok(0));
+}

@@ -1,0 +1,121 @@
+//! People's files in a shared directory. The caller decides who may read and change them.
+//!
+//! Files are reached through the mount for shares, which exists only while the Folder is approved and its disk is
+//! present. No link is followed. Links and special files are neither listed nor copied.
+
+use hearth_backend_macros::backend;
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::folders::FolderRef;
+use crate::layer::Observation;
+
+mod listing;
+mod path;
+
+pub use listing::{Listing, Order, Page};
+pub use path::{FilePath, MAX_NAME_BYTES, TRASH, UPLOADS};
+
+/// The most that one call reads or writes.
+pub const BLOCK_BYTES: usize = 1 << 20;
+pub const MAX_FOUND: usize = 200;
+/// The message of the [`BackendError::Failed`] about a disk without room.
+pub const DISK_FULL: &str = "the disk is full; empty the trash, or delete files for good";
+
+#[backend(Disk)]
+pub trait Files: Send + Sync {
+    /// `None` if there is no such directory. Recycle bins are left out.
+    #[read(ListSharedFiles, remote = ListSharedFiles)]
+    async fn list(&self, at: &FileRef, page: Page) -> Result<Option<Listing>, BackendError>;
+
+    /// What is below a directory and has all these words in its name, whatever their case. Its names are paths from there.
+    #[read(SearchSharedFiles, remote = SearchSharedFiles)]
+    async fn search(&self, at: &FileRef, text: &str) -> Result<Found, BackendError>;
+
+    #[read(InspectSharedFile, remote = InspectSharedFile)]
+    async fn inspect(&self, at: &FileRef) -> Result<Option<FileInfo>, BackendError>;
+
+    /// Returns [`BackendError::Conflict`] if the file has another version, so that no download mixes two.
+    #[read(ReadSharedFile, by_hand)]
+    async fn read(&self, block: &Block) -> Result<Vec<u8>, BackendError>;
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FileRef {
+    pub folder: FolderRef,
+    /// The shared directory in the folder, or empty for all of it.
+    pub subfolder: String,
+    pub path: FilePath,
+}
+
+impl FileRef {
+    /// Another path in the same shared directory.
+    pub fn at(&self, path: FilePath) -> Self {
+        Self { folder: self.folder.clone(), subfolder: self.subfolder.clone(), path }
+    }
+
+    pub fn mount_name(&self) -> String {
+        self.folder.mount_name(&self.subfolder)
+    }
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct FileInfo {
+    pub name: String,
+    pub is_directory: bool,
+    pub bytes: u64,
+    /// In seconds since 1970.
+    pub modified: i64,
+    /// Letters, digits and dashes that change with the content.
+    pub version: String,
+}
+
+/// A part of a file, of at most [`BLOCK_BYTES`].
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Block {
+    pub file: FileRef,
+    pub version: String,
+    pub offset: u64,
+    pub bytes: usize,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Found {
+    pub files: Vec<FileInfo>,
+    /// Whether the search ended at [`MAX_FOUND`] or at its time limit.
+    pub is_cut_short: bool,
+}
+
+impl Observation for Found {}
+
+/// The test of [`Files::search`] for a name.
+pub fn matcher(text: &str) -> impl Fn(&str) -> bool + use<> {
+    let words = Vec::from_iter(text.split_whitespace().map(str::to_lowercase));
+    move |name| {
+        let name = name.to_lowercase();
+        words.iter().all(|word| name.contains(word))
+    }
+}
+
+pub fn not_available() -> BackendError {
+    BackendError::Unavailable("the folder is not available at present; Health shows why".into())
+}
+
+pub fn not_found(path: &FilePath) -> BackendError {
+    BackendError::NotFound(format!("{:?} does not exist", path.name()))
+}
+
+pub fn name_taken(name: &str) -> BackendError {
+    BackendError::Conflict(format!("{name:?} exists already; choose another name"))
+}
+
+pub fn changed_meanwhile(path: &FilePath) -> BackendError {
+    BackendError::Conflict(format!("{:?} was changed meanwhile; try again", path.name()))
+}
+
+/// # Errors
+/// Unless the path names a file in [`UPLOADS`].
+pub fn check_upload(path: &FilePath) -> Result<(), BackendError> {
+    let is_upload = path.parent().is_some_and(|parent| parent.as_str() == UPLOADS);
+    is_upload.then_some(()).ok_or_else(|| BackendError::Rejected("only an upload can be written to".into()))
+}

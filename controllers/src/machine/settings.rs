@@ -1,0 +1,127 @@
+//! The Machine controller keeps the name and the time zone of the computer.
+//!
+//! - **Reads** both, once a minute and when the Machine changes.
+//! - **Owns** nothing: deleting the Machine leaves them as they are.
+//! - **Reports** a manual change and waits for a decision.
+
+use std::sync::Arc;
+
+use async_trait::async_trait;
+use hearth_backends::System;
+use hearth_backends::system::SystemSettings;
+use hearth_engine::accept_change::accept_field;
+use hearth_engine::controller::{
+    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
+    StepError, Unavailable,
+};
+use hearth_engine::{Query, Store};
+use hearth_kinds::{Machine, MachineSpec, MachineStatus};
+use hearth_meta::{FieldDiff, Reason, Summary};
+use serde_json::Value;
+
+use super::fingerprinted;
+use crate::errors::{step_error, unavailable};
+use crate::ready::ready_condition;
+
+pub(super) struct MachineController {
+    pub(super) store: Store,
+    pub(super) system: Arc<dyn System>,
+}
+
+#[derive(Clone, Debug, PartialEq)]
+pub(super) enum MachineStep {
+    SetName(String),
+    SetTimeZone(String),
+}
+
+fn steps(spec: &MachineSpec, observed: &SystemSettings) -> Vec<MachineStep> {
+    let name = spec.host_name.clone().filter(|name| *name != observed.host_name);
+    let zone = spec.time_zone.clone().filter(|zone| *zone != observed.time_zone);
+    name.map(MachineStep::SetName).into_iter().chain(zone.map(MachineStep::SetTimeZone)).collect()
+}
+
+#[async_trait]
+impl Controller for MachineController {
+    type Kind = Machine;
+    type Subject = Desired<Machine>;
+    type Observed = SystemSettings;
+    type Step = MachineStep;
+
+    const NAME: &'static str = "machine";
+
+    async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
+        let Some(machine) = self.store.list(&Query::of::<Machine>()).items.pop() else {
+            return Ok(Vec::new());
+        };
+        Ok(vec![fingerprinted(&machine, &self.system.read().await)])
+    }
+
+    async fn observe(&self, _: &Desired<Machine>) -> Result<SystemSettings, Unavailable> {
+        self.system.read().await.map_err(unavailable)
+    }
+
+    fn diff(&self, desired: &Desired<Machine>, observed: &SystemSettings) -> Comparison {
+        let difference = |step| match step {
+            MachineStep::SetName(name) => {
+                FieldDiff::new("spec.hostName", Some(name), Some(observed.host_name.clone()))
+            }
+            MachineStep::SetTimeZone(zone) => {
+                FieldDiff::new("spec.timeZone", Some(zone), Some(observed.time_zone.clone()))
+            }
+        };
+        match desired.deleting {
+            true => Comparison::Absent,
+            false => {
+                Comparison::Owned(steps(&desired.object.spec, observed).into_iter().map(difference).collect())
+            }
+        }
+    }
+
+    fn plan(&self, desired: &Desired<Machine>, observed: &SystemSettings) -> Plan<MachineStep> {
+        if desired.deleting { Plan::nothing() } else { Plan::steps(steps(&desired.object.spec, observed)) }
+    }
+
+    async fn act(&self, step: &MachineStep, _: &Desired<Machine>, _: &StepContext) -> Result<(), StepError> {
+        match step {
+            MachineStep::SetName(name) => self.system.set_host_name(name).await,
+            MachineStep::SetTimeZone(zone) => self.system.set_time_zone(zone).await,
+        }
+        .map_err(step_error)
+    }
+
+    fn status(
+        &self,
+        desired: &Desired<Machine>,
+        observed: Result<&SystemSettings, &Unavailable>,
+        outcome: &Outcome<MachineStep>,
+    ) -> StatusReport<Machine> {
+        let common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+        let conditions =
+            vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
+        let mut status = MachineStatus { common, ..desired.object.status.clone().unwrap_or_default() };
+        if let Ok(SystemSettings { host_name, time_zone }) = observed.cloned() {
+            (status.host_name, status.time_zone) = (Some(host_name), Some(time_zone));
+        }
+        StatusReport { status, conditions }
+    }
+
+    fn accept_change(&self, spec: &mut Value, difference: &FieldDiff) -> Result<(), String> {
+        accept_field(spec, difference)
+    }
+}
+
+impl Step for MachineStep {
+    fn description(&self) -> String {
+        match self {
+            Self::SetName(name) => format!("Name the machine {name}"),
+            Self::SetTimeZone(zone) => format!("Set the time zone to {zone}"),
+        }
+    }
+
+    fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::SetName(name) => ("Renamed", format!("Named the machine {name}")),
+            Self::SetTimeZone(zone) => ("TimeZoneSet", format!("Set the time zone to {zone}")),
+        }
+    }
+}

@@ -1,0 +1,123 @@
+//! `Machine`: the name and the time zone of the computer. There is at most one, named `main`.
+
+use hearth_meta::name::check_dns_label;
+use hearth_meta::resource::{Gate, ListObjects};
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::DriftPolicy;
+use crate::kind::{Kind, Placement, Rights};
+
+/// The name of the only Machine.
+pub const NAME: &str = "main";
+const MAX_ZONE_BYTES: usize = 64;
+
+/// Desired state of the computer that Hearth runs on. What is left out stays as it is, also after the object is deleted.
+#[derive(CustomResource, Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "Machine",
+    plural = "machines",
+    singular = "machine",
+    status = "MachineStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Host-Name","type":"string","jsonPath":".status.hostName","description":"Name of the computer"}"#,
+    printcolumn = r#"{"name":"Time-Zone","type":"string","jsonPath":".status.timeZone","description":"Its time zone"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct MachineSpec {
+    /// The name under which the router and other devices list the computer, such as `attic`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub host_name: Option<String>,
+    /// The time zone of schedules and apps, such as `Europe/Berlin`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
+    /// What happens when one of them is changed outside Hearth.
+    #[serde(default = "DriftPolicy::report")]
+    pub drift_policy: DriftPolicy,
+}
+
+/// Observed state of a Machine.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct MachineStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// The name of the computer.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub host_name: Option<String>,
+    /// Its time zone.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub time_zone: Option<String>,
+}
+
+impl HasCommonStatus for MachineStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+/// # Errors
+/// Why a computer cannot have this name.
+pub fn check_name(name: &str) -> Result<(), String> {
+    check_dns_label(name)?;
+    // Programs would take a number for an address.
+    match name == "localhost" || name.bytes().all(|byte| byte.is_ascii_digit()) {
+        true => Err(format!("{name:?} has another meaning on a network; choose a name such as attic")),
+        false => Ok(()),
+    }
+}
+
+/// # Errors
+/// If it does not have the form of a zone. Only the machine knows which ones exist.
+pub fn check_time_zone(zone: &str) -> Result<(), String> {
+    let is_part = |part: &str| {
+        part.starts_with(|c: char| c.is_ascii_uppercase())
+            && part.chars().all(|c| c.is_ascii_alphanumeric() || "_+-".contains(c))
+    };
+    match zone.len() <= MAX_ZONE_BYTES && zone.split('/').all(is_part) {
+        true => Ok(()),
+        false => Err("must be the name of a time zone, such as Europe/Berlin or UTC".into()),
+    }
+}
+
+/// The computer announces `NAME.local` itself, which would take that name from an app.
+fn check_apps(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    let name = &new["spec"]["hostName"];
+    let name = name.as_str().filter(|_| old.is_none_or(|old| old["spec"]["hostName"] != *name))?;
+    let host = format!("{name}.local");
+    let has_host =
+        |route: &Value| route["spec"]["hosts"].as_array().is_some_and(|all| all.iter().any(|it| *it == host));
+    list("Route").iter().any(has_host).then(|| format!("An app answers at {host}; choose another name"))
+}
+
+impl Kind for Machine {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+    const HAS_FINALIZER: bool = false;
+    const GATE: Option<Gate> = Some(check_apps);
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        let is_other = new.metadata.name.as_deref() != Some(NAME);
+        let checks = [
+            (
+                "metadata.name",
+                is_other.then(|| format!("must be {NAME}; the name of the computer is spec.hostName")),
+            ),
+            ("spec.hostName", new.spec.host_name.as_deref().and_then(|name| check_name(name).err())),
+            ("spec.timeZone", new.spec.time_zone.as_deref().and_then(|zone| check_time_zone(zone).err())),
+        ];
+        checks.into_iter().filter_map(|(field, message)| Some(Problem::new(field, message?))).collect()
+    }
+}

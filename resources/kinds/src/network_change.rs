@@ -1,0 +1,237 @@
+//! `NetworkChange`: one request to give the machine a fixed address, or to let the router assign one.
+//!
+//! It is no field of the Machine. A desired state is restored and applied again, also in another network, where the
+//! address would cut the machine off.
+
+use std::net::Ipv4Addr;
+use std::ops::RangeInclusive;
+
+use hearth_meta::resource::{Gate, ListObjects};
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
+use ipnet::Ipv4Net;
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+use serde_json::Value;
+
+use crate::kind::{Kind, Placement, Rights};
+
+const TRIAL_SECONDS: RangeInclusive<u32> = 10..=900;
+/// The resolver of the C library reads no more.
+const MAX_NAME_SERVERS: usize = 3;
+/// The kernel's limit.
+const MAX_INTERFACE_BYTES: usize = 15;
+
+/// A request to change the IPv4 address of the machine. It is tried once, and undone unless a person confirms it from the
+/// new address. Deleting the object ends a trial, and leaves a confirmed address as it is.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "NetworkChange",
+    plural = "networkchanges",
+    singular = "networkchange",
+    status = "NetworkChangeStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Phase","type":"string","jsonPath":".status.phase","description":"How far it has come"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct NetworkChangeSpec {
+    /// The network interface, such as `enp1s0`.
+    pub interface: String,
+    /// Without it, the router assigns the address (DHCP).
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fixed: Option<FixedAddress>,
+    /// How long the machine waits for the confirmation, from 10 to 900.
+    #[serde(default = "default_trial_seconds")]
+    pub trial_seconds: u32,
+}
+
+pub fn default_trial_seconds() -> u32 {
+    300
+}
+
+/// An address that does not depend on the router.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FixedAddress {
+    /// The address with the length of its network, such as `192.168.1.20/24`.
+    pub address: String,
+    /// The address of the router.
+    pub gateway: String,
+    /// Up to three IPv4 addresses of DNS servers. Defaults to the router.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub name_servers: Vec<String>,
+}
+
+/// Observed state of a NetworkChange.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct NetworkChangeStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// Absent until the trial has begun.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub phase: Option<NetworkChangePhase>,
+    /// When the former address returns, during the trial.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub reverts_at: Option<Time>,
+}
+
+/// How far a NetworkChange has come.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum NetworkChangePhase {
+    /// The machine has the new address, and waits for the confirmation.
+    OnTrial,
+    /// It is confirmed, and stays after a restart.
+    Kept,
+    /// The machine has its former address.
+    Reverted,
+}
+
+impl HasCommonStatus for NetworkChangeStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+impl FixedAddress {
+    /// The address without its network.
+    pub fn host(&self) -> &str {
+        self.address.split('/').next().unwrap_or_default()
+    }
+
+    pub fn name_servers(&self) -> &[String] {
+        if self.name_servers.is_empty() { std::slice::from_ref(&self.gateway) } else { &self.name_servers }
+    }
+
+    fn problems(&self) -> Vec<(&'static str, String)> {
+        let is_usable = |it: Ipv4Addr| {
+            !(it.is_loopback() || it.is_link_local() || it.octets()[0] == 0 || it.octets()[0] >= 224)
+        };
+        let is_host = |network: Ipv4Net, it: Ipv4Addr| {
+            is_usable(it) && network.contains(&it) && ![network.network(), network.broadcast()].contains(&it)
+        };
+        // Other programs read a number with a leading zero as octal.
+        let network = self.address.parse::<Ipv4Net>().ok().filter(|it| it.to_string() == self.address);
+        let Some(network) =
+            network.filter(|it| (8..=30).contains(&it.prefix_len()) && is_host(*it, it.addr()))
+        else {
+            return vec![(
+                "address",
+                "must be the address of a device with its network, such as 192.168.1.20/24".into(),
+            )];
+        };
+        let mut problems = Vec::new();
+        if !self.gateway.parse().is_ok_and(|it| is_host(network, it) && it != network.addr()) {
+            problems.push((
+                "gateway",
+                format!("must be the address of the router, another one in {}", network.trunc()),
+            ));
+        }
+        if self.name_servers.len() > MAX_NAME_SERVERS
+            || !self.name_servers.iter().all(|it| it.parse().is_ok_and(is_usable))
+        {
+            problems.push((
+                "nameServers",
+                format!("must be at most {MAX_NAME_SERVERS} IPv4 addresses of other devices"),
+            ));
+        }
+        problems
+    }
+}
+
+impl NetworkChangeSpec {
+    /// Without any, each value is safe as a word of a command and of a configuration file.
+    pub fn problems(&self) -> Vec<Problem> {
+        let is_interface = self.interface.len() <= MAX_INTERFACE_BYTES
+            && self.interface.starts_with(|c: char| c.is_ascii_alphabetic())
+            && self.interface.chars().all(|c| c.is_ascii_alphanumeric() || "._-".contains(c));
+        let fixed = self.fixed.iter().flat_map(FixedAddress::problems);
+        let mut problems = Vec::from_iter(
+            fixed.map(|(field, message)| Problem::new(format!("spec.fixed.{field}"), message)),
+        );
+        if !is_interface {
+            problems.push(Problem::new(
+                "spec.interface",
+                "must be the name of a network interface, such as enp1s0",
+            ));
+        }
+        if !TRIAL_SECONDS.contains(&self.trial_seconds) {
+            let message =
+                format!("must be a number from {} to {}", TRIAL_SECONDS.start(), TRIAL_SECONDS.end());
+            problems.push(Problem::new("spec.trialSeconds", message));
+        }
+        problems
+    }
+
+    /// Such as `the address 192.168.1.20/24 on enp1s0, with the router 192.168.1.1 and the name server 192.168.1.1`.
+    pub fn describe(&self) -> String {
+        let interface = &self.interface;
+        let Some(fixed) = &self.fixed else { return format!("an address from the router on {interface}") };
+        let (FixedAddress { address, gateway, .. }, servers) = (fixed, fixed.name_servers().join(" or "));
+        format!(
+            "the address {address} on {interface}, with the router {gateway} and the name server {servers}"
+        )
+    }
+}
+
+fn check_profile(_new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    (old.is_none() && crate::home_network::is_hosted(list))
+        .then(|| "A rented server gets its address from its provider; change it there".to_owned())
+}
+
+impl Kind for NetworkChange {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+    const NOT_EXPORTED: Option<&'static str> = Some("each is one request, which must not be repeated");
+    const GATE: Option<Gate> = Some(check_profile);
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        let is_changed = old.is_some_and(|old| old.spec != new.spec);
+        let changed = is_changed.then(|| Problem::new("spec", "is immutable; create another NetworkChange"));
+        new.spec.problems().into_iter().chain(changed).collect()
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::*;
+
+    #[test]
+    fn refuses_addresses_that_cannot_work() {
+        for (interface, address, gateway, server, field) in [
+            ("enp1s0.20", "192.168.1.20/24", "192.168.1.1", "9.9.9.9", None),
+            ("eth0; id", "192.168.1.20/24", "192.168.1.1", "9.9.9.9", Some("spec.interface")),
+            ("eth0", "192.168.1.20", "192.168.1.1", "9.9.9.9", Some("spec.fixed.address")),
+            ("eth0", "192.168.1.020/24", "192.168.1.1", "9.9.9.9", Some("spec.fixed.address")),
+            ("eth0", "192.168.1.255/24", "192.168.1.1", "9.9.9.9", Some("spec.fixed.address")),
+            ("eth0", "127.0.0.2/8", "127.0.0.1", "9.9.9.9", Some("spec.fixed.address")),
+            ("eth0", "192.168.1.20/24", "192.168.2.1", "9.9.9.9", Some("spec.fixed.gateway")),
+            ("eth0", "192.168.1.20/24", "192.168.1.20", "9.9.9.9", Some("spec.fixed.gateway")),
+            ("eth0", "192.168.1.20/24", "192.168.1.1", "9.9.9.9\nup id", Some("spec.fixed.nameServers")),
+        ] {
+            let fixed = FixedAddress {
+                address: address.into(),
+                gateway: gateway.into(),
+                name_servers: vec![server.into()],
+            };
+            let spec =
+                NetworkChangeSpec { interface: interface.into(), fixed: Some(fixed), trial_seconds: 300 };
+            let problems = spec.problems();
+            assert_eq!(
+                Vec::from_iter(problems.iter().map(|it| it.field.as_str())),
+                Vec::from_iter(field),
+                "{spec:?}"
+            );
+        }
+    }
+}

@@ -1,0 +1,5 @@
+apiVersion: hearth.dev/v1
+kind: Machine
+metadata: { name: main }
+spec:
+  timeZone: ../../etc/passwd

@@ -1,0 +1,90 @@
+/** The measurements of `testbed/benches/files`. */
+import { join } from 'node:path';
+import { expect, test } from '../../ui-api/dashboard/e2e/browser';
+import { press, smbclient } from '../../ui-api/dashboard/e2e/household';
+import { run } from '../../ui-api/dashboard/e2e/server';
+import { type Home, withInstalledHome } from './home';
+
+const BYTES = Number(process.env.HEARTH_BENCHMARK_GIGABYTES) * 1e9;
+const FOLDER = '/var/lib/hearth/folders/ben/files';
+const ROUNDS = 7;
+const SERVER_DATA_KIB = `awk '/RssAnon/ { print $2 }' /proc/$(pgrep -n -f '^[^ ]*hearth serve')/status`;
+
+test('files', ({ launchOptions }) => {
+  test.setTimeout(0);
+  return withInstalledHome(launchOptions, async (home) => {
+    await compareFolders(home);
+    const film = join(home.directory, 'film.bin');
+    await run('sh', ['-c', `head -c ${BYTES} /dev/urandom >${film}; sync`]);
+    await compareUploads(home, film, 'without a limit');
+    await home.laptop.run('tc qdisc add dev eth0 root tbf rate 1gbit burst 1mb latency 20ms');
+    await compareUploads(home, film, 'at 1 Gbit/s');
+  });
+});
+
+/** Runs in the browser: from the click on a folder until its files are painted. */
+async function timeOpening(name: string): Promise<number> {
+  const start = performance.now();
+  document.querySelector<HTMLElement>(`a[href$="${name}"]`)?.click();
+  do await new Promise(requestAnimationFrame);
+  while (document.querySelectorAll('.file-entries li').length < 100);
+  await new Promise((resolve) => setTimeout(resolve));
+  return performance.now() - start;
+}
+
+async function compareFolders({ server, ben }: Home): Promise<void> {
+  const times = { 100: [] as number[], 50000: [] as number[] };
+  for (const count of Object.keys(times))
+    await server.run(`mkdir ${FOLDER}/${count}; cd ${FOLDER}/${count}; seq -f IMG_%g.heic ${count} | xargs touch`);
+  for (let round = 0; round < ROUNDS; round++) {
+    for (const [count, all] of Object.entries(times)) {
+      await ben.goto('/files/ben', { waitUntil: 'networkidle' });
+      all.push(await ben.evaluate(timeOpening, count));
+    }
+  }
+  const [small = 0, large = 0] = Object.values(times).map((all) => all.toSorted((a, b) => a - b)[ROUNDS >> 1]);
+  console.log(
+    `50,000 files in ${large.toFixed()} ms, 100 in ${small.toFixed()} ms, ratio ${(large / small).toFixed(2)}`,
+  );
+}
+
+async function speedOf(transfer: () => Promise<unknown>): Promise<number> {
+  const start = performance.now();
+  await transfer();
+  return BYTES / 1000 / (performance.now() - start);
+}
+
+async function compareUploads({ server, laptop, ben }: Home, film: string, link: string): Promise<void> {
+  const samba = await speedOf(async () => {
+    await run('sh', ['-c', `${laptop.visit} ${smbclient('ben', 'ben')} -c 'put ${film} film.bin'`]);
+    await server.run(`sync ${FOLDER}/film.bin`);
+  });
+  await server.run(`rm ${FOLDER}/film.bin; sync`);
+  await ben.goto('/files/ben');
+  const before = Number(await server.run(SERVER_DATA_KIB));
+  const peak = server.run(
+    `until [ -e ${FOLDER}/film.bin ]; do ${SERVER_DATA_KIB}; sleep 0.5; done | sort -n | tail -n 1`,
+  );
+  const add = async () => {
+    const [chooser] = await Promise.all([ben.waitForEvent('filechooser'), press(ben, 'Upload files')]);
+    await chooser.setFiles(film);
+  };
+  const own = await speedOf(async () => {
+    await add();
+    await server.run(
+      `until find '${FOLDER}/#recycle' -size +${BYTES / 2}c 2>/dev/null | grep -q .; do sleep 0.5; done`,
+    );
+    await ben.reload();
+    const resumed = ben.waitForRequest((request) => request.method() === 'PUT');
+    await add();
+    expect(Number(new URL((await resumed).url()).searchParams.get('offset'))).toBeGreaterThan(BYTES / 3);
+    await peak;
+  });
+  const sum = (text: string) => text.split(' ')[0];
+  expect(sum(await server.run(`sha256sum ${FOLDER}/film.bin`))).toBe(sum(await run('sha256sum', [film])));
+  await server.run(`rm ${FOLDER}/film.bin; sync`);
+  const added = (Number(await peak) - before) / 1024;
+  console.log(
+    `${link}: ${own.toFixed()} MB/s against ${samba.toFixed()} MB/s, ratio ${(own / samba).toFixed(2)}; ${added.toFixed(1)} MiB more`,
+  );
+}

@@ -1,0 +1,147 @@
+//! The files in Shares, under `/hearth/v1/files`.
+//!
+//! A path leads from the top of a Share, with `/` between the names and none at its ends. It is empty for the top.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::shares::ShareRight;
+
+pub const PATH: &str = "/hearth/v1/files";
+
+/// `GET /hearth/v1/files`
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FileShares {
+    pub items: Vec<FileShare>,
+    /// Only for a browser session. In the query of a link to `content`, `thumbnail` or `archive`, it replaces the header
+    /// with the session's key. It is valid only together with the session's cookie, and until the server restarts.
+    pub ticket: Option<String>,
+}
+
+/// A Share whose files the caller may open.
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FileShare {
+    pub name: String,
+    pub namespace: String,
+    /// Its Folder or a directory in it, such as `media/movies`.
+    pub folder: String,
+    pub description: Option<String>,
+    /// The display name of the person whose folder it is; `None` for a folder of the household.
+    pub owner: Option<String>,
+    pub right: ShareRight,
+    /// Without a trash, deleting is final.
+    pub has_trash: bool,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FileEntry {
+    pub path: String,
+    pub is_folder: bool,
+    /// Zero for a folder.
+    pub bytes: u64,
+    /// When its content was last changed, in seconds since 1970.
+    pub modified: i64,
+    /// It changes with the content. In the query of `thumbnail`, it lets a browser keep the picture.
+    pub version: String,
+    /// How a browser may show it. Without one, it is only downloaded.
+    pub preview: Option<FilePreview>,
+    pub has_thumbnail: bool,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum FilePreview {
+    Picture,
+    Video,
+    Sound,
+    Pdf,
+    Text,
+}
+
+/// `GET /hearth/v1/files/SHARE/entries`: a part of a folder's entries. Folders come first.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FilePage {
+    pub items: Vec<FileEntry>,
+    pub total: usize,
+    /// The number of links, special files and names that are not UTF-8. They are not listed.
+    pub skipped: usize,
+}
+
+/// `GET /hearth/v1/files/SHARE/search`
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FoundFiles {
+    pub items: Vec<FileEntry>,
+    /// False if the search ended at its limit of results or of time.
+    pub is_complete: bool,
+}
+
+/// The answer of `GET` and `PUT /hearth/v1/files/SHARE/upload`.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FileUpload {
+    /// The offset at which the upload continues.
+    pub received_bytes: u64,
+    /// Where the file is, once it is complete. One with the same name, size and time counts as this one.
+    pub path: Option<String>,
+    /// Whether another file or a folder has its name.
+    pub is_name_taken: bool,
+}
+
+/// What happens if the name is taken.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum IfExists {
+    #[default]
+    Refuse,
+    /// The new one gets a name such as `beach (2).jpg`.
+    KeepBoth,
+    /// The old file is moved to the trash, if the Share has one. A folder is never replaced.
+    Replace,
+}
+
+/// The body of `POST /hearth/v1/files/SHARE/create-folder`, and of `restore`, whose path is one in the trash.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct FileRequest {
+    pub path: String,
+}
+
+/// The body of `POST /hearth/v1/files/SHARE/move` and `copy`.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct FileTransfer {
+    pub path: String,
+    /// The new path, including the name.
+    pub to: String,
+    /// Defaults to the same Share.
+    #[serde(default)]
+    pub to_share: Option<String>,
+    #[serde(default)]
+    pub if_exists: IfExists,
+}
+
+/// The body of `POST /hearth/v1/files/SHARE/delete`.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct FileDeletion {
+    pub path: String,
+    /// Whether the path is one in the trash. An empty one is then the whole trash.
+    #[serde(default)]
+    pub trash: bool,
+    /// Required in the trash, and in a Share that has none.
+    #[serde(default)]
+    pub permanently: bool,
+}
+
+/// The answer of each change.
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FileChange {
+    /// The new path. After a deletion it is the one in the trash, or `None` if that was final.
+    pub path: Option<String>,
+    /// The number of links and special files that were not copied.
+    pub skipped: u64,
+}

@@ -1,0 +1,45 @@
+//! The machine itself, under `/hearth/v1/machine`.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+pub const PATH: &str = "/hearth/v1/machine";
+
+/// `GET /hearth/v1/machine`: what the machine has at present. The kinds Machine and NetworkChange change it.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct MachineSettings {
+    pub host_name: String,
+    pub time_zone: String,
+    /// The zones that the machine knows.
+    pub time_zones: Vec<String>,
+    /// The one that leads to the router comes first.
+    pub interfaces: Vec<MachineInterface>,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct MachineInterface {
+    pub name: String,
+    /// Such as `192.168.1.20/24`.
+    pub address: Option<String>,
+    pub gateway: Option<String>,
+    pub name_servers: Vec<String>,
+    /// False if the router assigns the address.
+    pub is_fixed: bool,
+    /// Whether ifupdown, NetworkManager or systemd-networkd manages it.
+    pub can_change: bool,
+}
+
+/// The body of `POST /hearth/v1/machine/power`.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct PowerRequest {
+    pub action: PowerAction,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum PowerAction {
+    Restart,
+    SwitchOff,
+}

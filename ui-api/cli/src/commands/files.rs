@@ -1,0 +1,261 @@
+//! `hearth files`: the files in the folders that are shared with the caller.
+
+use std::fs::File;
+use std::os::unix::fs::{FileExt as _, MetadataExt as _};
+use std::path::{Path, PathBuf};
+use std::time::Duration;
+
+use clap::{Args, Subcommand};
+use hearth_api::files::{FileEntry, FilePage, FileShares, FileUpload, FoundFiles, PATH};
+use hearth_api::shares::ShareRight;
+use http::Method;
+use serde_json::{Value, json};
+
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::resource::encode;
+
+/// Small enough to arrive within the server's minute at 1.2 Mbit/s.
+const SMALLEST_PIECE: u64 = 8 << 20;
+/// The server flushes each piece, so a fast connection gets larger ones.
+const LARGEST_PIECE: u64 = 64 << 20;
+/// Copying a large folder, or flushing a large upload, takes as long as the disk needs.
+const CHANGE_TIMEOUT: Duration = Duration::from_hours(24);
+
+/// List, upload, download and move the files in shared folders.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth files\n  hearth files list photos/2025\n  hearth files upload beach.jpg photos/2025\n  hearth files download photos/2025 2025.zip"
+)]
+pub(super) struct Files {
+    #[command(subcommand)]
+    command: Option<FilesCommand>,
+}
+
+/// Each path begins with the name of a share.
+#[derive(Debug, Subcommand)]
+enum FilesCommand {
+    /// List a folder, or search below it.
+    List {
+        /// A share and a path in it, such as photos/2025.
+        path: String,
+        /// Words of the name.
+        #[arg(long, value_name = "TEXT")]
+        search: Option<String>,
+        /// List the recycle bin.
+        #[arg(long)]
+        trash: bool,
+    },
+    /// Upload a file. An upload that was interrupted continues.
+    Upload {
+        /// The file on this computer.
+        file: PathBuf,
+        /// The folder that gets it, which is created if it is absent.
+        folder: String,
+    },
+    /// Download a file, or a folder as a zip file.
+    Download {
+        /// A share and a path in it.
+        path: String,
+        /// The new file on this computer.
+        file: PathBuf,
+    },
+    /// Move or rename a file or a folder.
+    Move(Transfer),
+    /// Copy a file or a folder.
+    Copy(Transfer),
+    /// Delete a file or a folder, which moves it to the recycle bin.
+    Delete {
+        /// A share and a path in it.
+        path: String,
+        /// Do not keep it in the recycle bin.
+        #[arg(long)]
+        permanently: bool,
+        /// Only show what would be deleted; change nothing.
+        #[arg(long)]
+        dry_run: bool,
+    },
+    /// Put a file or a folder back from the recycle bin.
+    Restore {
+        /// A share and a path in its recycle bin.
+        path: String,
+    },
+}
+
+#[derive(Debug, Args)]
+struct Transfer {
+    /// A share and a path in it.
+    path: String,
+    /// The new path with its share and its name.
+    to: String,
+}
+
+/// The share, and the path in it.
+fn split(path: &str) -> (&str, &str) {
+    let path = path.trim_matches('/');
+    path.split_once('/').unwrap_or((path, ""))
+}
+
+fn url(path: &str, route: &str) -> String {
+    let (share, path) = split(path);
+    format!("{PATH}/{}/{route}?path={}", encode(share), encode(path))
+}
+
+pub(super) async fn run(args: Files, client: &Client, out: &Output) -> Outcome {
+    let client = &client.with_minimum_timeout(CHANGE_TIMEOUT);
+    let transfer = |it: &Transfer| json!({ "toShare": split(&it.to).0, "to": split(&it.to).1 });
+    match args.command {
+        None => list_shares(client, out).await?,
+        Some(FilesCommand::List { path, search, trash }) => {
+            print(list(&path, search, trash, client, out).await?, out)
+        }
+        Some(FilesCommand::Upload { file, folder }) => upload(&file, &folder, client, out).await?,
+        Some(FilesCommand::Download { path, file }) => download(&path, &file, client, out).await?,
+        Some(FilesCommand::Move(it)) => change("move", &it.path, transfer(&it), client, out).await?,
+        Some(FilesCommand::Copy(it)) => change("copy", &it.path, transfer(&it), client, out).await?,
+        Some(FilesCommand::Delete { path, dry_run: true, .. }) => {
+            out.note("this would be deleted:");
+            print(Vec::from_iter(find(&path, client, out).await?), out);
+        }
+        Some(FilesCommand::Delete { path, permanently, .. }) => {
+            change("delete", &path, json!({ "permanently": permanently }), client, out).await?;
+        }
+        Some(FilesCommand::Restore { path }) => change("restore", &path, json!({}), client, out).await?,
+    }
+    Ok(Exit::Done)
+}
+
+async fn list_shares(client: &Client, out: &Output) -> Result<(), Failure> {
+    let FileShares { items, .. } = parse_answer(&client.get(PATH).await?)?;
+    if items.is_empty() {
+        out.note("no folder is shared with you; see `hearth share --help`");
+    }
+    for share in &items {
+        out.line(&format!(
+            "{}{}",
+            share.name,
+            if matches!(share.right, ShareRight::Read) { " (read only)" } else { "" }
+        ));
+    }
+    out.answer(json!({ "items": items }));
+    Ok(())
+}
+
+async fn list(
+    path: &str,
+    search: Option<String>,
+    trash: bool,
+    client: &Client,
+    out: &Output,
+) -> Result<Vec<FileEntry>, Failure> {
+    if let Some(text) = search {
+        let found =
+            client.get(&format!("{}&trash={trash}&text={}", url(path, "search"), encode(&text))).await?;
+        let FoundFiles { items, is_complete } = parse_answer(&found)?;
+        if !is_complete {
+            out.note("there may be more; search in a smaller folder");
+        }
+        return Ok(items);
+    }
+    let mut all = Vec::new();
+    loop {
+        let page = client
+            .get(&format!("{}&trash={trash}&limit=1000&offset={}", url(path, "entries"), all.len()))
+            .await?;
+        let FilePage { items, total, .. } = parse_answer(&page)?;
+        let is_last = items.is_empty() || all.len() + items.len() >= total;
+        all.extend(items);
+        if is_last {
+            return Ok(all);
+        }
+    }
+}
+
+/// `None` for the top of a share.
+async fn find(path: &str, client: &Client, out: &Output) -> Result<Option<FileEntry>, Failure> {
+    let Some((parent, _)) = path.trim_matches('/').rsplit_once('/') else { return Ok(None) };
+    let entry = list(parent, None, false, client, out).await?.into_iter().find(|it| it.path == split(path).1);
+    entry.map(Some).ok_or_else(|| Failure::new(Exit::NotFound, format!("{path} does not exist")))
+}
+
+/// In the units of the dashboard and of file managers.
+fn size_of(bytes: u64) -> String {
+    let units = [(1_000_000_000_000, "TB"), (1_000_000_000, "GB"), (1_000_000, "MB"), (1000, "kB")];
+    match units.into_iter().find(|(unit, _)| bytes >= *unit) {
+        Some((unit, name)) => format!("{}.{} {name}", bytes / unit, bytes % unit * 10 / unit),
+        None => format!("{bytes} B"),
+    }
+}
+
+fn print(entries: Vec<FileEntry>, out: &Output) {
+    for FileEntry { path, is_folder, bytes: size, .. } in &entries {
+        let (size, end) = if *is_folder { (String::new(), "/") } else { (size_of(*size), "") };
+        out.line(&format!("{size:>10}  {path}{end}"));
+    }
+    out.answer(json!({ "items": entries }));
+}
+
+async fn change(
+    verb: &str,
+    path: &str,
+    mut body: Value,
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
+    body["path"] = split(path).1.into();
+    let answer =
+        client.send(Method::POST, &format!("{PATH}/{}/{verb}", encode(split(path).0)), JSON, &body).await?;
+    out.line(&match (verb, answer["path"].as_str()) {
+        ("delete", Some(kept)) => format!("{path} is in the recycle bin as {kept}"),
+        (_, Some(new)) => format!("{path} is at {new}"),
+        (_, None) => format!("{path} is deleted"),
+    });
+    if answer["skipped"] != 0 {
+        out.note(&format!("{} links or special files were left out", answer["skipped"]));
+    }
+    out.answer(answer);
+    Ok(())
+}
+
+fn local_failure(file: &Path, error: &std::io::Error) -> Failure {
+    let exit = if error.kind() == std::io::ErrorKind::NotFound { Exit::NotFound } else { Exit::Rejected };
+    Failure::new(exit, format!("{}: {error}", file.display()))
+}
+
+async fn upload(path: &Path, folder: &str, client: &Client, out: &Output) -> Result<(), Failure> {
+    let failed = |error| local_failure(path, &error);
+    let file = File::open(path).map_err(failed)?;
+    let (metadata, name) = (file.metadata().map_err(failed)?, path.file_name().and_then(|it| it.to_str()));
+    let name = name
+        .filter(|_| metadata.is_file())
+        .ok_or_else(|| Failure::usage("name one file; the dashboard uploads folders"))?;
+    let target = format!("{}/{name}", folder.trim_matches('/'));
+    let url = format!("{}&bytes={}&modified={}", url(&target, "upload"), metadata.len(), metadata.mtime());
+    let mut state: FileUpload = parse_answer(&client.get(&url).await?)?;
+    let mut piece_bytes = SMALLEST_PIECE;
+    while state.path.is_none() {
+        let (offset, began_at) = (state.received_bytes, client.now());
+        let length = metadata.len().saturating_sub(offset).min(piece_bytes);
+        let mut piece = vec![0; usize::try_from(length).unwrap_or_default()];
+        file.read_exact_at(&mut piece, offset).map_err(failed)?;
+        state = parse_answer(&client.put_bytes(&format!("{url}&offset={offset}"), piece).await?)?;
+        let is_fast = client.now().duration_since(began_at).as_secs() < 2;
+        piece_bytes = if is_fast { (2 * piece_bytes).min(LARGEST_PIECE) } else { SMALLEST_PIECE };
+    }
+    out.line(&format!("{target} is uploaded"));
+    out.answer(json!(state));
+    Ok(())
+}
+
+async fn download(path: &str, file: &Path, client: &Client, out: &Output) -> Result<(), Failure> {
+    let is_folder = find(path, client, out).await?.is_none_or(|it| it.is_folder);
+    let mut sink = File::create_new(file).map_err(|error| local_failure(file, &error))?;
+    let received =
+        client.download(&url(path, if is_folder { "archive" } else { "content" }), &mut sink).await;
+    // A part must not look like the whole.
+    let size = received.inspect_err(|_| drop(std::fs::remove_file(file)))?;
+    out.line(&format!("{} has {}", file.display(), size_of(size)));
+    out.answer(json!({ "file": file, "bytes": size }));
+    Ok(())
+}

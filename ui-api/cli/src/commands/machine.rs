@@ -1,0 +1,257 @@
+//! `hearth machine`: the name, time zone, address and power of the computer, and its folders for televisions.
+
+use std::time::Duration;
+
+use clap::{Args, Subcommand};
+use hearth_api::machine::{MachineSettings, PATH, PowerAction};
+use hearth_kinds::network_change::{FixedAddress, NetworkChangePhase, default_trial_seconds};
+use hearth_kinds::{NetworkChange, NetworkChangeSpec, machine, media_server};
+use hearth_meta::Reason;
+use http::Method;
+use serde_json::{Value, json};
+
+use super::approval;
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+use crate::resource::{Target, collection, find_kind};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+const MAX_POLLS: u32 = 120;
+const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
+
+/// Show or change the settings of the computer, or restart it.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth machine\n  hearth machine set --name attic --time-zone Europe/Berlin\n  hearth machine address 192.168.1.20/24\n  hearth machine televisions media/movies media/music\n  hearth machine restart"
+)]
+pub(super) struct Machine {
+    #[command(subcommand)]
+    command: Option<MachineCommand>,
+}
+
+#[derive(Debug, Subcommand)]
+enum MachineCommand {
+    /// Set its name or its time zone.
+    #[command(arg_required_else_help = true)]
+    Set {
+        /// The name under which the router lists it.
+        #[arg(long)]
+        name: Option<String>,
+        /// Such as Europe/Berlin.
+        #[arg(long, value_name = "ZONE")]
+        time_zone: Option<String>,
+    },
+    Address(Address),
+    /// Keep the address that is on trial. Run it at the machine, or with --server and that address.
+    Confirm,
+    /// Choose the folders that every device at home can play without a password (DLNA).
+    Televisions {
+        /// Folders or directories in them. They replace the present ones.
+        #[arg(required_unless_present = "off")]
+        folders: Vec<String>,
+        /// Offer none.
+        #[arg(long, conflicts_with = "folders")]
+        off: bool,
+    },
+    /// Restart the computer.
+    Restart(Confirmation),
+    /// Switch the computer off.
+    SwitchOff(Confirmation),
+}
+
+/// Try a fixed address, or one from the router. The former one returns unless you confirm it within 5 minutes.
+#[derive(Debug, Args)]
+struct Address {
+    /// Such as 192.168.1.20/24, or dhcp.
+    address: String,
+    /// Address of the router [default: the present one].
+    #[arg(long, value_name = "ADDRESS")]
+    router: Option<String>,
+    /// Addresses of DNS servers [default: the router].
+    #[arg(long, value_name = "ADDRESSES", value_delimiter = ',')]
+    name_servers: Vec<String>,
+    /// Network interface [default: the one that leads to the router].
+    #[arg(long, value_name = "NAME")]
+    interface: Option<String>,
+}
+
+#[derive(Debug, Args)]
+struct Confirmation {
+    /// Do not ask for confirmation.
+    #[arg(short, long)]
+    yes: bool,
+}
+
+pub(super) async fn run(args: Machine, client: &Client, out: &Output) -> Outcome {
+    match args.command {
+        None => show(client, out).await?,
+        Some(MachineCommand::Set { name, time_zone }) => set(name, time_zone, client, out).await?,
+        Some(MachineCommand::Address(address)) => try_address(address, client, out).await?,
+        Some(MachineCommand::Confirm) => confirm(client, out).await?,
+        Some(MachineCommand::Televisions { folders, .. }) => {
+            save("mediaserver", media_server::NAME, json!({ "folders": folders }), client, out).await?;
+        }
+        Some(MachineCommand::Restart(args)) => shut_down(PowerAction::Restart, &args, client, out).await?,
+        Some(MachineCommand::SwitchOff(args)) => {
+            shut_down(PowerAction::SwitchOff, &args, client, out).await?
+        }
+    }
+    Ok(Exit::Done)
+}
+
+async fn load(client: &Client) -> Result<MachineSettings, Failure> {
+    parse_answer(&client.get(PATH).await?)
+}
+
+async fn show(client: &Client, out: &Output) -> Result<(), Failure> {
+    let settings = load(client).await?;
+    out.line(&format!("Name:       {}", settings.host_name));
+    out.line(&format!("Time zone:  {}", settings.time_zone));
+    for interface in &settings.interfaces {
+        let origin = if interface.is_fixed { "fixed" } else { "from the router" };
+        out.line(&format!(
+            "Address:    {} on {}, {origin}",
+            interface.address.as_deref().unwrap_or("none"),
+            interface.name
+        ));
+    }
+    out.answer(json!(settings));
+    Ok(())
+}
+
+/// Changes these fields of the only object of a kind, and creates it if it is absent.
+async fn save(kind: &str, name: &str, spec: Value, client: &Client, out: &Output) -> Result<(), Failure> {
+    let target = Target::new(find_kind(kind)?, "", name);
+    let object = json!({ "apiVersion": target.kind.api_version(), "kind": target.kind.kind, "metadata": { "name": name }, "spec": spec });
+    match client.find(&target).await? {
+        Some(_) => client.patch(&target, &object).await?,
+        None => client.send(Method::POST, &collection(&target.kind, None), JSON, &object).await?,
+    };
+    out.record(&target, "changed");
+    out.line(&format!("{target} changed; `hearth wait {target}` waits until it is in effect"));
+    Ok(())
+}
+
+async fn set(
+    name: Option<String>,
+    zone: Option<String>,
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
+    let fields = [("hostName", name), ("timeZone", zone)].into_iter();
+    let spec = Value::from_iter(fields.filter_map(|(field, value)| Some((field, value?))));
+    save("machine", machine::NAME, spec, client, out).await
+}
+
+async fn list_changes(client: &Client) -> Result<Vec<(Target, Option<NetworkChangePhase>)>, Failure> {
+    let kind = find_kind("networkchange")?;
+    let all: Vec<NetworkChange> = parse_answer(&client.get(&collection(&kind, None)).await?["items"])?;
+    let describe = |NetworkChange { metadata, status, .. }| {
+        (Target::new(kind.clone(), "", &metadata.name.unwrap_or_default()), status.and_then(|it| it.phase))
+    };
+    Ok(all.into_iter().map(describe).collect())
+}
+
+async fn try_address(args: Address, client: &Client, out: &Output) -> Result<(), Failure> {
+    let mut interfaces = load(client).await?.interfaces.into_iter();
+    let interface =
+        interfaces.find(|it| it.can_change && args.interface.as_ref().is_none_or(|name| *name == it.name));
+    let interface = interface.ok_or_else(|| {
+        Failure::new(
+            Exit::Rejected,
+            "neither ifupdown, NetworkManager nor systemd-networkd manages this interface",
+        )
+        .hint("reserve an address in your router instead")
+    })?;
+    let gateway = args.router.or(interface.gateway).unwrap_or_default();
+    let fixed = (args.address != "dhcp").then_some(FixedAddress {
+        address: args.address,
+        gateway,
+        name_servers: args.name_servers,
+    });
+    let host = fixed.as_ref().map_or("hearth.local", FixedAddress::host).to_owned();
+    let spec = NetworkChangeSpec { interface: interface.name, fixed, trial_seconds: default_trial_seconds() };
+    for (earlier, _) in
+        list_changes(client).await?.iter().filter(|(_, phase)| *phase != Some(NetworkChangePhase::OnTrial))
+    {
+        client.send(Method::DELETE, &earlier.path(), JSON, &json!({})).await?;
+    }
+    let target =
+        Target::new(find_kind("networkchange")?, "", &format!("address-{}", client.now().as_millisecond()));
+    client
+        .send(
+            Method::POST,
+            &collection(&target.kind, None),
+            JSON,
+            &json!(NetworkChange::new(&target.name, spec)),
+        )
+        .await?;
+    out.record(&target, "requested");
+    out.line(&format!("Once it has begun, keep the address within 5 minutes at http://{host}/settings, or with `hearth machine confirm`"));
+    follow(&target, client, out).await
+}
+
+/// Waits until the trial has begun, and offers its approval.
+async fn follow(target: &Target, client: &Client, out: &Output) -> Result<(), Failure> {
+    let mut is_approved = false;
+    for _ in 0..MAX_POLLS {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        // Another computer loses its connection when the address changes.
+        let Ok(Ok(change)) = tokio::time::timeout(ANSWER_TIMEOUT, client.get_existing(target)).await else {
+            break;
+        };
+        let status = &change["status"];
+        if status["phase"] == json!(NetworkChangePhase::Reverted) {
+            return Err(Failure::new(Exit::Rejected, status["message"].as_str().unwrap_or_default()));
+        }
+        if !status["phase"].is_null() {
+            break;
+        }
+        if !is_approved && status["reason"] == Reason::ApprovalRequired.as_str() {
+            is_approved = approval::approve(&["NetworkChange"], &target.name, client, out).await?;
+            if !is_approved {
+                out.note(&format!("it begins after `sudo hearth agent approve {target}` on the server"));
+                break;
+            }
+        }
+    }
+    Ok(())
+}
+
+async fn confirm(client: &Client, out: &Output) -> Result<(), Failure> {
+    let change = list_changes(client)
+        .await?
+        .into_iter()
+        .find(|(_, phase)| *phase == Some(NetworkChangePhase::OnTrial));
+    let (target, _) = change.ok_or_else(|| {
+        Failure::new(Exit::NotFound, "no address is on trial").hint("see `hearth get networkchanges`")
+    })?;
+    client
+        .send(Method::POST, &format!("{PATH}/network-changes/{}/confirm", target.name), JSON, &json!({}))
+        .await?;
+    out.record(&target, "kept");
+    out.line("The machine keeps its new address");
+    Ok(())
+}
+
+async fn shut_down(
+    action: PowerAction,
+    args: &Confirmation,
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
+    let (effect, result) = match action {
+        PowerAction::Restart => ("all apps are away until the machine has restarted", "restarting"),
+        PowerAction::SwitchOff => {
+            ("the machine stays off until somebody presses its button", "switching off")
+        }
+    };
+    if !args.yes {
+        prompt::confirm(effect, "add --yes", out).await?;
+    }
+    client.send(Method::POST, &format!("{PATH}/power"), JSON, &json!({ "action": action })).await?;
+    out.answer(json!({ "result": result }));
+    out.line(&format!("The machine is {result}"));
+    Ok(())
+}

@@ -1,0 +1,158 @@
+/** Files: browsing, uploads, changes and previews. */
+import { mkdirSync, readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import type { Page } from '@playwright/test';
+import { expectAccessible, expectToFit } from './accessibility';
+import { expect, heading, PHONE, test } from './browser';
+import { webApp } from './server';
+
+const PICTURE = readFileSync(join(import.meta.dirname, '../public/icon-192.png'));
+const file = (name: string, content: string | Buffer) => ({
+  name,
+  mimeType: 'application/octet-stream',
+  buffer: Buffer.from(content),
+});
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+const link = (page: Page, name: string) => page.getByRole('main').getByRole('link', { name, exact: true });
+const select = (page: Page, name: string) =>
+  page.getByRole('checkbox', { name: `Select ${name}`, exact: true }).check();
+const uploads = (page: Page) => page.getByRole('region', { name: 'Uploads' });
+
+async function upload(page: Page, files: string | ReturnType<typeof file>[]): Promise<void> {
+  const chooser = page.waitForEvent('filechooser');
+  await button(page, typeof files === 'string' ? 'Upload a folder' : 'Upload files').click();
+  await (await chooser).setFiles(files);
+}
+
+async function download(page: Page): Promise<Buffer> {
+  const started = page.waitForEvent('download');
+  await link(page, 'Download').click();
+  return readFileSync(await (await started).path());
+}
+
+async function openOwnFolder(page: Page): Promise<void> {
+  await page.goto('/files');
+  await page.getByRole('link', { name: /’s files/ }).click();
+  await expect(page.getByText('This folder is empty.')).toBeVisible();
+}
+
+test('an admin opens a folder, fills it and tidies it', async ({ ownHome, newPerson }) => {
+  const page = await newPerson((await ownHome()).server, 'anna', 'Admin');
+  await link(page, 'Go to your files').click();
+  await page.getByRole('button', { name: /^Give me access.*Photos/ }).click();
+  await expect(page.getByText('This folder is empty.')).toBeVisible();
+  await upload(page, [file('beach.png', PICTURE), file('notes.txt', '<b>Sun</b>'), file('void.txt', '')]);
+  await expect(uploads(page)).toContainText('Uploaded 3 of 3.');
+  await button(page, 'beach.png').click();
+  await expect(page.getByRole('img', { name: 'beach.png' })).toHaveJSProperty('naturalWidth', 192);
+  await page.keyboard.press('ArrowRight');
+  await expect(page.getByRole('dialog')).toContainText('<b>Sun</b>');
+  await page.keyboard.press('Escape');
+
+  await button(page, 'New folder').click();
+  await page.getByRole('textbox', { name: 'Name' }).fill('1.50');
+  await page.keyboard.press('Enter');
+  await expect(link(page, '1.50')).toBeVisible();
+  await select(page, 'notes.txt');
+  await button(page, 'Move').click();
+  await button(page, '1.50').click();
+  await button(page, 'Move here').click();
+  await expect(page.getByText('Moved 1 item.')).toBeVisible();
+  await select(page, 'beach.png');
+  await button(page, 'Delete').click();
+  await expect(button(page, 'beach.png')).toBeHidden();
+  await button(page, 'Undo').click();
+  await select(page, 'beach.png');
+  expect(await download(page)).toEqual(PICTURE);
+  await page.setViewportSize(PHONE);
+  await expectAccessible(page);
+  await expectToFit(page);
+
+  await page.getByRole('searchbox').fill('note');
+  await expect(button(page, 'notes.txt')).toBeVisible();
+  await link(page, '1.50').click();
+  await expect(heading(page)).toHaveText('1.50');
+});
+
+test('uploads resume, and ask once about taken names', { tag: '@long' }, async ({ ownHome, newPerson }) => {
+  const page = await newPerson((await ownHome()).server, 'ben');
+  await openOwnFolder(page);
+  const film = Buffer.from(Uint32Array.from({ length: 2 ** 20 }, (_, index) => index).buffer);
+  const offsets: (string | null)[] = [];
+  await page.route(/upload\?path=film.*offset=/, (route) => {
+    offsets.push(new URL(route.request().url()).searchParams.get('offset'));
+    return offsets.length === 2 ? route.abort() : route.continue();
+  });
+  await upload(page, [file('film.bin', film), file('x'.repeat(300), 'long'), file('a.txt', 'a'), file('b.txt', 'b')]);
+  await expect(uploads(page)).toContainText('Uploaded 3 of 4.');
+  await expect(uploads(page)).toContainText('This name or place cannot be used.');
+  expect(offsets.slice(0, 3)).toEqual(['0', '1048576', '1048576']);
+  await uploads(page).getByRole('button', { name: 'Close' }).click();
+  await select(page, 'film.bin');
+  expect((await download(page)).equals(film)).toBe(true);
+
+  await upload(page, [file('a.txt', 'new a'), file('b.txt', 'new b')]);
+  await page.getByRole('checkbox', { name: 'Do the same for all taken names' }).check();
+  await expectAccessible(page);
+  await button(page, 'Keep both').click();
+  await expect(button(page, 'a (2).txt')).toBeVisible();
+  await expect(button(page, 'b (2).txt')).toBeVisible();
+
+  const dataTransfer = await page.evaluateHandle(() => {
+    const data = new DataTransfer();
+    data.items.add(new File(['dropped'], 'dropped.txt'));
+    return data;
+  });
+  await page.getByRole('main').dispatchEvent('drop', { dataTransfer });
+  await expect(button(page, 'dropped.txt')).toBeVisible();
+});
+
+test('a folder is uploaded, paged, copied and deleted', { tag: '@long' }, async ({ ownHome, newPerson }) => {
+  const { server } = await ownHome();
+  const page = await newPerson(server, 'ben');
+  const trip = join(server.dataDir, 'Trip');
+  mkdirSync(trip);
+  for (let number = 100; number < 220; number++) writeFileSync(join(trip, `${number}.txt`), 'x');
+  await openOwnFolder(page);
+  await upload(page, trip);
+  await expect(uploads(page)).toContainText('Uploaded 120 of 120.');
+  await select(page, 'Trip');
+  expect((await download(page)).toString('latin1')).toContain('219.txt');
+  await button(page, 'Copy').click();
+  await button(page, 'Copy here').click();
+  await select(page, 'Trip (2)');
+  await button(page, 'Rename').click();
+  await page.getByRole('textbox', { name: 'Name' }).fill('Spare');
+  await page.keyboard.press('Enter');
+  await link(page, 'Spare').click();
+  const rows = page.getByRole('list', { name: 'Files' }).getByRole('listitem');
+  await expect(rows).toHaveCount(100);
+  await rows.last().scrollIntoViewIfNeeded();
+  await expect(rows).toHaveCount(120);
+  await page.goBack();
+
+  await select(page, 'Spare');
+  await select(page, 'Trip');
+  await button(page, 'Delete').click();
+  await expect(button(page, 'Undo')).toBeVisible();
+  await link(page, 'Recycle bin').click();
+  await select(page, 'Trip');
+  await button(page, 'Restore').click();
+  await expect(rows).toHaveCount(1);
+  await button(page, 'Empty the recycle bin').click();
+  await page.getByRole('dialog').getByRole('button', { name: 'Empty the recycle bin' }).click();
+  await expect(page.getByText('The recycle bin is empty.')).toBeVisible();
+  await page.goBack();
+  await expect(rows).toHaveText([/^Trip/]);
+});
+
+test('a member gives their app their own folder', { tag: '@long' }, async ({ ownHome, newPerson }) => {
+  const { server } = await ownHome();
+  const page = await newPerson(server, 'ben');
+  await server.cli('wait', 'user/ben');
+  await server.apply(webApp('notes').replace('household', 'ben'));
+  await page.goto('/apps/ben/notes/configuration');
+  await page.getByRole('combobox', { name: 'Your own files' }).selectOption('The app may read them');
+  await page.getByRole('button', { name: /^Save/ }).click();
+  await expect.poll(() => server.cli('get', 'app/notes', '-n', 'ben', '-o', 'yaml')).toContain('path: /mnt/files');
+});

@@ -1,0 +1,94 @@
+/** The page Settings: the machine's name, time zone, power and address, and televisions. */
+import type { Page } from '@playwright/test';
+import { expectAccessible, expectToFit } from './accessibility';
+import { expect, heading, PHONE, test } from './browser';
+import type { Server } from './server';
+
+const button = (page: Page, name: string) => page.getByRole('button', { name, exact: true });
+const field = (page: Page, name: string) => page.getByRole('textbox', { name, exact: true });
+const status = (page: Page, text: string) => page.getByRole('status').filter({ hasText: text });
+const read = async (server: Server, object: string) => JSON.parse(await server.cli('get', object, '-o', 'json'));
+
+test('the search finds the settings by what they do', async ({ page }) => {
+  await page.goto('/');
+  await page.getByRole('button', { name: /^Search/ }).click();
+  const search = page.getByRole('dialog');
+  const result = search.getByRole('button', { name: 'Settings', exact: true });
+  for (const words of ['settings', 'restart', 'time zone', 'language', 'network', 'television', 'DLNA']) {
+    await search.getByRole('textbox').fill(words);
+    await expect(result, words).toBeVisible();
+  }
+  await result.click();
+  await expect(heading(page)).toHaveText('Settings');
+});
+
+test('an admin names the machine, sets its zone and restarts it', async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  await page.getByRole('link', { name: 'Settings', exact: true }).click();
+  await field(page, 'Name of the machine').fill('our attic');
+  await button(page, 'Save').click();
+  await expect(field(page, 'Name of the machine')).toHaveAccessibleDescription(/letters from a to z/);
+  await field(page, 'Name of the machine').fill('Attic');
+  await button(page, 'Save').click();
+  await expect(status(page, 'It is saved.')).toBeVisible();
+  await page.getByRole('combobox', { name: 'Time zone' }).fill('berlin');
+  await button(page, 'Save').click();
+  await expect
+    .poll(async () => (await read(server, 'machine/main')).status)
+    .toMatchObject({ hostName: 'attic', timeZone: 'Europe/Berlin' });
+
+  await button(page, 'Restart').click();
+  await expectAccessible(page);
+  await button(page, 'Restart the machine').click();
+  await expect(status(page, 'The machine is restarting.')).toBeVisible();
+});
+
+test('a fixed address is kept, and another change is taken back', async ({ ownHome }) => {
+  const { page } = await ownHome();
+  await page.setViewportSize(PHONE);
+  await page.goto('/settings');
+  await button(page, 'Change the address').click();
+  const address = (await field(page, 'Router').inputValue()).replace(/\d+$/, '77');
+  await field(page, 'Address').fill('300.1.1.1');
+  await button(page, 'Try this address').click();
+  await expect(field(page, 'Address')).toHaveAccessibleDescription(/Enter the address of a device/);
+  await field(page, 'Address').fill(address);
+  await expect(page.getByRole('link', { name: page.url().replace('127.0.0.1', address) })).toBeVisible();
+  await expectAccessible(page);
+  await expectToFit(page);
+  await button(page, 'Try this address').click();
+  await expect(page.getByRole('timer')).toContainText(/returns in [45]:\d\d/);
+  await button(page, 'Keep this address').click();
+  await expect(status(page, 'The new address is kept')).toBeVisible();
+
+  await button(page, 'Change the address').click();
+  await page.getByRole('radio', { name: 'From the router' }).check();
+  await expect(page.getByRole('link', { name: /hearth\.local.*settings/ })).toBeVisible();
+  await button(page, 'Try this address').click();
+  await button(page, 'Go back').click();
+  await expect(button(page, 'Change the address')).toBeVisible();
+  await page.reload();
+  await expect(page.getByText(`The machine has the fixed address ${address}.`)).toBeVisible();
+});
+
+test('televisions get the folders that are switched on', async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  const tick = (name: string) => page.getByRole('checkbox', { name: `Play ${name} on televisions` });
+  await page.goto('/settings');
+  await tick('films from Media').click();
+  await expect(status(page, 'can find Hearth')).toBeVisible();
+  expect((await read(server, 'mediaserver/home')).spec.folders).toEqual(['media/movies']);
+
+  await page.goto('/shares/household/media');
+  await expect(tick('films from Media')).toBeChecked();
+  await tick('Media').click();
+  await expect(tick('Media')).toBeChecked();
+  expect((await read(server, 'mediaserver/home')).spec.folders).toEqual(['media']);
+  await tick('Media').click();
+  await expect(tick('films from Media')).not.toBeChecked();
+});
+
+test('a member has no settings of the machine', { tag: '@long' }, async ({ ownHome, newPerson }) => {
+  const member = await newPerson((await ownHome()).server, 'anna');
+  await expect(member.getByRole('link', { name: 'Settings', exact: true })).toHaveCount(0);
+});

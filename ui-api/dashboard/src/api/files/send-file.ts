@@ -1,0 +1,86 @@
+/** Sends one file in pieces, and continues where the server stopped after a lost connection. */
+import type { Responses } from '../bodies';
+import { request } from '../client';
+import { isStatus, RequestError } from '../errors';
+import { fileUrl, type IfExists, pause } from '../files';
+
+type Answer = Responses['FileUpload'];
+
+export interface Transfer {
+  share: string;
+  path: string;
+  file: File;
+  ifExists: IfExists;
+}
+
+const SMALLEST_PIECE = 2 ** 20;
+const LARGEST_PIECE = 64 * SMALLEST_PIECE;
+const PIECE_MILLISECONDS = 3000;
+/** The server ends a request after 60 seconds, so a longer silence is a dead connection. */
+const SILENCE_MILLISECONDS = 70_000;
+/** Leaves a part of the session's 50 requests a second to the rest of the page. */
+const GAP_MILLISECONDS = 28;
+const LONGEST_WAIT_MILLISECONDS = 10_000;
+const MAX_CONFLICTS = 8;
+let nextRequestAt = 0;
+
+const urlOf = ({ share, path, file }: Transfer, more = {}) =>
+  fileUrl(share, 'upload', {
+    path,
+    bytes: file.size,
+    modified: Math.max(Math.floor(file.lastModified / 1000), 0),
+    ...more,
+  });
+
+async function ask(url: string, cancelled: AbortSignal, method = 'GET', body?: Blob): Promise<Answer> {
+  const wait = nextRequestAt - performance.now();
+  nextRequestAt = Math.max(nextRequestAt, performance.now()) + GAP_MILLISECONDS;
+  if (wait > 0) await pause(wait);
+  const signal = AbortSignal.any([cancelled, AbortSignal.timeout(SILENCE_MILLISECONDS)]);
+  return request(url, { method, body, signal, contentType: 'application/octet-stream' });
+}
+
+export const isNameTaken = (error: unknown) => error instanceof RequestError && error.reason === 'AlreadyExists';
+
+const isTemporary = (error: unknown) =>
+  !(error instanceof RequestError) || [0, 408, 429, 502, 503, 504].includes(error.status);
+
+export async function sendFile(
+  transfer: Transfer,
+  signal: AbortSignal,
+  report: (progress: { sentBytes?: number; isInterrupted: boolean }) => void,
+): Promise<void> {
+  const { file, ifExists } = transfer;
+  let offset = file.size > SMALLEST_PIECE ? undefined : 0;
+  let [pieceBytes, failures, conflicts] = [SMALLEST_PIECE, 0, 0];
+  for (;;) {
+    try {
+      let answer: Answer;
+      if (offset === undefined) answer = await ask(urlOf(transfer), signal);
+      else {
+        const [piece, start] = [file.slice(offset, offset + pieceBytes), performance.now()];
+        answer = await ask(urlOf(transfer, { offset, ifExists }), signal, 'PUT', piece.size ? piece : undefined);
+        const fitting = Math.round((piece.size * PIECE_MILLISECONDS) / (performance.now() - start + 1));
+        pieceBytes = Math.max(SMALLEST_PIECE, Math.min(fitting, 4 * pieceBytes, LARGEST_PIECE));
+        [failures, conflicts] = [0, 0];
+      }
+      if (answer.path) return;
+      if (answer.isNameTaken && ifExists === 'Refuse') throw new RequestError(409, '', 'AlreadyExists');
+      offset = answer.receivedBytes;
+      report({ sentBytes: offset, isInterrupted: false });
+    } catch (error) {
+      const isConflict = isStatus(error, 409) && !isNameTaken(error) && conflicts++ < MAX_CONFLICTS;
+      if (signal.aborted || !(isConflict || isTemporary(error))) throw error;
+      // A file that was changed or removed on this device looks like a lost connection. Reading it throws instead.
+      await file.slice(0, 1).arrayBuffer();
+      report({ isInterrupted: true });
+      await pause(Math.min(500 * 2 ** failures++, LONGEST_WAIT_MILLISECONDS));
+      [offset, pieceBytes] = [undefined, SMALLEST_PIECE];
+    }
+  }
+}
+
+/** Failures are ignored, because a leftover part is never listed. */
+export function discardPart(transfer: Transfer): void {
+  request(urlOf(transfer), { method: 'DELETE' }).catch(() => undefined);
+}

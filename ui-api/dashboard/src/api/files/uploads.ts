@@ -1,0 +1,119 @@
+/** The uploads of this tab. They live outside React, so that they continue on other pages. */
+import { useSyncExternalStore } from 'react';
+import { createDirectory, type IfExists } from '../files';
+import { discardPart, isNameTaken, sendFile } from './send-file';
+
+export interface Upload {
+  id: number;
+  share: string;
+  path: string;
+  /** An empty folder has none. */
+  file?: File;
+  ifExists: IfExists;
+  state: 'queued' | 'sending' | 'nameTaken' | 'failed' | 'skipped' | 'done';
+  sentBytes: number;
+  isInterrupted?: boolean;
+  error?: unknown;
+}
+
+export type NameChoice = 'KeepBoth' | 'Replace' | 'Skip';
+
+const AT_ONCE = 3;
+/** Thousands of small files must not render the panel thousands of times. */
+const RENDER_MILLISECONDS = 100;
+
+const listeners = new Set<() => void>();
+const running = new Map<Upload, AbortController>();
+let uploads: Upload[] = [];
+let snapshot: Upload[] = [];
+let choiceForAll: NameChoice | undefined;
+let lastId = 0;
+let isRenderPending = false;
+
+export const isUnfinished = ({ state }: Upload) => ['queued', 'sending', 'nameTaken'].includes(state);
+const warn = (event: Event) => event.preventDefault();
+
+function subscribe(listener: () => void) {
+  listeners.add(listener);
+  return () => void listeners.delete(listener);
+}
+
+export const useUploads = () => useSyncExternalStore(subscribe, () => snapshot);
+export const useHasUploads = () => useSyncExternalStore(subscribe, () => snapshot.length > 0);
+
+function publish(): void {
+  if (isRenderPending) return;
+  isRenderPending = true;
+  setTimeout(() => {
+    isRenderPending = false;
+    snapshot = [...uploads];
+    if (uploads.some(isUnfinished)) window.addEventListener('beforeunload', warn);
+    else window.removeEventListener('beforeunload', warn);
+    for (const listener of listeners) listener();
+  }, RENDER_MILLISECONDS);
+}
+
+function startNext(): void {
+  for (const upload of uploads) {
+    if (running.size >= AT_ONCE) break;
+    if (upload.state === 'queued') void run(upload);
+  }
+  publish();
+}
+
+async function run(upload: Upload): Promise<void> {
+  const { file, share, path } = upload;
+  const controller = new AbortController();
+  running.set(upload, controller);
+  upload.state = 'sending';
+  try {
+    if (file) {
+      await sendFile({ ...upload, file }, controller.signal, (progress) => {
+        Object.assign(upload, progress);
+        publish();
+      });
+    } else await createDirectory(share, path).catch((error) => isNameTaken(error) || Promise.reject(error));
+    upload.state = 'done';
+  } catch (error) {
+    if (controller.signal.aborted) applyChoice(upload, 'Skip');
+    else if (!isNameTaken(error) || upload.ifExists !== 'Refuse') Object.assign(upload, { state: 'failed', error });
+    else if (choiceForAll) applyChoice(upload, choiceForAll);
+    else upload.state = 'nameTaken';
+  }
+  running.delete(upload);
+  startNext();
+}
+
+function applyChoice(upload: Upload, choice: NameChoice): void {
+  const { file, sentBytes } = upload;
+  if (choice === 'Skip' && file && sentBytes > 0) discardPart({ ...upload, file });
+  Object.assign(upload, choice === 'Skip' ? { state: 'skipped' } : { state: 'queued', ifExists: choice });
+}
+
+export function addUploads(share: string, items: Pick<Upload, 'path' | 'file'>[]): void {
+  // "Replace all" was an answer about other files.
+  choiceForAll = undefined;
+  if (!uploads.some(isUnfinished)) uploads = uploads.filter(({ state }) => state === 'failed');
+  for (const item of items)
+    uploads.push({ ...item, id: ++lastId, share, ifExists: 'Refuse', state: 'queued', sentBytes: 0 });
+  startNext();
+}
+
+export function chooseForName(upload: Upload, choice: NameChoice, isForAll: boolean): void {
+  if (isForAll) choiceForAll = choice;
+  for (const each of isForAll ? uploads : [upload]) if (each.state === 'nameTaken') applyChoice(each, choice);
+  startNext();
+}
+
+export function retryUploads(): void {
+  for (const upload of uploads) if (upload.state === 'failed') Object.assign(upload, { state: 'queued' });
+  startNext();
+}
+
+/** Stops the unfinished uploads and forgets all. */
+export function clearUploads(): void {
+  for (const controller of running.values()) controller.abort();
+  for (const upload of uploads) if (upload.state === 'failed') applyChoice(upload, 'Skip');
+  uploads = [];
+  publish();
+}

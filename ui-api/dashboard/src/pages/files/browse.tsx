@@ -1,0 +1,76 @@
+/** One folder of a Share, or of its trash. The address says which. */
+import { useLocation, useParams } from '@tanstack/react-router';
+import { type FilePlace, nameOf } from '../../api/files';
+import { isMember } from '../../api/role';
+import { useTitle } from '../../components/use-title';
+import { paths } from '../../paths';
+import { t } from '../../texts/texts';
+import { Empty, Loading } from '../../ui/states';
+import { Contents } from './contents';
+import { EarlierVersions } from './earlier-versions';
+import { FileFailure } from './problems';
+import { type OpenFolder, useFolders } from './use-folders';
+// Loaded with this page, so that an upload can start while the server is away.
+import './upload-panel';
+
+const texts = t.files;
+
+export default function BrowsePage() {
+  const { share = '' } = useParams({ strict: false }) as { share?: string };
+  const query = new URLSearchParams(useLocation().searchStr);
+  const path = (query.get('path') ?? '').split('/').filter(Boolean).join('/');
+  const place = { share, path, trash: query.get('trash') === 'true' };
+  const { folders, error, refetch } = useFolders();
+  const folder = folders?.find(({ name }) => name === share);
+  const title = nameOf(path) || (place.trash ? texts.trash : folder?.title) || texts.title;
+  useTitle(title);
+  if (!folders && error)
+    return <FileFailure title={t.shell.loadFailed(texts.title)} error={error} onRetry={() => void refetch()} />;
+  if (!folders) return <Loading lines={6} />;
+  if (!folder)
+    return (
+      <Empty title={texts.notYours} action={<a href={paths.files}>{texts.title}</a>}>
+        {texts.noFoldersHint}
+      </Empty>
+    );
+  return (
+    <div className="files">
+      <Breadcrumbs folder={folder} place={place} />
+      <header className="files-head">
+        <h1>{title}</h1>
+        <div className="files-links">
+          {folder.hasTrash && folder.right === 'write' && !place.trash && (
+            <a href={paths.folder({ share, path: '', trash: true })}>{texts.trash}</a>
+          )}
+          {!isMember() && <EarlierVersions folder={folder} path={place.trash ? '' : path} />}
+          <a href={paths.share(folder)}>{texts.sharing}</a>
+        </div>
+      </header>
+      <Contents key={paths.folder(place)} folder={folder} place={place} title={title} />
+    </div>
+  );
+}
+
+function Breadcrumbs({ folder, place }: { folder: OpenFolder; place: FilePlace }) {
+  const names = place.path.split('/').filter(Boolean);
+  const steps = [
+    { title: texts.title, href: paths.files },
+    { title: folder.title, href: paths.folder({ share: place.share, path: '' }) },
+    ...(place.trash ? [{ title: texts.trash, href: paths.folder({ ...place, path: '' }) }] : []),
+    ...names.map((title, index) => ({
+      title,
+      href: paths.folder({ ...place, path: names.slice(0, index + 1).join('/') }),
+    })),
+  ];
+  return (
+    <nav aria-label={texts.breadcrumbs}>
+      <ol className="file-crumbs small">
+        {steps.slice(0, -1).map(({ title, href }) => (
+          <li key={href}>
+            <a href={href}>{title}</a>
+          </li>
+        ))}
+      </ol>
+    </nav>
+  );
+}

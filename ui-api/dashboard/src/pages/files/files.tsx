@@ -1,0 +1,107 @@
+/** The folders that a person may open, and for admins the household's other folders. */
+import { useNavigate } from '@tanstack/react-router';
+import { Folder } from 'lucide-react';
+import { openedBundle } from '../../api/bundle';
+import { HOUSEHOLD } from '../../api/resources';
+import { isMember } from '../../api/role';
+import { usePerson } from '../../api/session';
+import { setRight } from '../../api/shares';
+import { isHosted } from '../../api/sign-in';
+import { useAction } from '../../components/use-action';
+import { useTitle } from '../../components/use-title';
+import { paths } from '../../paths';
+import { translate } from '../../texts/server';
+import { t } from '../../texts/texts';
+import { Button } from '../../ui/button';
+import { Empty, Failure, Loading } from '../../ui/states';
+import type { Entry } from '../shares/entries';
+import SharesPage from '../shares/shares';
+import { useEntries } from '../shares/use-entries';
+import { FileFailure } from './problems';
+import { type OpenFolder, useFolders } from './use-folders';
+import './files.css';
+
+const texts = t.files;
+
+export default function FilesPage() {
+  return isHosted() || openedBundle() ? <SharesPage /> : <Folders />;
+}
+
+function Folders() {
+  const { folders, error, refetch } = useFolders();
+  const closed = useEntries().entries.filter(
+    ({ namespace, name }) => !isMember() && namespace === HOUSEHOLD && folders?.every((open) => open.name !== name),
+  );
+  const personal = folders?.filter(({ namespace }) => namespace !== HOUSEHOLD);
+  const common = folders?.filter(({ namespace }) => namespace === HOUSEHOLD) ?? [];
+  useTitle(texts.title);
+  return (
+    <div className="files">
+      <header className="files-head">
+        <h1>{texts.sentence}</h1>
+        <a className="btn plain" href={paths.shares}>
+          {t.shares.title}
+        </a>
+      </header>
+      {error && <FileFailure title={t.shell.loadFailed(texts.title)} error={error} onRetry={() => void refetch()} />}
+      {!folders && !error && <Loading lines={4} />}
+      {folders?.length === 0 && closed.length === 0 && <Empty title={texts.noFolders}>{texts.noFoldersHint}</Empty>}
+      <ul className="file-folders">
+        {personal?.map((folder) => (
+          <FolderRow key={folder.name} folder={folder} />
+        ))}
+      </ul>
+      {closed.length + common.length > 0 && (
+        <section>
+          <h2>{texts.closed}</h2>
+          <p className="soft lead">{texts.closedHint}</p>
+          <ul className="file-folders">
+            {common.map((folder) => (
+              <FolderRow key={folder.name} folder={folder} />
+            ))}
+            {closed.map((entry) => (
+              <ClosedFolder key={entry.name} entry={entry} />
+            ))}
+          </ul>
+        </section>
+      )}
+    </div>
+  );
+}
+
+function FolderRow({ folder: { name, title, description, right } }: { folder: OpenFolder }) {
+  return (
+    <li>
+      <Folder className="i pic" aria-hidden="true" />
+      <div>
+        <a href={paths.folder({ share: name, path: '' })}>{title}</a>
+        <p className="small soft">{right === 'read' ? texts.readOnly : translate(description ?? '')}</p>
+      </div>
+    </li>
+  );
+}
+
+function ClosedFolder({ entry }: { entry: Entry }) {
+  const person = usePerson();
+  const navigate = useNavigate();
+  const { refetch } = useFolders();
+  const open = useAction(async () => {
+    await setRight(entry, person.name, 'write');
+    await refetch();
+    await navigate({ href: paths.folder({ share: entry.name, path: '' }) });
+  });
+  return (
+    <li>
+      <Folder className="i pic" aria-hidden="true" />
+      <div>
+        <b>{entry.title}</b>
+        <p className="small soft">{entry.description}</p>
+        {open.error && <Failure title={t.shares.changeFailed} error={open.error} />}
+      </div>
+      <Button unavailable={open.unavailable || (open.isAsked && texts.working)} onClick={() => open.run()}>
+        {texts.giveAccess}
+        <span className="sr">: {entry.title}</span>
+      </Button>
+    </li>
+  );
+}

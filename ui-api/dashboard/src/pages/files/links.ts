@@ -1,0 +1,32 @@
+/** Addresses for pictures, players and downloads, which carry the ticket instead of the session's header. */
+import { type FileEntry, type FilePlace, fileUrl, MAX_ARCHIVE_NAMES, nameOf, parentOf } from '../../api/files';
+import type { OpenFolder } from './use-folders';
+
+/** Web servers and proxies commonly refuse longer addresses. */
+const MAX_URL_LENGTH = 8000;
+
+export const contentUrl = ({ name, ticket }: OpenFolder, { trash }: FilePlace, path: string, download = false) =>
+  fileUrl(name, 'content', { path, trash, download, ticket });
+
+export const thumbnailUrl = ({ name, ticket }: OpenFolder, { path, version }: FileEntry) =>
+  fileUrl(name, 'thumbnail', { path, version, ticket });
+
+export const archiveUrl = ({ name, ticket }: OpenFolder, path: string, names?: string[]) =>
+  fileUrl(name, 'archive', { path, name: names, ticket });
+
+/** Returns nothing if the entries do not fit into one download. */
+export function downloadUrl(folder: OpenFolder, place: FilePlace, entries: FileEntry[]): string | undefined {
+  const [first] = entries;
+  if (!first) return undefined;
+  if (entries.length === 1 && !first.isFolder) return contentUrl(folder, place, first.path, true);
+  if (place.trash) return undefined;
+  if (entries.length === 1) return archiveUrl(folder, first.path);
+  const parent = parentOf(first.path);
+  if (entries.length > MAX_ARCHIVE_NAMES || entries.some(({ path }) => parentOf(path) !== parent)) return undefined;
+  const url = archiveUrl(
+    folder,
+    parent,
+    entries.map(({ path }) => nameOf(path)),
+  );
+  return url.length <= MAX_URL_LENGTH ? url : undefined;
+}

@@ -1,0 +1,121 @@
+import type { Translation } from '../translation';
+
+export const settings: Translation['settings'] = {
+  title: 'Einstellungen',
+  lead: 'Der Rechner, auf dem Hearth läuft, und deine Sprache.',
+  language: 'Das gilt nur für dich. Alle wählen ihre eigene.',
+  more: 'Weitere Optionen für den Rechner',
+  see: 'Sieh es dir in den Einstellungen an und ändere es dort.',
+  notSaved: 'Die Änderung wurde nicht übernommen',
+  stuck: 'Das funktioniert noch nicht',
+  subjects: {
+    Machine: 'Der Rechner',
+    NetworkChange: 'Die neue Adresse',
+    MediaServer: 'Die Wiedergabe auf Fernsehern',
+  },
+  machine: {
+    title: 'Name und Zeitzone',
+    name: 'Name des Rechners',
+    nameHint: 'Dein Router führt ihn unter diesem Namen. Die Adresse hearth.local bleibt.',
+    badName:
+      'Nimm bis zu 63 Buchstaben von a bis z, Ziffern und Bindestriche, etwa keller-2. Nur eine Zahl oder localhost geht nicht.',
+    zone: 'Zeitzone',
+    zoneHint: 'Tippe den englischen Namen einer großen Stadt in deiner Nähe, etwa Berlin oder Vienna.',
+    badZone: 'Der Rechner kennt diese Zeitzone nicht. Wähle eine aus der Liste.',
+    ownZone: (zone) => `${zone} verwenden, wie dieses Gerät`,
+    effect: 'Nach einer Änderung startet Hearth innerhalb einer Minute neu. Apps, die die Zeitzone nutzen, ebenfalls.',
+    unchanged: 'Ändere zuerst den Namen oder die Zeitzone.',
+    saving: 'Der Rechner wird umgestellt',
+    saved: 'Es ist gespeichert.',
+  },
+  power: {
+    title: 'Neu starten und ausschalten',
+    Restart: {
+      start: 'Neu starten',
+      question: 'Den Rechner neu starten?',
+      confirm: 'Rechner neu starten',
+      asked: 'Der Rechner startet neu.',
+    },
+    SwitchOff: {
+      start: 'Ausschalten',
+      question: 'Den Rechner ausschalten?',
+      confirm: 'Rechner ausschalten',
+      asked: 'Der Rechner schaltet sich aus.',
+    },
+    effect: 'Alle Apps und Ordner sind dann für niemanden erreichbar. Ihre Daten bleiben erhalten.',
+    returns: 'Das dauert ein paar Minuten, und diese Seite kommt von selbst zurück.',
+    buttonStarts: 'Zum Einschalten drückst du den Einschaltknopf am Rechner.',
+    providerStarts: 'Nur dein Anbieter kann ihn wieder einschalten, meist über seine Website.',
+    keep: 'Weiterlaufen lassen',
+    isBack: 'Der Rechner ist wieder da. Seine Apps starten von selbst.',
+    failed: 'Der Rechner hat die Anfrage nicht angenommen',
+  },
+  network: {
+    title: 'Netzwerk',
+    connection: (name) => `Anschluss ${name}`,
+    hasFixed: (address) => `Der Rechner hat die feste Adresse ${address}.`,
+    hasAssigned: (address) => `Der Rechner hat die Adresse ${address}, vom Router.`,
+    noAddress: 'Es wurde keine Adresse gefunden. Prüfe das Netzwerkkabel.',
+    cannotChange:
+      'Hearth kann diese Adresse nicht ändern, weil ein anderes Programm sie verwaltet. Du kannst im Router eine Adresse reservieren.',
+    change: 'Adresse ändern',
+    advice:
+      'Einfacher behältst du eine Adresse, wenn du sie im Router für diesen Rechner reservierst. Dann musst du hier nichts ändern.',
+    source: 'Art der Adresse',
+    fixed: 'Feste Adresse',
+    fromRouter: 'Vom Router',
+    fields: {
+      address: 'Adresse',
+      gateway: 'Router',
+      nameServers: 'Namensserver',
+      length: 'Länge des Netzes',
+    },
+    addressHint: 'Wähle eine, die dein Router keinem anderen Gerät gibt.',
+    nameServersHint: 'Auch DNS genannt. Leer bedeutet: der Router.',
+    lengthHint: 'Meist ist es 24, also die Maske 255.255.255.0.',
+    moreFields: 'Weitere Optionen',
+    problems: {
+      address:
+        'Gib die Adresse eines Geräts ein, etwa 192.168.1.20. Die Länge des Netzes muss zwischen 8 und 30 liegen.',
+      gateway:
+        'Der Router muss eine andere Adresse im selben Netz haben. Meist unterscheidet sich nur die letzte Zahl.',
+      nameServers: 'Gib bis zu drei Adressen wie 192.168.1.1 ein, durch Kommas getrennt.',
+    },
+    nextSteps:
+      'Dieser Tab verliert die Verbindung, wenn sich die Adresse ändert. Öffne dann diesen Link, melde dich an und bestätige innerhalb von 5 Minuten, sonst kommt die alte Adresse zurück:',
+    start: 'Diese Adresse ausprobieren',
+    starting: 'Die Adresse wird geändert',
+    needsApproval: 'Die Änderung beginnt, sobald du sie genehmigst.',
+    approve: 'Genehmige die neue Adresse des Rechners',
+    approveAdvice:
+      'Sieh zuerst in die Einstellungen: Dort steht der Link, unter dem du die neue Adresse danach bestätigst.',
+    withdraw: 'Adresse so lassen',
+    onTrial: 'Der Rechner probiert die neue Adresse aus.',
+    timeLeft: (time) => `Die alte Adresse kommt in ${time} Minuten zurück, wenn du die neue nicht behältst.`,
+    confirmThere:
+      'Um sie zu behalten, öffne diesen Link und melde dich dort an. Das zeigt, dass die Adresse funktioniert:',
+    keep: 'Diese Adresse behalten',
+    goBack: 'Zurückwechseln',
+    kept: 'Die neue Adresse bleibt, auch nach einem Neustart.',
+    reverted: 'Der Rechner hat wieder seine alte Adresse.',
+    dismiss: 'Ausblenden',
+  },
+  televisions: {
+    title: 'Fernseher',
+    lead: 'Jedes Gerät und jede App zu Hause kann ohne Passwort alles in einem Ordner abspielen, den du hier einschaltest. Ein Fernseher zeigt ihn unter seinen Quellen als „Hearth“ (DLNA).',
+    offer: (folder) => `${folder} auf Fernsehern abspielen`,
+    part: (part, folder) => `${part} aus ${folder}`,
+    parts: {
+      movies: 'Filme',
+      series: 'Serien',
+      music: 'Musik',
+    },
+    busy: 'Wird eingerichtet. Beim ersten Mal installiert Hearth ein Programm, das dauert ein paar Minuten.',
+    ready: 'Fernseher zu Hause können Hearth finden.',
+  },
+  work: {
+    Machine: 'Der Rechner wird umgestellt',
+    NetworkChange: 'Die Adresse des Rechners wird geändert',
+    MediaServer: 'Das Angebot für Fernseher wird aktualisiert',
+  },
+};

@@ -1,0 +1,124 @@
+//! The files in Shares, for the dashboard and the command line. [`share`] decides who may read and change them.
+
+use std::path::Path;
+
+use axum::extract::{FromRequestParts, State};
+use axum::http::request::Parts;
+use axum::http::{HeaderMap, StatusCode};
+use axum::routing::{get, post};
+use axum::{Extension, Json, Router};
+use hearth_api::files::{FilePage, FileShares, FoundFiles, PATH};
+use hearth_backends::BackendError;
+use hearth_backends::files::{DISK_FULL, FilePath, Order, Page, not_found};
+use hearth_wire::{ApiError, Caller};
+use serde::Deserialize;
+use serde::de::DeserializeOwned;
+
+use super::state::ServerAuthorizer;
+use crate::auth::tickets::Tickets;
+
+mod archive;
+mod changes;
+mod content;
+mod formats;
+mod place;
+mod progress;
+mod share;
+mod thumbnails;
+mod upload;
+
+use share::OpenShare;
+
+const DEFAULT_PAGE: usize = 100;
+const MAX_SEARCH_BYTES: usize = 255;
+
+pub(super) fn routes(tickets: Tickets, data_dir: &Path) -> Router<ServerAuthorizer> {
+    let of_share = Router::new()
+        .route("/entries", get(list))
+        .route("/search", get(search))
+        .route("/content", get(content::download))
+        .route("/thumbnail", get(thumbnails::show).layer(Extension(thumbnails::Thumbnails::new(data_dir))))
+        .route("/archive", get(archive::download))
+        .route("/upload", get(upload::show).put(upload::receive).delete(upload::discard))
+        .route("/create-folder", post(changes::create_folder))
+        .route("/move", post(changes::move_file))
+        .route("/copy", post(changes::copy))
+        .route("/delete", post(changes::delete))
+        .route("/restore", post(changes::restore));
+    Router::new()
+        .route(PATH, get(list_shares).layer(Extension(tickets)))
+        .nest(&format!("{PATH}/{{share}}"), of_share)
+}
+
+/// A query whose faults are answered like all errors of the API.
+struct Params<T>(T);
+
+impl<T: DeserializeOwned, S: Sync> FromRequestParts<S> for Params<T> {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, _: &S) -> Result<Self, ApiError> {
+        let query = axum::extract::Query::try_from_uri(&parts.uri);
+        query.map(|query| Self(query.0)).map_err(|error| ApiError::bad_request(error.body_text()))
+    }
+}
+
+/// A conflict of the backend is a taken name, unless the caller knows better.
+fn refusal(error: BackendError) -> ApiError {
+    let (status, reason) = match &error {
+        BackendError::Rejected(_) => (StatusCode::BAD_REQUEST, "BadRequest"),
+        BackendError::NotFound(_) => (StatusCode::NOT_FOUND, "NotFound"),
+        BackendError::Conflict(_) => (StatusCode::CONFLICT, "AlreadyExists"),
+        BackendError::Failed(message) if message == DISK_FULL => {
+            (StatusCode::INSUFFICIENT_STORAGE, "DiskFull")
+        }
+        _ => (StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable"),
+    };
+    ApiError::new(status, reason, error.message())
+}
+
+async fn list_shares(
+    State(authorizer): State<ServerAuthorizer>,
+    Extension(caller): Extension<Caller>,
+    Extension(tickets): Extension<Tickets>,
+    headers: HeaderMap,
+) -> Result<Json<FileShares>, ApiError> {
+    let access = share::authorize(&authorizer, &caller)?;
+    let ticket = tickets.ensure(access.store(), &caller, &headers);
+    Ok(Json(FileShares { items: share::list(&access), ticket }))
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+struct ListQuery {
+    path: String,
+    trash: bool,
+    offset: usize,
+    limit: Option<usize>,
+    order: Order,
+    descending: bool,
+    text: String,
+}
+
+async fn list(share: OpenShare, Params(query): Params<ListQuery>) -> Result<Json<FilePage>, ApiError> {
+    let (at, shown) = (share.locate(&query.path, query.trash)?, share::parse(&query.path)?);
+    let limit = query.limit.unwrap_or(DEFAULT_PAGE);
+    let page = Page { offset: query.offset, limit, order: query.order, is_descending: query.descending };
+    let listing = match share.backends.files.list(&at, page).await.map_err(refusal)? {
+        None if at.path == FilePath::trash() => Default::default(),
+        listing => listing.ok_or_else(|| refusal(not_found(&at.path)))?,
+    };
+    let items = listing.entries.into_iter().map(|file| formats::describe(&shown, file)).collect();
+    Ok(Json(FilePage { items, total: listing.total, skipped: listing.skipped }))
+}
+
+async fn search(share: OpenShare, Params(query): Params<ListQuery>) -> Result<Json<FoundFiles>, ApiError> {
+    if query.text.trim().is_empty() || query.text.len() > MAX_SEARCH_BYTES {
+        return Err(ApiError::bad_request(format!(
+            "enter a part of a name, of at most {MAX_SEARCH_BYTES} bytes"
+        )));
+    }
+    let (at, shown) = (share.locate(&query.path, query.trash)?, share::parse(&query.path)?);
+    let found = share.backends.files.search(&at, &query.text).await.map_err(refusal)?;
+    let items = found.files.into_iter().map(|file| formats::describe(&shown, file)).collect();
+    Ok(Json(FoundFiles { items, is_complete: !found.is_cut_short }))
+}

@@ -1,0 +1,182 @@
+//! Who may read and change the files of a Share.
+//!
+//! A person has the rights that the Share gives them, also an admin. Root and an admin token that belongs to no person
+//! have all, and other tokens none. A Share without a right looks like one that does not exist.
+
+use std::sync::Arc;
+
+use axum::extract::{FromRequestParts, Path};
+use axum::http::StatusCode;
+use axum::http::request::Parts;
+use hearth_api::files::FileShare;
+use hearth_api::shares::ShareRight;
+use hearth_backends::Backends;
+use hearth_backends::files::{FileInfo, FilePath, FileRef, not_available, not_found};
+use hearth_backends::folders::FolderRef;
+use hearth_engine::{Key, Object, Query};
+use hearth_kinds::folder::split_reference;
+use hearth_kinds::{Folder, Share, User};
+use hearth_meta::labels;
+use hearth_wire::{AccessRequest, ApiError, Caller};
+use serde_json::Value;
+
+use super::refusal;
+use crate::auth::person::{Person, display_name, uid_of_caller};
+use crate::auth::tokens;
+use crate::http::state::{ServerAccess, ServerAuthorizer};
+
+/// Every role may list packages. The rights to files are checked for each Share.
+pub(super) fn authorize(authorizer: &ServerAuthorizer, caller: &Caller) -> Result<ServerAccess, ApiError> {
+    authorizer.authorize(caller, &AccessRequest::resource("list", (labels::GROUP, "packages", ""), "", ""))
+}
+
+fn find_right(access: &ServerAccess, share: &Object) -> Option<ShareRight> {
+    let caller = access.caller();
+    // A rented server would offer the shares from its time at home to the internet.
+    if share.is_terminating() || hearth_controllers::home_network::is_hosted(access.store()) {
+        return None;
+    }
+    let Some(uid) = uid_of_caller(caller) else {
+        return tokens::is_admin(caller).then_some(ShareRight::Write);
+    };
+    let contains =
+        |list: &Value, item: &str| list.as_array().is_some_and(|all| all.iter().any(|it| *it == item));
+    let person =
+        Person::find_by_uid(access.store(), uid).filter(|it| contains(&it.spec()["allow"], "Files"))?;
+    // A token of the person may be limited to reading, or to other namespaces than their own.
+    let may = |verb| {
+        caller.is_allowed(&AccessRequest::resource(verb, (labels::GROUP, "shares", ""), person.name(), ""))
+    };
+    let [reads, writes] = ["read", "write"].map(|list| contains(&share.spec()[list], person.name()));
+    match writes && may("update") {
+        true => Some(ShareRight::Write),
+        false => ((reads || writes) && may("list")).then_some(ShareRight::Read),
+    }
+}
+
+fn find_folder(access: &ServerAccess, share: &Share) -> Option<Arc<Object>> {
+    let namespace = share.metadata.namespace.as_deref()?;
+    access.store().get(&Key::of::<Folder>(namespace, split_reference(&share.spec.folder).0))
+}
+
+pub(super) fn list(access: &ServerAccess) -> Vec<FileShare> {
+    let describe = |object: &Arc<Object>| {
+        let (right, share, key) = (find_right(access, object)?, object.typed::<Share>().ok()?, object.key());
+        Some(FileShare {
+            description: find_folder(access, &share)
+                .and_then(|it| Some(it.spec()["description"].as_str()?.to_owned())),
+            owner: access
+                .store()
+                .get(&Key::of::<User>("", &key.namespace))
+                .map(|user| display_name(&user).to_owned()),
+            has_trash: share.spec.has_recycle_bin(),
+            folder: share.spec.folder,
+            name: key.name,
+            namespace: key.namespace,
+            right,
+        })
+    };
+    access.store().list(&Query::of::<Share>()).items.iter().filter_map(describe).collect()
+}
+
+/// A path that a caller has sent. It never leads into a recycle bin.
+pub(super) fn parse(path: &str) -> Result<FilePath, ApiError> {
+    let path = FilePath::try_from(path.to_owned()).map_err(refusal)?;
+    if path.names().any(FilePath::is_reserved) {
+        return Err(ApiError::bad_request("#recycle is the name of the trash; choose another name"));
+    }
+    Ok(path)
+}
+
+/// A Share that the caller may at least read. As an extractor, it is the one in the request's path.
+pub(super) struct OpenShare {
+    access: ServerAccess,
+    object: Arc<Object>,
+    top: FileRef,
+    pub(super) backends: Backends,
+    pub(super) has_trash: bool,
+}
+
+impl FromRequestParts<ServerAuthorizer> for OpenShare {
+    type Rejection = ApiError;
+
+    async fn from_request_parts(parts: &mut Parts, authorizer: &ServerAuthorizer) -> Result<Self, ApiError> {
+        let Path(name) = Path::<String>::from_request_parts(parts, &()).await.map_err(|_| no_share())?;
+        let caller = parts.extensions.get::<Caller>();
+        Self::open(
+            authorizer,
+            caller.ok_or_else(|| ApiError::unauthorized("the request has no caller"))?,
+            &name,
+        )
+    }
+}
+
+fn no_share() -> ApiError {
+    ApiError::new(StatusCode::NOT_FOUND, "NotFound", "no folder of this name is shared with you")
+}
+
+impl OpenShare {
+    pub(super) fn open(authorizer: &ServerAuthorizer, caller: &Caller, name: &str) -> Result<Self, ApiError> {
+        let access = authorize(authorizer, caller)?;
+        // The name is a claim, so no two namespaces have it.
+        let object =
+            access.store().list(&Query::of::<Share>()).items.into_iter().find(|it| it.name() == name);
+        let object = object.filter(|it| find_right(&access, it).is_some()).ok_or_else(no_share)?;
+        let share: Share = object.typed().map_err(ApiError::internal)?;
+        let (folder, machine) = (find_folder(&access, &share), access.state().machine.as_ref());
+        let (folder, machine) = folder.zip(machine).ok_or_else(|| refusal(not_available()))?;
+        let (key, path) = (folder.key(), folder.spec()["path"].as_str().map(str::to_owned));
+        let top = FileRef {
+            folder: FolderRef { namespace: key.namespace, name: key.name, path },
+            subfolder: split_reference(&share.spec.folder).1.to_owned(),
+            path: FilePath::default(),
+        };
+        let (backends, has_trash) = (machine.backends.clone(), share.spec.has_recycle_bin());
+        Ok(Self { access, object, top, backends, has_trash })
+    }
+
+    pub(super) fn name(&self) -> &str {
+        self.object.name()
+    }
+
+    pub(super) fn caller(&self) -> &Caller {
+        self.access.caller()
+    }
+
+    /// Read again for each block, so that taking a right away also ends a transfer.
+    fn right(&self) -> Result<ShareRight, ApiError> {
+        let current = self.access.store().by_uid(self.object.uid());
+        let current = current.filter(|it| it.spec()["folder"] == self.object.spec()["folder"]);
+        current.and_then(|it| find_right(&self.access, &it)).ok_or_else(no_share)
+    }
+
+    pub(super) fn check_readable(&self) -> Result<(), ApiError> {
+        self.right().map(drop)
+    }
+
+    pub(super) fn check_writable(&self) -> Result<(), ApiError> {
+        match self.right()? {
+            ShareRight::Write => Ok(()),
+            ShareRight::Read => {
+                Err(ApiError::new(StatusCode::FORBIDDEN, "Forbidden", "you may only read this folder"))
+            }
+        }
+    }
+
+    pub(super) fn locate(&self, path: &str, is_in_trash: bool) -> Result<FileRef, ApiError> {
+        let path = parse(path)?;
+        Ok(self.top.at(if is_in_trash {
+            FilePath::trash().join(path.as_str()).map_err(refusal)?
+        } else {
+            path
+        }))
+    }
+
+    pub(super) async fn find(&self, at: &FileRef) -> Result<Option<FileInfo>, ApiError> {
+        self.backends.files.inspect(at).await.map_err(refusal)
+    }
+
+    pub(super) async fn get(&self, at: &FileRef) -> Result<FileInfo, ApiError> {
+        self.find(at).await?.ok_or_else(|| refusal(not_found(&at.path)))
+    }
+}

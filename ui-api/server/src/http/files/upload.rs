@@ -1,0 +1,168 @@
+//! Receives a file in pieces, and moves it to its place once it is complete.
+//!
+//! An upload is named by its person, path, size and time, and the disk says how far it has come. So the server keeps
+//! nothing, and the same file continues after a lost connection, a closed tab or a restart.
+
+use axum::Json;
+use axum::body::Body;
+use axum::http::StatusCode;
+use futures::StreamExt as _;
+use hearth_api::files::{FileUpload, IfExists};
+use hearth_backends::BackendError;
+use hearth_backends::files::{BLOCK_BYTES, FileInfo, FilePath, FileRef, name_taken};
+use hearth_wire::ApiError;
+use serde::Deserialize;
+use tokio::sync::mpsc;
+
+use super::changes::check_new;
+use super::place::{Place, check_replaceable};
+use super::share::OpenShare;
+use super::{Params, progress, refusal};
+use crate::credentials::fingerprint;
+
+/// FAT rounds times to two seconds.
+const TIME_TOLERANCE: u64 = 2;
+
+#[derive(Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub(super) struct UploadQuery {
+    path: String,
+    bytes: u64,
+    modified: i64,
+    #[serde(default)]
+    offset: u64,
+    #[serde(default)]
+    if_exists: IfExists,
+}
+
+impl UploadQuery {
+    /// The file's place, and where it grows.
+    fn locate(&self, share: &OpenShare) -> Result<(FileRef, FileRef), ApiError> {
+        share.check_writable()?;
+        let target = share.locate(&self.path, false)?;
+        check_new(&target.path)?;
+        let identity = format!("{:?}", (&share.caller().name, &self.path, self.bytes, self.modified));
+        let unfinished = FilePath::uploads().join(&fingerprint(identity.as_bytes())).map_err(refusal)?;
+        Ok((target.clone(), target.at(unfinished)))
+    }
+
+    fn is_same(&self, file: &FileInfo) -> bool {
+        !file.is_directory
+            && file.bytes == self.bytes
+            && file.modified.abs_diff(self.modified) <= TIME_TOLERANCE
+    }
+
+    fn complete(&self, path: &FilePath) -> Json<FileUpload> {
+        Json(FileUpload {
+            received_bytes: self.bytes,
+            path: Some(path.as_str().into()),
+            is_name_taken: false,
+        })
+    }
+}
+
+/// `GET /hearth/v1/files/SHARE/upload`
+pub(super) async fn show(
+    share: OpenShare,
+    Params(query): Params<UploadQuery>,
+) -> Result<Json<FileUpload>, ApiError> {
+    let (target, unfinished) = query.locate(&share)?;
+    let existing = share.find(&target).await?;
+    if existing.as_ref().is_some_and(|file| query.is_same(file)) {
+        return Ok(query.complete(&target.path));
+    }
+    let received_bytes = progress::load(&share, &unfinished).await.map_err(refusal_to_continue)?;
+    Ok(Json(FileUpload { received_bytes, path: None, is_name_taken: existing.is_some() }))
+}
+
+/// `DELETE /hearth/v1/files/SHARE/upload`
+pub(super) async fn discard(
+    share: OpenShare,
+    Params(query): Params<UploadQuery>,
+) -> Result<StatusCode, ApiError> {
+    let (_, unfinished) = query.locate(&share)?;
+    progress::remove(&share, &unfinished).await.map_err(refusal)?;
+    share.backends.file_changes.remove(&unfinished).await.map_err(refusal)?;
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// `PUT /hearth/v1/files/SHARE/upload`. Browsers see no answer while they still send, so the body is always read.
+pub(super) async fn receive(
+    share: OpenShare,
+    Params(query): Params<UploadQuery>,
+    body: Body,
+) -> Result<Json<FileUpload>, ApiError> {
+    let (sender, blocks) = mpsc::channel(1);
+    tokio::join!(Box::pin(store(&share, &query, blocks)), split(body, sender)).0
+}
+
+/// Sends the body in blocks. What has arrived of a body that breaks off is sent too, and then the error.
+async fn split(body: Body, sender: mpsc::Sender<Result<Vec<u8>, ApiError>>) {
+    let (mut data, mut block, mut failure) = (body.into_data_stream(), Vec::new(), None);
+    while failure.is_none()
+        && let Some(part) = data.next().await
+    {
+        failure =
+            part.as_ref().err().map(|error| ApiError::bad_request(format!("the upload broke off: {error}")));
+        for piece in part.unwrap_or_default().chunks(BLOCK_BYTES) {
+            if block.len() + piece.len() > BLOCK_BYTES {
+                let _ = sender.send(Ok(std::mem::replace(&mut block, Vec::with_capacity(BLOCK_BYTES)))).await;
+            }
+            block.extend_from_slice(piece);
+        }
+    }
+    for last in [Ok(block)].into_iter().chain(failure.map(Err)) {
+        let _ = sender.send(last).await;
+    }
+}
+
+async fn store(
+    share: &OpenShare,
+    query: &UploadQuery,
+    mut blocks: mpsc::Receiver<Result<Vec<u8>, ApiError>>,
+) -> Result<Json<FileUpload>, ApiError> {
+    let ((target, unfinished), changes) = (query.locate(share)?, &share.backends.file_changes);
+    let existing = share.find(&target).await?;
+    match &existing {
+        Some(file) if query.is_same(file) => return Ok(query.complete(&target.path)),
+        Some(file) if query.if_exists == IfExists::Refuse => return Err(refusal(name_taken(&file.name))),
+        Some(_) if query.if_exists == IfExists::Replace => check_replaceable(share)?,
+        _ => {}
+    }
+    let mut offset = query.offset;
+    while let Some(block) = blocks.recv().await {
+        let block = match block {
+            Ok(block) => block,
+            Err(error) => {
+                return progress::save(share, &unfinished, offset).await.map_err(refusal).and(Err(error));
+            }
+        };
+        let end = offset.checked_add(block.len() as u64).filter(|end| *end <= query.bytes);
+        let end = end
+            .ok_or_else(|| ApiError::bad_request(format!("the file has more than {} bytes", query.bytes)))?;
+        share.check_writable()?;
+        changes.write(&unfinished, offset, block).await.map_err(refusal_to_continue)?;
+        offset = end;
+    }
+    if offset < query.bytes {
+        progress::save(share, &unfinished, offset).await.map_err(refusal)?;
+        return Ok(Json(FileUpload {
+            received_bytes: offset,
+            path: None,
+            is_name_taken: existing.is_some(),
+        }));
+    }
+    changes.create_directory(&target.at(target.path.parent().unwrap_or_default())).await.map_err(refusal)?;
+    let place = Place::find(share, &target, query.if_exists, false).await?;
+    progress::remove(share, &unfinished).await.map_err(refusal)?;
+    changes.finish(&unfinished, &place.first.path, query.modified).await.map_err(refusal)?;
+    Ok(query.complete(&place.settle(share).await?))
+}
+
+fn refusal_to_continue(error: BackendError) -> ApiError {
+    let message = "the upload has not come this far; ask where it continues";
+    match error {
+        BackendError::Conflict(_) => ApiError::new(StatusCode::CONFLICT, "Conflict", message),
+        other => refusal(other),
+    }
+}
