@@ -16,7 +16,7 @@ import type { OpenFolder } from './use-folders';
 import { useTasks } from './use-tasks';
 
 const texts = t.files;
-const SORTINGS = {
+const ORDERS = {
   name: { order: 'name', descending: false },
   nameDescending: { order: 'name', descending: true },
   newest: { order: 'modified', descending: true },
@@ -24,7 +24,7 @@ const SORTINGS = {
   largest: { order: 'size', descending: true },
   smallest: { order: 'size', descending: false },
 } satisfies Record<string, Sorting>;
-type SortingName = keyof typeof SORTINGS;
+type SortingName = keyof typeof ORDERS;
 const VIEWS = (['list', 'grid'] as const).map((value) => ({ value, label: texts.views[value] }));
 
 const useRemembered = <T extends string>(key: string, defaultValue: T) =>
@@ -38,7 +38,7 @@ export function Contents({ folder, place, title }: { folder: OpenFolder; place: 
   const [selection, select] = useState<ReadonlySet<string>>(new Set());
   const [previewed, preview] = useState<string>();
   const tasks = useTasks(place, () => select(new Set()));
-  const listing = useFolderEntries(place, SORTINGS[sorting]);
+  const listing = useFolderEntries(place, ORDERS[sorting]);
   const found = useFoundFiles(place, text);
   const { error, refetch } = text ? found : listing;
   // A file that arrives between two pages moves another one onto both.
@@ -70,7 +70,7 @@ export function Contents({ folder, place, title }: { folder: OpenFolder; place: 
             value={sorting}
             onChange={({ target }) => setSorting(target.value as SortingName)}
           >
-            {Object.entries(texts.sortings).map(([value, label]) => (
+            {Object.entries(texts.orders).map(([value, label]) => (
               <option key={value} value={value}>
                 {label}
               </option>

@@ -22,7 +22,7 @@ export const files: Translation['files'] = {
   nothingFound: (text) => `Kein Name enthält „${text}“.`,
   moreFound: 'Es kann weitere geben. Gib mehr vom Namen ein oder suche in einem kleineren Ordner.',
   sort: 'Sortieren nach',
-  sortings: {
+  orders: {
     name: 'Name, A bis Z',
     nameDescending: 'Name, Z bis A',
     newest: 'Neueste zuerst',

@@ -19,7 +19,7 @@ export const files = {
   nothingFound: (text: string) => `No name contains “${text}”.`,
   moreFound: 'There may be more. Type more of the name, or search in a smaller folder.',
   sort: 'Sort by',
-  sortings: {
+  orders: {
     name: 'Name, A to Z',
     nameDescending: 'Name, Z to A',
     newest: 'Newest first',

@@ -22,7 +22,7 @@ export const files: Translation['files'] = {
   nothingFound: (text) => `Ningún nombre contiene «${text}».`,
   moreFound: 'Puede haber más. Escribe más del nombre o busca en una carpeta más pequeña.',
   sort: 'Ordenar por',
-  sortings: {
+  orders: {
     name: 'Nombre, de A a Z',
     nameDescending: 'Nombre, de Z a A',
     newest: 'Más recientes',

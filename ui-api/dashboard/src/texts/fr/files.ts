@@ -22,7 +22,7 @@ export const files: Translation['files'] = {
   nothingFound: (text) => `Aucun nom ne contient « ${text} ».`,
   moreFound: 'Il peut y en avoir d’autres. Précisez le nom ou cherchez dans un dossier plus petit.',
   sort: 'Trier par',
-  sortings: {
+  orders: {
     name: 'Nom, de A à Z',
     nameDescending: 'Nom, de Z à A',
     newest: 'Plus récents',
