@@ -30,7 +30,7 @@ pub trait Files: Send + Sync {
 
     /// What is below a directory and has all these words in its name, whatever their case. Its names are paths from there.
     #[read(SearchSharedFiles, remote = SearchSharedFiles)]
-    async fn search(&self, at: &FileRef, text: &str) -> Result<Found, BackendError>;
+    async fn search(&self, at: &FileRef, text: &str) -> Result<SearchResult, BackendError>;
 
     #[read(InspectSharedFile, remote = InspectSharedFile)]
     async fn inspect(&self, at: &FileRef) -> Result<Option<FileInfo>, BackendError>;
@@ -80,13 +80,13 @@ pub struct Block {
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
-pub struct Found {
+pub struct SearchResult {
     pub files: Vec<FileInfo>,
     /// Whether the search ended at [`MAX_FOUND`] or at its time limit.
     pub is_cut_short: bool,
 }
 
-impl Observation for Found {}
+impl Observation for SearchResult {}
 
 /// The test of [`Files::search`] for a name.
 pub fn matcher(text: &str) -> impl Fn(&str) -> bool + use<> {

@@ -6,8 +6,8 @@ use std::collections::BTreeMap;
 
 use async_trait::async_trait;
 use hearth_backends::files::{
-    BLOCK_BYTES, Block, FileInfo, FilePath, FileRef, Found, Listing, MAX_FOUND, Page, changed_meanwhile,
-    check_upload, matcher, name_taken, not_available, not_found,
+    BLOCK_BYTES, Block, FileInfo, FilePath, FileRef, Listing, MAX_FOUND, Page, SearchResult,
+    changed_meanwhile, check_upload, matcher, name_taken, not_available, not_found,
 };
 use hearth_backends::{Backend, BackendError, FileChanges, Files};
 
@@ -146,13 +146,13 @@ impl Files for Machine {
         })
     }
 
-    async fn search(&self, at: &FileRef, text: &str) -> Result<Found, BackendError> {
+    async fn search(&self, at: &FileRef, text: &str) -> Result<SearchResult, BackendError> {
         let matches = matcher(text);
         self.read_files(at, |folders, path| {
             let mut files =
                 folders.visible(path, |below| matches(below.rsplit('/').next().unwrap_or_default()));
             files.truncate(MAX_FOUND);
-            Ok(Found { is_cut_short: files.len() == MAX_FOUND, files })
+            Ok(SearchResult { is_cut_short: files.len() == MAX_FOUND, files })
         })
     }
 

@@ -6,7 +6,7 @@
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use hearth_backends::files::{Block, FileInfo, FilePath, FileRef, Found, Listing, Page};
+use hearth_backends::files::{Block, FileInfo, FilePath, FileRef, Listing, Page, SearchResult};
 use hearth_backends::{BackendError, FileChanges, Files};
 use tokio::sync::Semaphore;
 
@@ -61,7 +61,7 @@ impl Files for LinuxFiles {
         self.run(&self.calls, at, move |top, path| read::list(top, path, page)).await
     }
 
-    async fn search(&self, at: &FileRef, text: &str) -> Result<Found, BackendError> {
+    async fn search(&self, at: &FileRef, text: &str) -> Result<SearchResult, BackendError> {
         let text = text.to_owned();
         self.run(&self.searches, at, move |top, path| read::search(top, path, &text)).await
     }

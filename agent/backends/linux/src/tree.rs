@@ -8,12 +8,13 @@ use rustix::io::Errno;
 
 /// Each level holds a directory open, so a walk leaves out what lies deeper.
 pub(crate) const MAX_DEPTH: usize = 128;
+pub(crate) const STAY_INSIDE: ResolveFlags =
+    ResolveFlags::NO_SYMLINKS.union(ResolveFlags::NO_XDEV).union(ResolveFlags::BENEATH);
 
 /// Opens a subdirectory. `None` if it is absent, a link, a file or a mount point.
 pub(crate) fn enter(parent: impl AsFd, name: impl rustix::path::Arg) -> Result<Option<OwnedFd>, Errno> {
     let flags = OFlags::RDONLY | OFlags::DIRECTORY | OFlags::NOFOLLOW | OFlags::CLOEXEC;
-    let resolve = ResolveFlags::NO_SYMLINKS | ResolveFlags::NO_XDEV | ResolveFlags::BENEATH;
-    match rustix::fs::openat2(parent, name, flags, Mode::empty(), resolve) {
+    match rustix::fs::openat2(parent, name, flags, Mode::empty(), STAY_INSIDE) {
         Ok(directory) => Ok(Some(directory)),
         Err(Errno::NOENT | Errno::NOTDIR | Errno::LOOP | Errno::XDEV) => Ok(None),
         Err(errno) => Err(errno),

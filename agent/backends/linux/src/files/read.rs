@@ -7,7 +7,7 @@ use std::time::{Duration, Instant};
 
 use hearth_backends::BackendError;
 use hearth_backends::files::{
-    BLOCK_BYTES, Block, FileInfo, FilePath, Found, Listing, MAX_FOUND, Order, Page, changed_meanwhile,
+    BLOCK_BYTES, Block, FileInfo, FilePath, Listing, MAX_FOUND, Order, Page, SearchResult, changed_meanwhile,
     matcher,
 };
 use rustix::fs::{Dir, FileType, OFlags, Stat};
@@ -71,9 +71,9 @@ pub(super) fn list(top: &Top, path: &FilePath, page: Page) -> Result<Option<List
 }
 
 /// Level by level, so that a search that ends early has the nearest results.
-pub(super) fn search(top: &Top, start: &FilePath, text: &str) -> Result<Found, BackendError> {
+pub(super) fn search(top: &Top, start: &FilePath, text: &str) -> Result<SearchResult, BackendError> {
     let (matches, began_at) = (matcher(text), Instant::now());
-    let (mut found, mut waiting) = (Found::default(), VecDeque::from([start.clone()]));
+    let (mut found, mut waiting) = (SearchResult::default(), VecDeque::from([start.clone()]));
     while let Some(path) = waiting.pop_front() {
         let Some(directory) = top.find_directory(&path)? else { continue };
         let listing = read_directory(&directory, false);
@@ -89,7 +89,7 @@ pub(super) fn search(top: &Top, start: &FilePath, text: &str) -> Result<Found, B
                     .push(FileInfo { name: inner.below(start).unwrap_or_default().to_owned(), ..file });
             }
             if found.files.len() == MAX_FOUND || began_at.elapsed() > SEARCH_TIME {
-                return Ok(Found { is_cut_short: true, ..found });
+                return Ok(SearchResult { is_cut_short: true, ..found });
             }
             waiting.extend(entry.is_directory.then_some(inner));
         }

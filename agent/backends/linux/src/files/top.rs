@@ -6,7 +6,7 @@ use std::os::fd::{AsFd, OwnedFd};
 use hearth_backends::BackendError;
 use hearth_backends::files::{DISK_FULL, FilePath, FileRef, name_taken, not_available, not_found};
 use hearth_backends::folders::SHARE_MOUNT_PREFIX;
-use rustix::fs::{AtFlags, FileType, Mode, OFlags, ResolveFlags, Stat};
+use rustix::fs::{AtFlags, FileType, Mode, OFlags, Stat};
 use rustix::io::Errno;
 
 use crate::transient::host_path;
@@ -70,8 +70,7 @@ pub(super) fn open_file(
     // Opening a named pipe would wait for its other end. The mount has no devices.
     let flags = flags | OFlags::NOFOLLOW | OFlags::NONBLOCK | OFlags::CLOEXEC;
     let mode = if flags.contains(OFlags::CREATE) { Mode::RUSR | Mode::WUSR } else { Mode::empty() };
-    let resolve = ResolveFlags::NO_SYMLINKS | ResolveFlags::NO_XDEV | ResolveFlags::BENEATH;
-    let file = rustix::fs::openat2(parent, name, flags, mode, resolve)?;
+    let file = rustix::fs::openat2(parent, name, flags, mode, tree::STAY_INSIDE)?;
     let stat = rustix::fs::fstat(&file)?;
     let is_regular = FileType::from_raw_mode(stat.st_mode) == FileType::RegularFile;
     if is_regular { Ok((file.into(), stat)) } else { Err(Errno::NOENT) }

@@ -19,20 +19,20 @@ const STANZAS: [&str; 8] =
 const ADDRESS_OPTIONS: [&str; 6] =
     ["address", "netmask", "gateway", "broadcast", "network", "dns-nameservers"];
 
-pub(super) enum Manager {
+pub(super) enum NetworkProgram {
     NetworkManager { connection: String },
     Networkd { file: PathBuf, text: String },
     Ifupdown { file: PathBuf, text: String },
 }
 
 /// The programs fail unless they are installed and their service runs.
-pub(super) fn find(interface: &str) -> Result<Option<Manager>, BackendError> {
+pub(super) fn find(interface: &str) -> Result<Option<NetworkProgram>, BackendError> {
     let devices =
         run(&["nmcli", "--terse", "--fields", "DEVICE,STATE,CON-UUID", "device"], "").unwrap_or_default();
     if let Some(uuid) =
         devices.lines().find_map(|line| line.strip_prefix(interface)?.strip_prefix(":connected:"))
     {
-        return Ok(Some(Manager::NetworkManager { connection: uuid.to_owned() }));
+        return Ok(Some(NetworkProgram::NetworkManager { connection: uuid.to_owned() }));
     }
     if Path::new("/run/systemd/netif/state").exists() {
         let status = run(&["networkctl", "status", "--json=short", "--", interface], "").unwrap_or_default();
@@ -40,7 +40,7 @@ pub(super) fn find(interface: &str) -> Result<Option<Manager>, BackendError> {
         if let Some(file) = status["NetworkFile"].as_str().map(PathBuf::from)
             && let Some(text) = load(&file)?
         {
-            return Ok(Some(Manager::Networkd { file, text }));
+            return Ok(Some(NetworkProgram::Networkd { file, text }));
         }
     }
     let further = fs::read_dir(format!("{INTERFACES}.d")).into_iter().flatten().flatten().map(|it| it.path());
@@ -49,13 +49,13 @@ pub(super) fn find(interface: &str) -> Result<Option<Manager>, BackendError> {
     {
         let text = load(&file)?.unwrap_or_default();
         if text.lines().any(|line| is_stanza_of(line, interface)) {
-            return Ok(Some(Manager::Ifupdown { file, text }));
+            return Ok(Some(NetworkProgram::Ifupdown { file, text }));
         }
     }
     Ok(None)
 }
 
-impl Manager {
+impl NetworkProgram {
     /// The variables of `trial.sh`.
     pub(super) fn variables(&self, change: &NetworkChangeSpec) -> [(&'static str, String); 7] {
         let (manager, source) = match self {
