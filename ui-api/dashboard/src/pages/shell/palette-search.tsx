@@ -14,11 +14,17 @@ import { useEntries } from '../shares/use-entries';
 import { keywordsOfPackage, listPackages } from '../store/search';
 import { useCopies } from '../store/use-copies';
 
-export const filterActions: SpotlightFilterFunction = (search, actions) =>
-  findByWords(actions as SpotlightActionData[], search, ({ label, keywords = [], description }) => [
+/** A word such as "restart" matches every app, and they must not crowd out the places. */
+const MAX_APPS = 5;
+
+export const filterActions: SpotlightFilterFunction = (search, actions) => {
+  const found = findByWords(actions as SpotlightActionData[], search, ({ label, keywords = [], description }) => [
     label,
     [keywords, description].flat().join(' '),
   ]);
+  const apps = found.filter(({ keywords }) => [keywords].flat().includes(t.search.appTasks));
+  return search.trim() ? found.filter((action) => apps.indexOf(action) < MAX_APPS) : found;
+};
 
 /** The folders, and the apps of the Store that the home does not have. */
 export function useFurtherActions(isOpen: boolean, folders: Entry[]): SpotlightActionData[] {
