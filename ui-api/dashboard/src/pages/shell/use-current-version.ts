@@ -9,11 +9,13 @@ async function isOutdated(): Promise<boolean> {
   return response.ok && !!script && !(await response.text()).includes(script);
 }
 
+const reloadIf = (isNeeded: boolean) => isNeeded && location.reload();
+
 /** Loads the page again after Hearth was upgraded, which always interrupts the live connection. */
 export function useCurrentVersion(): void {
   const { isLive } = useConnection();
   useEffect(() => {
     // If the server does not answer, the connection is lost again, and the next one asks again.
-    if (isLive && !openedBundle()) isOutdated().then((outdated) => outdated && location.reload(), console.debug);
+    if (isLive && !openedBundle()) isOutdated().then(reloadIf, () => undefined);
   }, [isLive]);
 }
