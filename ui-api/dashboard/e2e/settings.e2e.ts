@@ -76,7 +76,7 @@ test('televisions get the folders that are switched on', async ({ ownHome }) => 
   const tick = (name: string) => page.getByRole('checkbox', { name: `Play ${name} on televisions` });
   await page.goto('/settings');
   await tick('films from Media').click();
-  await expect(status(page, 'can find Hearth')).toBeVisible();
+  await expect(status(page, 'offers these folders')).toBeVisible();
   expect((await read(server, 'mediaserver/home')).spec.folders).toEqual(['media/movies']);
 
   await page.goto('/shares/household/media');

@@ -54,7 +54,7 @@ fn ask_for_complex_passwords(conversion: &mut Conversion<'_>, service: &str, nod
 fn is_mysql_since_8_4(service: &Node) -> bool {
     let tag = images::repository_and_tag(service).1;
     let mut numbers = tag.split(['.', '-']).map(|part| part.parse::<u32>().ok());
-    // A tag without a number stands for the newest version.
+    // A tag without a number means the newest version.
     let version = [(); 2].map(|()| numbers.next().flatten().unwrap_or(u32::MAX));
     images::has_standard_entrypoint(service) && images::name(service) == "mysql" && version >= [8, 4]
 }

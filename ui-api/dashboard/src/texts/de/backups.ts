@@ -29,7 +29,7 @@ export const backups: Translation['backups'] = {
   approval: {
     BackupTarget: 'Genehmige den Ort für deine Sicherungen',
     Restore: 'Genehmige die Wiederherstellung deines Zuhauses',
-    advice: 'Ein Schritt fehlt noch: Sicherungen enthalten alles, deshalb bestätigt ein Admin das mit seinem Passwort.',
+    advice: 'Sicherungen enthalten alles, deshalb bestätigt ein Admin das zuerst mit seinem Passwort.',
   },
   items: {
     home: 'Personen und Einstellungen',

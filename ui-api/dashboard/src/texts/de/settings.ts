@@ -111,7 +111,7 @@ export const settings: Translation['settings'] = {
       music: 'Musik',
     },
     busy: 'Wird eingerichtet. Beim ersten Mal installiert Hearth ein Programm, das dauert ein paar Minuten.',
-    ready: 'Fernseher zu Hause können Hearth finden.',
+    ready: 'Hearth bietet diese Ordner Fernsehern an.',
   },
   work: {
     Machine: 'Der Rechner wird umgestellt',

@@ -29,7 +29,7 @@ export const backups = {
   approval: {
     BackupTarget: 'Approve the place for your backups',
     Restore: 'Approve the restore of your home',
-    advice: 'One step is left: backups contain everything, so an admin confirms this with their password.',
+    advice: 'Backups contain everything, so an admin first confirms this with their password.',
   },
   items: {
     home: 'People and settings',
@@ -147,7 +147,7 @@ export const backups = {
     confirmSentence: 'Check that you have the key.',
     confirmLead: 'Read it from your printed page or from your password manager. Hearth asks again in half a year.',
     lastGroups: 'Last two groups of the key',
-    lastGroupsHint: 'Of a key without groups, type all of it.',
+    lastGroupsHint: 'If you entered a key of your own, type all of it.',
     confirm: 'Confirm the key',
     enter: 'Enter the key',
     enterLead: 'This place holds backups already. Their key is on the page that was printed when they were set up.',

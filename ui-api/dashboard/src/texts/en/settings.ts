@@ -105,7 +105,7 @@ export const settings = {
       music: 'music',
     } as Record<string, string>,
     busy: 'Setting up. The first time, Hearth installs a program, which takes a few minutes.',
-    ready: 'Televisions at home can find Hearth.',
+    ready: 'Hearth offers these folders to televisions.',
   },
   work: {
     Machine: 'Changing the settings of the machine',

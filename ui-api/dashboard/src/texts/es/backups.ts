@@ -35,7 +35,7 @@ export const backups: Translation['backups'] = {
   approval: {
     BackupTarget: 'Aprueba el destino de tus copias de seguridad',
     Restore: 'Aprueba la restauración de tu hogar',
-    advice: 'Falta un paso: las copias lo contienen todo, así que un administrador lo confirma con su contraseña.',
+    advice: 'Las copias lo contienen todo, así que primero un administrador lo confirma con su contraseña.',
   },
   items: {
     home: 'Personas y ajustes',

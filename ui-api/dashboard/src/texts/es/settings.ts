@@ -107,7 +107,7 @@ export const settings: Translation['settings'] = {
       music: 'música',
     },
     busy: 'Configurando. La primera vez, Hearth instala un programa, lo que tarda unos minutos.',
-    ready: 'Los televisores de casa pueden encontrar Hearth.',
+    ready: 'Hearth ofrece estas carpetas a los televisores.',
   },
   work: {
     Machine: 'Cambiando los ajustes de la máquina',

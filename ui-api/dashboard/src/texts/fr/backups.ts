@@ -33,7 +33,7 @@ export const backups: Translation['backups'] = {
   approval: {
     BackupTarget: 'Approuvez l’emplacement de vos sauvegardes',
     Restore: 'Approuvez la restauration de votre maison',
-    advice: 'Il reste une étape : les sauvegardes contiennent tout, donc un admin confirme avec son mot de passe.',
+    advice: 'Les sauvegardes contiennent tout, donc un admin confirme d’abord avec son mot de passe.',
   },
   items: {
     home: 'Personnes et réglages',

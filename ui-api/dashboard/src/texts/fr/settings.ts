@@ -109,7 +109,7 @@ export const settings: Translation['settings'] = {
       music: 'la musique',
     },
     busy: 'Mise en place. La première fois, Hearth installe un programme, ce qui prend quelques minutes.',
-    ready: 'Les téléviseurs de la maison peuvent trouver Hearth.',
+    ready: 'Hearth propose ces dossiers aux téléviseurs.',
   },
   work: {
     Machine: 'Modification des réglages de la machine',
