@@ -172,9 +172,13 @@ async fn try_address(args: Address, client: &Client, out: &Output) -> Result<(),
     });
     let host = fixed.as_ref().map_or("hearth.local", FixedAddress::host).to_owned();
     let spec = NetworkChangeSpec { interface: interface.name, fixed, trial_seconds: default_trial_seconds() };
-    for (earlier, _) in
-        list_changes(client).await?.iter().filter(|(_, phase)| *phase != Some(NetworkChangePhase::OnTrial))
-    {
+    let changes = list_changes(client).await?;
+    // Otherwise the next confirmation would keep that address, and not this one.
+    if let Some((other, _)) = changes.iter().find(|(_, phase)| *phase == Some(NetworkChangePhase::OnTrial)) {
+        return Err(Failure::new(Exit::Conflict, "another address is on trial")
+            .hint(format!("keep it with `hearth machine confirm`, or end it with `hearth delete {other}`")));
+    }
+    for (earlier, _) in &changes {
         client.send(Method::DELETE, &earlier.path(), JSON, &json!({})).await?;
     }
     let target =

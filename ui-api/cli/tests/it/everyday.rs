@@ -120,3 +120,11 @@ async fn refusal_names_the_command_that_fits() {
         assert!(output.stderr.contains(expected), "{line}: {output:?}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn second_address_is_refused_during_a_trial() {
+    let server = FullServer::start().await;
+    assert_eq!(server.run(&["machine", "address", "192.168.1.20/24"]).await.exit, Exit::Done);
+    let refused = server.run(&["machine", "address", "dhcp"]).await;
+    assert_eq!(refused.exit, Exit::Conflict, "{refused:?}");
+}
