@@ -93,11 +93,11 @@ unpack_into() {
     rm -r "$downloads"
 }
 
-# prepare_release FOLDER RELEASE: fetches the package lists of another Debian release from this machine's mirror into
-# FOLDER, and sets RELEASE_OPTIONS, with which apt uses them. This machine's own lists stay as they are.
+# prepare_release FOLDER RELEASE [APT OPTION...]: fetches the package lists of another Debian release from this machine's
+# mirror into FOLDER, and sets RELEASE_OPTIONS, with which apt uses them. This machine's own lists stay as they are.
 prepare_release() {
     RELEASE_OPTIONS=(-o "Dir::State::lists=$1/lists" -o "Dir::State::status=$1/status" -o "Dir::Cache=$1"
-        -o Dir::Cache::pkgcache=packages.bin -o "Dir::Etc::sourcelist=$1/sources.list" -o Dir::Etc::sourceparts=-)
+        -o Dir::Cache::pkgcache=packages.bin -o "Dir::Etc::sourcelist=$1/sources.list" -o Dir::Etc::sourceparts=- "${@:3}")
     mkdir -p "$1/lists/partial"
     touch "$1/status"
     [ -n "$(release_sources "$2")" ] || update_debian

@@ -1,5 +1,6 @@
 # shellcheck shell=bash
-# The runc of Hearth's package: its makers' static release, or conda-forge's build where that cannot be downloaded.
+# The runc of Hearth's package: its makers' static release. Where that cannot be downloaded, conda-forge's build stands in,
+# or for another architecture that of Debian's testing release. Needs tools.sh.
 
 RUNC_VERSION=1.4.3
 declare -A RUNC_SHA256=(
@@ -7,19 +8,24 @@ declare -A RUNC_SHA256=(
     [arm64]=633301e2e32f8a5ad54031aab4901eb00308bec677dd15faa2751e8f9dab5ca4
 )
 RUNC_CONDA_PACKAGES=(runc=1.4.1 libseccomp=2.6.0)
-# Holds the files that go to /usr/lib/hearth. It exists only when it is complete.
+# Holds the files that go to /usr/lib/hearth, and their version and builder in .origin. It exists only when it is complete.
 RUNC_FILES=$RUN_DIR/runc-$(sha256sum <"${BASH_SOURCE[0]}" | cut -c 1-12)
 
 ensure_runc() {
     [ ! -d "$RUNC_FILES" ] || return 0
     local folder architecture
-    architecture=$(dpkg --print-architecture)
+    architecture=$(go_architecture)
     folder=$(mktemp -d "$RUNC_FILES.XXXXXX")
     if download_runc "$architecture" "$folder/runc"; then
         sha256sum --check --status <<<"${RUNC_SHA256[$architecture]}  $folder/runc" ||
             fail "the download of runc $RUNC_VERSION has the wrong checksum"
+        echo "$RUNC_VERSION makers" >"$folder/.origin"
+    elif ! is_native; then
+        note "that failed; fetching that of Debian $DEBIAN_TESTING"
+        unpack_from_testing runc "$folder" || fail "cannot download runc for $architecture: check the network"
     elif has micromamba; then
         copy_conda_runc "$folder"
+        echo "${RUNC_CONDA_PACKAGES[0]#*=} conda-forge" >"$folder/.origin"
     else
         fail "cannot download runc $RUNC_VERSION for $architecture: check the network, or install micromamba"
     fi

@@ -4,7 +4,10 @@
 
 CADDY_VERSION=2.11.7
 # Of the executable in the makers' release. For other architectures, only the makers' server vouches for it.
-declare -A CADDY_SHA256=([amd64]=678ade3bfc088749c81a681adc603333ee0bb023b6a6cfe3c0f58bef8ff854e9)
+declare -A CADDY_SHA256=(
+    [amd64]=678ade3bfc088749c81a681adc603333ee0bb023b6a6cfe3c0f58bef8ff854e9
+    [arm64]=0019d864a2cdee41c3675cb2a26185833c5d9540a48f5a6729142c0413461b60
+)
 
 RESTIC_VERSION=0.19.1
 # Of the compressed files in the makers' release.
@@ -35,7 +38,13 @@ tool_sources() {
     esac
 }
 
-go_architecture() { uname -m | sed 's/x86_64/amd64/; s/aarch64/arm64/'; }
+# TOOL_ARCHITECTURE asks for the Caddy, restic and runc of another architecture than this machine's.
+go_architecture() { echo "${TOOL_ARCHITECTURE:-$(uname -m)}" | sed 's/x86_64/amd64/; s/aarch64/arm64/'; }
+
+# processor_of ARCHITECTURE: as "uname -m" names it.
+processor_of() { echo "$1" | sed 's/amd64/x86_64/; s/arm64/aarch64/'; }
+
+is_native() { [ "$(processor_of "$(go_architecture)")" = "$(uname -m)" ]; }
 
 # ensure_tool PROGRAM: links it into $RUN_DIR/bin. It is fetched again when its sources change.
 ensure_tool() {
@@ -105,35 +114,42 @@ fetch_restic() {
             fail "the download of restic $RESTIC_VERSION has the wrong checksum"
         has bunzip2 || install_debian bzip2
         bunzip2 "$2/restic.bz2" && chmod 755 "$2/restic" || return
+        echo "$RESTIC_VERSION makers" >"$2/.origin"
     else
         note "that failed; fetching that of Debian $DEBIAN_TESTING"
         unpack_from_testing restic "$2" || return
     fi
-    read -r _ version _ < <("$2/restic" version) || fail "$2/restic does not run on this machine"
+    ! is_native || "$2/restic" version >/dev/null || fail "$2/restic does not run on this machine"
+    read -r version _ <"$2/.origin"
     printf '%s\n' "$RESTIC_MIN_VERSION" "$version" | sort --version-sort --check=quiet ||
         fail "Hearth needs restic $RESTIC_MIN_VERSION or newer, but the download is $version"
 }
 
 # unpack_from_testing PROGRAM FOLDER: from the package of that name, without its libraries. Go programs need only a libc
-# that Debian 12 has.
+# that Debian 12 has. FOLDER/.origin names its version.
 unpack_from_testing() (
     has apt-get || return
     downloads=$(mktemp -d)
     trap 'rm -rf "$downloads"' EXIT
     chmod 755 "$downloads" # apt drops to its own user for downloads
-    prepare_release "$downloads" "$DEBIAN_TESTING" &&
+    options=()
+    is_native || options=(-o "APT::Architecture=$(go_architecture)" -o "APT::Architectures=$(go_architecture)")
+    prepare_release "$downloads" "$DEBIAN_TESTING" "${options[@]}" &&
         (cd "$downloads" && quietly "apt-download-$1" apt-get "${RELEASE_OPTIONS[@]}" download "$1") &&
         dpkg-deb --extract "$downloads"/*.deb "$downloads/root" &&
-        install -D "$downloads/root/usr/bin/$1" "$2/$1"
+        install -D "$(find "$downloads"/root/usr/*bin -type f -name "$1")" "$2/$1" &&
+        echo "$(dpkg-deb --field "$downloads"/*.deb Version) Debian" >"$2/.origin"
 )
 
 # unpack_wheel PACKAGE FOLDER: as pinned in tools.txt. It is not installed, since many systems refuse to let pip change
 # their Python.
 unpack_wheel() {
+    local options=()
+    is_native || options=(--platform "manylinux2014_$(processor_of "$(go_architecture)")")
     mkdir -p "$2"
     grep -A 9 "^$1==" "$TESTBED/machine/tools.txt" | sed -n '1p; 2,$ { /^    --hash/!q; p }' >"$2/wanted.txt"
     python3 -m pip --version >/dev/null 2>&1 || install_debian python3-pip
-    quietly "pip-$1" python3 -m pip download --no-deps --only-binary :all: --require-hashes \
+    quietly "pip-$1" python3 -m pip download --no-deps --only-binary :all: --require-hashes "${options[@]}" \
         --dest "$2" --requirement "$2/wanted.txt" &&
         python3 -m zipfile --extract "$2"/*.whl "$2" && rm "$2"/*.whl
 }

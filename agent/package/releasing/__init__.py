@@ -1,0 +1,1 @@
+"""The parts of agent/package/release. Start with `commands`."""
