@@ -143,6 +143,8 @@ impl Machine {
             (None, _) => {
                 let mirrored = [
                     "mkfs.btrfs",
+                    // Debian 12 defaults to the page size. A PC could not mount the 16 KiB of a Raspberry Pi 5.
+                    "--sectorsize=4096",
                     "-q",
                     "-f",
                     "-K",
