@@ -30,6 +30,9 @@ class Recipe:
 def build_release(recipe: Recipe, keys: Keys, stage: Path) -> Release:
     """Leaves the files in `stage/VERSION`."""
     folder = stage / recipe.version
+    if not all(recipe.binaries.values()):
+        # This also fetches the npm packages, whose licences are read below.
+        run(PACKAGE / "compile", "--dashboard", shows_output=True)
     # What can be refused comes before the first compilation.
     for architecture in recipe.binaries:
         prepare(recipe, architecture, keys, stage)

@@ -120,6 +120,8 @@ def make_recipe(arguments: Namespace, url: str) -> Recipe:
             raise ReleaseError(f"{path} is not a file; check --binary and --caddy")
     if not arguments.no_image and APPLIANCE_ARCHITECTURE not in architectures:
         raise ReleaseError(f"the appliance needs {APPLIANCE_ARCHITECTURE}; add that architecture, or --no-image")
+    if not arguments.no_image and not arguments.appliance and os.geteuid() != 0:
+        raise ReleaseError("building the appliance needs root; run this with sudo, or add --no-image")
     return Recipe(
         version=version,
         notes=load_notes(arguments, version),

@@ -18,11 +18,21 @@ class ReleaseDirectory:
     def __init__(self, path: Path, url: str, keys: Keys) -> None:
         try:
             fcntl.flock(os.open(path, os.O_RDONLY), fcntl.LOCK_EX | fcntl.LOCK_NB)
+        except FileNotFoundError:
+            raise ReleaseError(f"{path} has no releases; check --out") from None
         except BlockingIOError:
             raise ReleaseError(f"another command is changing {path}; wait for it") from None
         self.path, self.url, self.keys = path, url, keys
         self.manifest = load_manifest(path, keys)
         self.releases = self.manifest["releases"]
+        # An older manifest has a valid signature too, and signing it again would drop the later versions.
+        listed = {release["version"] for release in self.releases}
+        for folder in path.glob("[0-9]*.*.*/"):
+            if folder.name not in listed:
+                raise ReleaseError(
+                    f"the manifest lacks {folder}; restore the newest manifest, "
+                    "or delete that folder if an interrupted command left it"
+                )
 
     def add(self, recipe: Recipe) -> None:
         if any(release["version"] == recipe.version for release in self.releases):
@@ -30,14 +40,6 @@ class ReleaseDirectory:
                 f"{recipe.version} is released already, and a release never changes; choose a new version, "
                 "or run 'agent/package/release sign' if that command was interrupted"
             )
-        # An older manifest has a valid signature too, and would bring withdrawn versions back.
-        listed = {release["version"] for release in self.releases}
-        for folder in self.path.glob("[0-9]*.*.*/"):
-            if folder.name not in listed:
-                raise ReleaseError(
-                    f"the manifest lacks {folder}; restore the newest manifest, "
-                    "or delete that folder if an interrupted command left it"
-                )
         entries = apt.list_entries(self.path, self.releases)
         stage = self.path / ".stage"
         shutil.rmtree(stage, ignore_errors=True)

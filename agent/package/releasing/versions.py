@@ -1,7 +1,6 @@
 """Version numbers, and their sections of the changelog."""
 
 import re
-
 import tomllib
 
 from .system import REPOSITORY, ReleaseError
