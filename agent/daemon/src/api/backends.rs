@@ -2,7 +2,7 @@
 
 use std::sync::Arc;
 
-use axum::body::{Body, Bytes};
+use axum::body::Body;
 use axum::extract::{Path, State};
 use axum::http::header::CONTENT_TYPE;
 use axum::response::IntoResponse;
@@ -10,7 +10,7 @@ use axum::routing::post;
 use axum::{Json, Router};
 use futures::{StreamExt, stream};
 use hearth_agent_client::{CHANGE_PATH, READ_PATH, UNPACK_PATH, UPLOAD_PATH};
-use hearth_backends::files::FileRef;
+use hearth_backends::files::{BLOCK_BYTES, FileRef};
 use hearth_backends::host::HostRequest;
 use hearth_backends::remote::{AgentRequest, Message, NewDataDir, encode, from_segment};
 use hearth_backends::{BackendError, Backends, Request};
@@ -97,14 +97,19 @@ async fn unpack(State(agent): State<Arc<Agent>>, Path(segment): Path<String>, bo
     Ok(Json(tokio::join!(create, forward).0?))
 }
 
-async fn write_upload(
-    State(agent): State<Arc<Agent>>,
-    Path(segment): Path<String>,
-    body: Bytes,
-) -> Reply<()> {
+async fn write_upload(State(agent): State<Arc<Agent>>, Path(segment): Path<String>, body: Body) -> Reply<()> {
     let invalid = || BackendError::Rejected("the path does not describe an upload".into());
     let (at, offset): (FileRef, u64) = from_segment(&segment).ok_or_else(invalid)?;
-    Ok(Json(backends_for_change(&agent)?.file_changes.write(&at, offset, body.into()).await?))
+    // Each chunk is freed at once. Collecting them would take new pages from the kernel for every block.
+    let (mut chunks, mut block) = (body.into_data_stream(), Vec::with_capacity(BLOCK_BYTES));
+    while let Some(chunk) = chunks.next().await {
+        let chunk = chunk.map_err(|_| BackendError::Unavailable("the block is incomplete".into()))?;
+        if block.len() + chunk.len() > BLOCK_BYTES {
+            return Err(BackendError::Rejected(format!("a block has at most {BLOCK_BYTES} bytes")).into());
+        }
+        block.extend_from_slice(&chunk);
+    }
+    Ok(Json(backends_for_change(&agent)?.file_changes.write(&at, offset, block).await?))
 }
 
 /// A server with another store or an older copy changes nothing.

@@ -76,7 +76,10 @@ pub(super) fn write(top: &Top, path: &FilePath, offset: u64, bytes: &[u8]) -> Re
 pub(super) fn flush(top: &Top, upload: &FilePath) -> Result<(), BackendError> {
     check_upload(upload)?;
     let (file, _) = open_file(top.open_parent(upload)?, upload.name(), OFlags::WRONLY).about("the upload")?;
-    file.sync_data().about("the upload")
+    file.sync_data().about("the upload")?;
+    // Only pages that are on the disk can be freed. A film must not push the data of apps out of the cache.
+    let _ = rustix::fs::fadvise(&file, 0, None, Advice::DontNeed);
+    Ok(())
 }
 
 pub(super) fn finish(top: &Top, upload: &FilePath, to: &FilePath, modified: i64) -> Result<(), BackendError> {

@@ -14,7 +14,8 @@ export interface Transfer {
 }
 
 const SMALLEST_PIECE = 2 ** 20;
-const LARGEST_PIECE = 64 * SMALLEST_PIECE;
+/** The network rests after each piece until the disk has it. The browser reads a piece while it sends it. */
+const LARGEST_PIECE = 1024 * SMALLEST_PIECE;
 const PIECE_MILLISECONDS = 3000;
 /** The server ends a request after 60 seconds, so a longer silence is a dead connection. */
 const SILENCE_MILLISECONDS = 70_000;
@@ -62,6 +63,8 @@ export async function sendFile(
         answer = await ask(urlOf(transfer, { offset, ifExists }), signal, 'PUT', piece.size ? piece : undefined);
         const fitting = Math.round((piece.size * PIECE_MILLISECONDS) / (performance.now() - start + 1));
         pieceBytes = Math.max(SMALLEST_PIECE, Math.min(fitting, 4 * pieceBytes, LARGEST_PIECE));
+        // The server's writes then begin at the edges of pages.
+        pieceBytes -= pieceBytes % SMALLEST_PIECE;
         [failures, conflicts] = [0, 0];
       }
       if (answer.path) return;

@@ -6,13 +6,14 @@
 use axum::Json;
 use axum::body::Body;
 use axum::http::StatusCode;
-use futures::StreamExt as _;
+use futures::{StreamExt as _, TryFutureExt as _};
 use hearth_api::files::{FileUpload, IfExists};
 use hearth_backends::BackendError;
 use hearth_backends::files::{BLOCK_BYTES, FileInfo, FilePath, FileRef, name_taken};
 use hearth_wire::ApiError;
 use serde::Deserialize;
-use tokio::sync::mpsc;
+use tokio::sync::{mpsc, watch};
+use tokio::task::JoinSet;
 
 use super::changes::check_new;
 use super::place::{Place, check_replaceable};
@@ -22,6 +23,8 @@ use crate::credentials::fingerprint;
 
 /// FAT rounds times to two seconds.
 const TIME_TOLERANCE: u64 = 2;
+/// They keep the network busy while the disk pauses.
+const WAITING_BLOCKS: usize = 2;
 
 #[derive(Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -92,8 +95,13 @@ pub(super) async fn receive(
     Params(query): Params<UploadQuery>,
     body: Body,
 ) -> Result<Json<FileUpload>, ApiError> {
-    let (sender, blocks) = mpsc::channel(1);
-    tokio::join!(Box::pin(store(&share, &query, blocks)), split(body, sender)).0
+    let (sender, blocks) = mpsc::channel(WAITING_BLOCKS);
+    // In the connection's own task, each small part of the body would wake a second thread.
+    let mut reader = JoinSet::new();
+    reader.spawn(split(body, sender));
+    let answer = Box::pin(store(&share, &query, blocks)).await;
+    reader.join_next().await;
+    answer
 }
 
 /// Sends the body in blocks. What has arrived of a body that breaks off is sent too, and then the error.
@@ -104,11 +112,13 @@ async fn split(body: Body, sender: mpsc::Sender<Result<Vec<u8>, ApiError>>) {
     {
         failure =
             part.as_ref().err().map(|error| ApiError::bad_request(format!("the upload broke off: {error}")));
-        for piece in part.unwrap_or_default().chunks(BLOCK_BYTES) {
-            if block.len() + piece.len() > BLOCK_BYTES {
+        let mut part = part.unwrap_or_default();
+        while !part.is_empty() {
+            // Only full blocks, so that the next one does not change a page that the disk is writing.
+            if block.len() == BLOCK_BYTES {
                 let _ = sender.send(Ok(std::mem::replace(&mut block, Vec::with_capacity(BLOCK_BYTES)))).await;
             }
-            block.extend_from_slice(piece);
+            block.extend_from_slice(&part.split_to(part.len().min(BLOCK_BYTES - block.len())));
         }
     }
     for last in [Ok(block)].into_iter().chain(failure.map(Err)) {
@@ -119,7 +129,7 @@ async fn split(body: Body, sender: mpsc::Sender<Result<Vec<u8>, ApiError>>) {
 async fn store(
     share: &OpenShare,
     query: &UploadQuery,
-    mut blocks: mpsc::Receiver<Result<Vec<u8>, ApiError>>,
+    blocks: mpsc::Receiver<Result<Vec<u8>, ApiError>>,
 ) -> Result<Json<FileUpload>, ApiError> {
     let ((target, unfinished), changes) = (query.locate(share)?, &share.backends.file_changes);
     let existing = share.find(&target).await?;
@@ -129,23 +139,17 @@ async fn store(
         Some(_) if query.if_exists == IfExists::Replace => check_replaceable(share)?,
         _ => {}
     }
-    let mut offset = query.offset;
-    while let Some(block) = blocks.recv().await {
-        let block = match block {
-            Ok(block) => block,
-            Err(error) => {
-                return progress::save(share, &unfinished, offset).await.map_err(refusal).and(Err(error));
-            }
-        };
-        let end = offset.checked_add(block.len() as u64).filter(|end| *end <= query.bytes);
-        let end = end
-            .ok_or_else(|| ApiError::bad_request(format!("the file has more than {} bytes", query.bytes)))?;
-        share.check_writable()?;
-        changes.write(&unfinished, offset, block).await.map_err(refusal_to_continue)?;
-        offset = end;
+    let (written, ends) = watch::channel(query.offset);
+    let save = |bytes| progress::save(share, &unfinished, bytes).map_err(refusal);
+    let ((offset, interruption), ()) = tokio::try_join!(
+        write_blocks(share, query, &unfinished, blocks, written),
+        progress::save_regularly(query.offset, ends, save),
+    )?;
+    if let Some(error) = interruption {
+        return save(offset).await.and(Err(error));
     }
     if offset < query.bytes {
-        progress::save(share, &unfinished, offset).await.map_err(refusal)?;
+        save(offset).await?;
         return Ok(Json(FileUpload {
             received_bytes: offset,
             path: None,
@@ -157,6 +161,31 @@ async fn store(
     progress::remove(share, &unfinished).await.map_err(refusal)?;
     changes.finish(&unfinished, &place.first.path, query.modified).await.map_err(refusal)?;
     Ok(query.complete(&place.settle(share).await?))
+}
+
+/// Writes the blocks and reports each new end. Returns the last one, and the error of a body that broke off.
+async fn write_blocks(
+    share: &OpenShare,
+    query: &UploadQuery,
+    unfinished: &FileRef,
+    mut blocks: mpsc::Receiver<Result<Vec<u8>, ApiError>>,
+    written: watch::Sender<u64>,
+) -> Result<(u64, Option<ApiError>), ApiError> {
+    let mut offset = query.offset;
+    while let Some(block) = blocks.recv().await {
+        let block = match block {
+            Ok(block) => block,
+            Err(error) => return Ok((offset, Some(error))),
+        };
+        let end = offset.checked_add(block.len() as u64).filter(|end| *end <= query.bytes);
+        let end = end
+            .ok_or_else(|| ApiError::bad_request(format!("the file has more than {} bytes", query.bytes)))?;
+        share.check_writable()?;
+        share.backends.file_changes.write(unfinished, offset, block).await.map_err(refusal_to_continue)?;
+        offset = end;
+        written.send_replace(offset);
+    }
+    Ok((offset, None))
 }
 
 fn refusal_to_continue(error: BackendError) -> ApiError {
