@@ -70,6 +70,21 @@ pub fn display_width(text: &str) -> usize {
     strip_colors(text).chars().count()
 }
 
+/// Breaks a text between words. Lines may have 20 columns even if the width is less.
+pub(crate) fn wrap(text: &str, width: usize) -> Vec<String> {
+    let mut lines = vec![String::new()];
+    for word in text.split(' ') {
+        let line = lines.last_mut().expect("the list starts with one line");
+        if !line.is_empty() && display_width(line) + 1 + display_width(word) > width.max(20) {
+            lines.push(word.to_owned());
+        } else {
+            line.push_str(if line.is_empty() { "" } else { " " });
+            line.push_str(word);
+        }
+    }
+    lines
+}
+
 /// Where a command writes. Clones share the same streams.
 #[derive(Clone)]
 pub struct Output {
@@ -262,20 +277,9 @@ impl Output {
 
     /// Wraps a text at the terminal's width minus a margin. Pipes get one line.
     pub fn wrap(&self, text: &str, margin: usize) -> Vec<String> {
-        let Some(width) = self.inner.width.map(|width| width.saturating_sub(margin).max(20)) else {
-            return vec![text.to_owned()];
-        };
-        let mut lines = vec![String::new()];
-        for word in text.split(' ') {
-            let line = lines.last_mut().expect("the list starts with one line");
-            if !line.is_empty() && display_width(line) + 1 + display_width(word) > width {
-                lines.push(word.to_owned());
-            } else {
-                line.push_str(if line.is_empty() { "" } else { " " });
-                line.push_str(word);
-            }
-        }
-        lines
+        self.inner
+            .width
+            .map_or_else(|| vec![text.to_owned()], |width| wrap(text, width.saturating_sub(margin)))
     }
 
     /// The same output with lines of data on standard error.

@@ -4,6 +4,11 @@
 
 use clap::Command;
 
+use crate::output::wrap;
+
+/// The width at which clap wraps without a terminal.
+const DEFAULT_COLUMNS: usize = 100;
+
 const GROUPS: [(&str, &str); 9] = [
     (
         "Everyday commands",
@@ -47,12 +52,13 @@ pub(super) fn with_groups(command: Command) -> Command {
 }
 
 fn describe(title: &str, verbs: &[&Command], width: usize) -> String {
+    // clap would continue a long line below the name, where its first word looks like a command.
+    let columns = terminal_size::terminal_size().map_or(DEFAULT_COLUMNS, |(columns, _)| columns.0.into());
+    let margin = " ".repeat(width + 4);
     let line = |verb: &&Command| {
-        format!(
-            "  {:width$}  {}\n",
-            verb.get_name(),
-            verb.get_about().map(ToString::to_string).unwrap_or_default()
-        )
+        let about = verb.get_about().map(ToString::to_string).unwrap_or_default();
+        let lines = wrap(&about, columns.saturating_sub(margin.len()));
+        format!("  {:width$}  {}\n", verb.get_name(), lines.join(&format!("\n{margin}")))
     };
     format!("{title}:\n{}", String::from_iter(verbs.iter().map(line)))
 }
