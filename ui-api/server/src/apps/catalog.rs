@@ -1,6 +1,6 @@
 //! The catalogue: the packages that come with Hearth, and a copy of those of each CatalogSource.
 //!
-//! Packages are not in the store. They are read when a request needs them, so they cost nothing at the start or at rest.
+//! Packages are not in the store. They are read when a request needs them, and only Hearth's own then stay in memory.
 //! Each copy is one file in `catalogs/` of the data directory.
 //!
 //! - [`source`] reads folders and indexes; `archive` and `foreign` read the catalogues of other products.

@@ -1,6 +1,7 @@
 //! Joins the packages of all sources into one catalogue, in which each has a name of its own.
 
 use std::collections::BTreeMap;
+use std::sync::LazyLock;
 
 use hearth_charts::package::{PackageFile, embedded_packages};
 
@@ -33,15 +34,21 @@ pub(super) struct ListedSource {
     pub(super) packages: Packages,
 }
 
-/// `sources` are in the order of their creation. A package whose name is taken is called `NAME.SOURCE`, so that no source
-/// replaces a package of Hearth or of an older source. Only a signed one replaces an older version that comes with Hearth.
-pub(super) fn join(sources: Vec<ListedSource>) -> Entries {
+/// Parsed once, since many pages of the dashboard list the packages.
+static BUILT_IN: LazyLock<Entries> = LazyLock::new(|| {
     let mut entries = Entries::new();
     for embedded in embedded_packages() {
         let file = PackageFile::parse(embedded.package).expect("a test checks the embedded packages");
         let package = Package::new(file, embedded.compose).expect("a test checks the embedded packages");
         entries.insert(embedded.name.to_owned(), entry(None, CheckedPackage::of(package)));
     }
+    entries
+});
+
+/// `sources` are in the order of their creation. A package whose name is taken is called `NAME.SOURCE`, so that no source
+/// replaces a package of Hearth or of an older source. Only a signed one replaces an older version that comes with Hearth.
+pub(super) fn join(sources: Vec<ListedSource>) -> Entries {
+    let mut entries = BUILT_IN.clone();
     let mut foreign = Vec::new();
     for source in sources {
         for (name, checked) in source.packages {
