@@ -69,7 +69,8 @@ pub(crate) fn kind(group: &'static str) -> KindInfo {
                 "Object that the event is about",
             ),
             column("Message", "string", message.into(), "Description of the event"),
-        ],
+        ]
+        .into(),
         ..KindInfo::new(group, "Event", ("events", "event"), Scope::Namespaced)
     }
 }

@@ -137,7 +137,7 @@ fn group_version_kind(kind: &KindInfo) -> Value {
 
 /// The schema of the kind, completed by apiVersion, kind and metadata.
 fn object_schema(kind: &KindInfo) -> Value {
-    let mut schema = kind.schema.clone().unwrap_or_else(|| builtin_kinds::schema_of(kind));
+    let mut schema = kind.schema.as_deref().cloned().unwrap_or_else(|| builtin_kinds::schema_of(kind));
     if !schema["properties"].is_object() {
         schema["properties"] = json!({});
     }

@@ -43,10 +43,7 @@ impl Projection {
         include_object: IncludeObject,
         now: Timestamp,
     ) -> Self {
-        // Without the schema, which is by far the largest part, because a watch keeps this until it ends.
-        let (columns, allocate) = (kind.columns.clone(), kind.allocate.clone());
-        let kind = KindInfo { columns, allocate, schema: None, finalizers: Vec::new(), ..*kind };
-        Self { format, include_object, kind, now, view: None, cells: |_| Vec::new() }
+        Self { format, include_object, kind: kind.clone(), now, view: None, cells: |_| Vec::new() }
     }
 
     /// Computes the cells of columns without a path.

@@ -1,10 +1,10 @@
 //! A request for resources, parsed. Paths are `[namespaces/NAMESPACE/]PLURAL[/NAME[/SUBRESOURCE]]`.
 
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 
 use hearth_engine::store::Requirement;
 use hearth_engine::{Key, Object, Query, Store, WriteOptions};
-use hearth_meta::{KindInfo, Problem, Scope};
+use hearth_meta::{KindInfo, Lazy, Problem, Scope};
 use serde_json::Value;
 
 use crate::accept::ResponseFormat;
@@ -178,8 +178,8 @@ impl ResourceRequest<'_> {
     }
 
     /// Shared, because writes outlive the request.
-    pub(crate) fn schema(&self) -> Option<Arc<Value>> {
-        self.server.schemas.get(self.kind.kind).cloned()
+    pub(crate) fn schema(&self) -> Option<Lazy<Value>> {
+        self.kind.schema.clone()
     }
 
     pub(crate) fn write_options(&self) -> WriteOptions {

@@ -1,6 +1,5 @@
 //! Every endpoint of the protocol.
 
-use std::collections::BTreeMap;
 use std::convert::Infallible;
 use std::sync::{Arc, Mutex, PoisonError};
 
@@ -51,8 +50,6 @@ pub struct ApiServer {
     pub(crate) reserved_managers: &'static [&'static str],
     pub(crate) views: Arc<[View]>,
     pub(crate) documents: Arc<openapi::Documents>,
-    /// By kind. Shared with writes that outlive their request.
-    pub(crate) schemas: Arc<BTreeMap<&'static str, Arc<Value>>>,
 }
 
 impl ApiServer {
@@ -63,8 +60,6 @@ impl ApiServer {
         shutdown: CancellationToken,
     ) -> Self {
         let documents = Arc::new(openapi::Documents::new(&store));
-        let schemas =
-            store.kinds().filter_map(|kind| Some((kind.kind, Arc::new(kind.schema.clone()?)))).collect();
         let authorizer = Authorizer::new(store, ());
         Self {
             authorizer,
@@ -75,7 +70,6 @@ impl ApiServer {
             reserved_managers: &[],
             views: Arc::default(),
             documents,
-            schemas: Arc::new(schemas),
         }
     }
 

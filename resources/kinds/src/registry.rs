@@ -2,10 +2,11 @@
 
 use std::any::TypeId;
 use std::ops::RangeInclusive;
+use std::sync::LazyLock;
 
 use hearth_meta::labels::finalizer;
 use hearth_meta::resource::Column;
-use hearth_meta::{KindInfo, Problem, Scope};
+use hearth_meta::{KindInfo, Lazy, Problem, Scope};
 use k8s_openapi::apiextensions_apiserver::pkg::apis::apiextensions::v1::CustomResourceDefinition;
 use kube::CustomResourceExt;
 use kube::core::NamespaceResourceScope;
@@ -90,7 +91,7 @@ pub struct Entry {
     name: fn() -> &'static str,
     plural: fn() -> &'static str,
     is_namespaced: fn() -> bool,
-    info: fn(&Settings) -> KindInfo,
+    extend: fn(KindInfo, &Settings) -> KindInfo,
     crd: fn() -> CustomResourceDefinition,
 }
 
@@ -104,7 +105,7 @@ impl Entry {
             name: hearth_meta::resource::kind_name::<K>,
             plural: || K::crd_name().split('.').next().unwrap_or_default(),
             is_namespaced: || TypeId::of::<K::Scope>() == TypeId::of::<NamespaceResourceScope>(),
-            info: info::<K>,
+            extend: extend::<K>,
             crd: crd::<K>,
         }
     }
@@ -125,6 +126,38 @@ impl Entry {
     pub fn is_namespaced(&self) -> bool {
         (self.is_namespaced)()
     }
+
+    /// Generates the schema of the whole object anew. [`KindInfo::schema`] keeps it until the process ends.
+    pub fn generate_schema(&self) -> Value {
+        let schema = (self.crd)().spec.versions.into_iter().next().and_then(|version| version.schema);
+        serde_json::to_value(schema.and_then(|schema| schema.open_api_v3_schema)).unwrap_or_default()
+    }
+
+    fn generate_columns(&self) -> Vec<Column> {
+        let version = (self.crd)().spec.versions.into_iter().next();
+        let columns = version.and_then(|version| version.additional_printer_columns).unwrap_or_default();
+        Vec::from_iter(columns.into_iter().map(|column| Column {
+            name: column.name,
+            kind: column.type_,
+            json_path: column.json_path,
+            priority: column.priority.unwrap_or(0),
+            description: column.description.unwrap_or_default(),
+        }))
+    }
+
+    /// Describes what no setting changes. Generating all CRDs would take most of the time of a command, so schema and
+    /// columns wait until they are read.
+    fn describe(&'static self) -> KindInfo {
+        let singular: &str = self.name().to_lowercase().leak();
+        let scope = if self.is_namespaced() { Scope::Namespaced } else { Scope::Cluster };
+        KindInfo {
+            version: hearth_meta::labels::VERSION,
+            has_status: true,
+            columns: Lazy::new(move || self.generate_columns()),
+            schema: Some(Lazy::new(move || self.generate_schema())),
+            ..KindInfo::new(hearth_meta::labels::GROUP, self.name(), (self.plural(), singular), scope)
+        }
+    }
 }
 
 /// The kinds whose objects Apps own.
@@ -134,7 +167,10 @@ pub fn app_parts() -> impl DoubleEndedIterator<Item = (&'static Entry, AppPart)>
 
 /// Every kind that the store has.
 pub fn all(settings: &Settings) -> Vec<KindInfo> {
-    KINDS.iter().map(|kind| (kind.info)(settings)).chain(core_kinds()).collect()
+    static DESCRIPTIONS: LazyLock<Vec<KindInfo>> =
+        LazyLock::new(|| KINDS.iter().map(Entry::describe).collect());
+    let own = KINDS.iter().zip(DESCRIPTIONS.iter());
+    own.map(|(kind, info)| (kind.extend)(info.clone(), settings)).chain(core_kinds()).collect()
 }
 
 fn core_kinds() -> [KindInfo; 2] {
@@ -172,53 +208,33 @@ fn crd<K: CustomResourceExt>() -> CustomResourceDefinition {
 }
 
 fn validate<K: Kind>(new: &Value, old: Option<&Value>) -> Vec<Problem> {
-    let parsed: Result<K, _> = serde_json::from_value(new.clone());
     // An old object that no longer parses must still accept a valid update.
-    let old = old.and_then(|old| serde_json::from_value(old.clone()).ok());
-    match parsed {
+    let old = old.and_then(|old| K::deserialize(old).ok());
+    match K::deserialize(new) {
         Ok(new) => K::validate(&new, old.as_ref()),
         Err(error) => vec![Problem::new("", error.to_string())],
     }
 }
 
-fn info<K: Kind>(settings: &Settings) -> KindInfo {
-    let crd = crd::<K>();
-    let version = &crd.spec.versions[0];
-    let columns = version.additional_printer_columns.iter().flatten().map(|column| Column {
-        name: column.name.clone(),
-        kind: column.type_.clone(),
-        json_path: column.json_path.clone(),
-        priority: column.priority.unwrap_or(0),
-        description: column.description.clone().unwrap_or_default(),
-    });
-    let schema = version.schema.as_ref().and_then(|s| s.open_api_v3_schema.as_ref());
-    let names = (leak(&crd.spec.names.plural), leak(crd.spec.names.singular.as_deref().unwrap_or_default()));
-    let scope = if crd.spec.scope == "Namespaced" { Scope::Namespaced } else { Scope::Cluster };
+fn extend<K: Kind>(info: KindInfo, settings: &Settings) -> KindInfo {
     let info = KindInfo {
-        version: hearth_meta::labels::VERSION,
         short_names: K::shortnames(),
-        finalizers: Vec::from_iter(K::HAS_FINALIZER.then(|| finalizer(names.1))),
+        finalizers: Vec::from_iter(K::HAS_FINALIZER.then(|| finalizer(info.singular))),
         validate: validate::<K>,
         gate: K::GATE,
-        has_status: true,
-        columns: columns.collect(),
-        schema: schema.and_then(|schema| serde_json::to_value(schema).ok()),
-        ..KindInfo::new(hearth_meta::labels::GROUP, leak(&crd.spec.names.kind), names, scope)
+        ..info
     };
     K::extend(info, settings)
 }
 
 /// The JSON Schema of each kind for editors, by the singular name of the kind.
 pub fn json_schemas() -> Vec<(String, Value)> {
-    let of = |crd: CustomResourceDefinition| {
-        let name = crd.spec.names.singular.clone().unwrap_or_default();
-        let schema = crd.spec.versions.into_iter().next().and_then(|version| version.schema);
-        let schema = schema.and_then(|schema| schema.open_api_v3_schema);
-        let mut schema = serde_json::to_value(schema).unwrap_or_default();
-        add_editor_metadata(&mut schema, &crd.spec.names.kind);
-        (name, schema)
+    let of = |kind: &Entry| {
+        let mut schema = kind.generate_schema();
+        add_editor_metadata(&mut schema, kind.name());
+        (kind.name().to_lowercase(), schema)
     };
-    crds().into_iter().map(of).collect()
+    KINDS.iter().map(of).collect()
 }
 
 /// Adds the `$schema` and `title` that editors expect.
@@ -227,11 +243,6 @@ pub fn add_editor_metadata(schema: &mut Value, kind: &str) {
         fields.insert("$schema".into(), "http://json-schema.org/draft-07/schema#".into());
         fields.insert("title".into(), kind.into());
     }
-}
-
-/// The number of kinds is fixed, so this leaks a small constant amount of memory.
-fn leak(name: &str) -> &'static str {
-    Box::leak(name.to_owned().into_boxed_str())
 }
 
 fn core_info(
@@ -248,12 +259,20 @@ fn core_info(
         priority: 0,
         description: "Time since creation".into(),
     };
-    KindInfo { short_names, columns: vec![age], ..KindInfo::new("", kind, (plural, singular), scope) }
+    KindInfo { short_names, columns: vec![age].into(), ..KindInfo::new("", kind, (plural, singular), scope) }
 }
 
 #[cfg(test)]
 mod tests {
-    use super::{Settings, all};
+    use super::{Settings, all, crds};
+
+    #[test]
+    fn names_agree_with_those_of_the_crd() {
+        for (info, crd) in all(&Settings::default()).iter().zip(crds()) {
+            assert_eq!(crd.spec.names.plural, info.plural);
+            assert_eq!(crd.spec.names.singular.as_deref(), Some(info.singular));
+        }
+    }
 
     #[test]
     fn every_kind_has_schema_with_common_status() {

@@ -34,11 +34,13 @@ pub mod oidc;
 pub mod database;
 pub mod former_names;
 mod device;
+mod lazy;
 
 pub use capability::{APP_CAPABILITIES, GRANTABLE_CAPABILITIES, canonical_capability};
 pub use condition::{Condition, ConditionStatus};
 pub use device::DeviceClass;
 pub use difference::{DiffState, FieldDiff};
+pub use lazy::Lazy;
 pub use problem::{Position, Problem};
 pub use progress::{Progress, Unit};
 pub use reason::{Reason, ReasonClass};

@@ -8,7 +8,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
-use crate::{HasCommonStatus, Problem, schema};
+use crate::{HasCommonStatus, Lazy, Problem, schema};
 
 /// A typed object with metadata, spec and status, as derived by `kube::CustomResource`.
 pub trait Resource:
@@ -149,9 +149,9 @@ pub struct KindInfo {
     pub remove_own_values: RemoveOwnValues,
     /// Paths of fields that the API accepts but never returns, such as `spec.sha256`.
     pub write_only_fields: &'static [&'static str],
-    pub columns: Vec<Column>,
+    pub columns: Lazy<Vec<Column>>,
     /// Structural OpenAPI v3 schema of the whole object; absent for core kinds.
-    pub schema: Option<Value>,
+    pub schema: Option<Lazy<Value>>,
     /// Finalizers that every new object gets in the write that creates it.
     pub finalizers: Vec<String>,
     /// Sets default values. On an update, `old` is the stored object, so that generated values can be kept.
@@ -190,7 +190,7 @@ impl KindInfo {
             remove_own_values: |_, _| {},
             protected_fields: |_| &[],
             write_only_fields: &[],
-            columns: Vec::new(),
+            columns: Vec::new().into(),
             schema: None,
             finalizers: Vec::new(),
             default: |_, _| {},

@@ -108,7 +108,7 @@ fn current() -> BTreeSet<String> {
     for kind in all(&Settings::default()) {
         let names = [kind.plural, kind.singular].into_iter().chain(kind.short_names.iter().copied());
         interface.0.extend(names.map(|name| format!("kind {} is called {name}", kind.kind)));
-        let schema = kind.schema.unwrap_or_default();
+        let schema = kind.schema.as_deref().cloned().unwrap_or_default();
         interface.add_schema(&format!("kind {}", kind.kind), &schema, &|path| {
             kind.kind == "App" || !is_common(path)
         });

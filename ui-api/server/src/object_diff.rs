@@ -15,7 +15,7 @@ const USER_FIELDS: [&str; 4] = ["spec", "data", "metadata.labels", "metadata.ann
 pub fn diff(old: &Value, new: &Value, kind: &KindInfo) -> Vec<FieldDiff> {
     let part =
         |value: &Value, path: &str| path.split('.').fold(value.clone(), |value, name| value[name].clone());
-    let schema = kind.schema.as_ref().unwrap_or(&Value::Null);
+    let schema = kind.schema.as_deref().unwrap_or(&Value::Null);
     let mut found = Vec::new();
     for path in USER_FIELDS {
         let schema = path.split('.').fold(schema, |schema, name| &schema["properties"][name]);

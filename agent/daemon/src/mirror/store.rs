@@ -1,18 +1,24 @@
 //! Opens the agent's store, which has only the mirrored kinds.
 
 use std::path::Path;
+use std::sync::LazyLock;
 
 use anyhow::Context;
 use hearth_agent_client::mirror::copy::mirrored_kinds;
 use hearth_engine::store::OpenError;
 use hearth_engine::{OpenOptions, Store};
 use hearth_kinds::Settings;
-use hearth_meta::KindInfo;
+use hearth_kinds::registry::Entry;
+use hearth_meta::{KindInfo, Lazy};
 
 use crate::StateOptions;
 
+/// A simulation starts the agent many times in one process.
+static KINDS: LazyLock<Vec<KindInfo>> =
+    LazyLock::new(|| hearth_kinds::all(&Settings::default()).into_iter().filter_map(for_copies).collect());
+
 pub(crate) async fn open_store(state: &StateOptions) -> anyhow::Result<Store> {
-    let kinds = hearth_kinds::all(&Settings::default()).into_iter().filter_map(for_copies).collect();
+    let kinds = KINDS.clone();
     let options = OpenOptions { data_dir: state.directory.clone(), kinds, clock: state.clock.clone() };
     let opened = Store::open_with_hooks(options, state.hooks.clone()).await;
     let store = opened.map_err(|error| explain(error, &state.directory))?;
@@ -36,9 +42,13 @@ fn for_copies(mut kind: KindInfo) -> Option<KindInfo> {
     // Copies skip intermediate states, so two that swapped a subnet or a host name would block each other forever.
     // A Share claims its own name, which cannot change.
     kind.claims = kind.claims.filter(|_| kind.kind == "Share");
-    // Only specs are checked against the schema, and the rest of it is most of its memory.
-    if let Some(status) = kind.schema.as_mut().and_then(|schema| schema.pointer_mut("/properties/status")) {
-        *status = serde_json::json!({ "type": "object" });
-    }
+    kind.schema = Entry::find(kind.kind).map(|entry| Lazy::new(move || schema_without_status(entry)));
     Some(kind)
+}
+
+/// Only specs are checked against the schema, and the rest of it is most of its memory.
+fn schema_without_status(kind: &Entry) -> serde_json::Value {
+    let mut schema = kind.generate_schema();
+    schema["properties"]["status"] = serde_json::json!({ "type": "object" });
+    schema
 }

@@ -28,7 +28,7 @@ pub(super) fn run(args: &Explain, out: &Output) -> Outcome {
     }
     let mut parts = args.path.split('.');
     let kind = find_kind(parts.next().unwrap_or_default())?;
-    let Some(schema) = &kind.schema else {
+    let Some(schema) = kind.schema.as_deref() else {
         let message = format!("{} is a Kubernetes kind; hearth has no documentation for it", kind.kind);
         return Err(Failure::new(Exit::NotFound, message));
     };

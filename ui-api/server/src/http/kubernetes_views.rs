@@ -24,7 +24,7 @@ pub(super) fn views() -> Vec<View> {
     let services = ViewSource { kind: "Service", convert: Object::clone, cells: |_| Vec::new() };
     let service_kind = KindInfo {
         short_names: &["svc"],
-        columns: vec![age()],
+        columns: vec![age()].into(),
         ..core("Service", ("services", "service"), Scope::Namespaced)
     };
     vec![

@@ -2,7 +2,7 @@
 
 use hearth_charts::package::PACKAGE_SCHEMA;
 use hearth_meta::resource::Column;
-use hearth_meta::{KindInfo, Scope, labels};
+use hearth_meta::{KindInfo, Lazy, Scope, labels};
 
 pub(crate) fn kind() -> KindInfo {
     KindInfo {
@@ -12,8 +12,9 @@ pub(crate) fn kind() -> KindInfo {
             Column::new("Version", "string", ".spec.version", 0, "Version of the app"),
             Column::new("Summary", "string", ".spec.summary", 0, "What the app is good for"),
             Column::new("Memory", "string", ".spec.memory", 1, "Memory that the app needs"),
-        ],
-        schema: Some(PACKAGE_SCHEMA.clone()),
+        ]
+        .into(),
+        schema: Some(Lazy::new(|| PACKAGE_SCHEMA.clone())),
         ..KindInfo::new(labels::GROUP, "Package", ("packages", "package"), Scope::Cluster)
     }
 }

@@ -50,7 +50,8 @@ fn kind(kind: &'static str, plural: &'static str, scope: Scope, usage: &str) -> 
             Column::new("CPU", "string", &format!("{usage}.cpu"), 0, "CPU use"),
             Column::new("Memory", "string", &format!("{usage}.memory"), 0, "Memory use"),
             age(),
-        ],
+        ]
+        .into(),
         ..KindInfo::new(GROUP, kind, (plural, ""), scope)
     }
 }

@@ -49,7 +49,8 @@ pub(in super::super) fn kind() -> KindInfo {
                 "The version of Docker",
             ),
             Column::new("Kernel", "string", ".status.nodeInfo.kernelVersion", 1, "The version of the kernel"),
-        ],
+        ]
+        .into(),
         ..core("Node", ("nodes", "node"), Scope::Cluster)
     }
 }

@@ -29,7 +29,8 @@ pub(in super::super) fn kind() -> KindInfo {
             Column::new("IP", "string", ".status.podIP", 1, "Its address in its first network"),
             Column::new("Node", "string", ".spec.nodeName", 1, "The machine it runs on"),
             Column::new("Image", "string", ".spec.containers[0].image", 1, "Its Image"),
-        ],
+        ]
+        .into(),
         ..core("Pod", ("pods", "pod"), Scope::Namespaced)
     }
 }
