@@ -26,7 +26,7 @@ use std::time::Duration;
 use async_trait::async_trait;
 use futures::stream::BoxStream;
 use hearth_meta::labels::OWNER_UID;
-use hearth_meta::{FieldDiff, Problem, Resource, Timestamp};
+use hearth_meta::{FieldDiff, ObjectMeta, Problem, Resource, Timestamp};
 use kube::core::object::HasStatus;
 use serde_json::Value;
 
@@ -212,11 +212,15 @@ impl<K: Resource> Desired<K> {
     /// The uid that its external resources are labelled with: that of its first owner, of its former owner if
     /// it was orphaned, or else its own.
     pub fn owner_uid(&self) -> &str {
-        let meta = self.object.meta();
-        let owner = meta.owner_references.iter().flatten().next().map(|owner| &owner.uid);
-        let former = || meta.labels.as_ref()?.get(OWNER_UID);
-        owner.or_else(former).map_or_else(|| self.uid(), String::as_str)
+        owner_uid(self.object.meta())
     }
+}
+
+/// See [`Desired::owner_uid`].
+pub(crate) fn owner_uid(meta: &ObjectMeta) -> &str {
+    let owner = meta.owner_references.iter().flatten().next().map(|owner| &owner.uid);
+    let former = || meta.labels.as_ref()?.get(OWNER_UID);
+    owner.or_else(former).or(meta.uid.as_ref()).map_or("", String::as_str)
 }
 
 /// The backend could not be read, so the observed state is unknown.

@@ -11,6 +11,7 @@
 //! - `inventory`: periodic listing of the backend. `initial_list`: the first one. `orphans`: resources
 //!   without an object.
 //! - `typed_cache`: stored objects as typed ones.
+//! - `any_controller`, `any_value`: hide the controller's types, so that the rest is compiled only once.
 //!
 //! A hanging backend or a panicking controller affects only one reconcile of one key. It ends as unavailable
 //! or with a failed step, and is retried.
@@ -20,7 +21,6 @@ use std::sync::atomic::{AtomicBool, Ordering};
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
-use async_trait::async_trait;
 use hearth_meta::resource::KindInfo;
 use hearth_meta::{FieldDiff, Problem};
 use serde_json::Value;
@@ -28,7 +28,7 @@ use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 use crate::clock::Clock;
-use crate::controller::{Controller, Desired, PreviewedStep, Step, Subject, Unavailable};
+use crate::controller::{Controller, PreviewedStep, Subject, Unavailable};
 use crate::diagnostics::{Counters, Diagnostics};
 use crate::object::{Key, Object};
 use crate::panics::catch_panic;
@@ -36,6 +36,8 @@ use crate::processed_version::ProcessedVersion;
 use crate::queue::Queue;
 use crate::store::{Query, Store};
 
+mod any_controller;
+mod any_value;
 mod backoff;
 pub(crate) mod classify;
 mod drift;
@@ -55,6 +57,8 @@ mod orphans;
 mod reconcile;
 mod triggers;
 
+use any_controller::AnyController;
+use any_value::{AnyDesired, AnyObject, AnyStep};
 use backoff::Retries;
 use debounce::Debounce;
 pub(crate) use initial_list::InitialList;
@@ -68,22 +72,25 @@ pub use classify::{SyncState, classify};
 pub use orphans::{Orphan, OrphanSet, Orphans};
 
 /// A controller and its state in the engine.
-pub(crate) struct ControllerRunner<C: Controller> {
-    controller: Arc<C>,
+pub(crate) struct ControllerRunner {
+    controller: Arc<dyn AnyController>,
+    name: &'static str,
+    /// Whether all objects of the kind are reconciled together.
+    is_set: bool,
     kind: KindInfo,
     store: Store,
     clock: Arc<dyn Clock>,
     queue: Queue,
-    slow_steps: SlowSteps<C::Step>,
+    slow_steps: SlowSteps,
     pool: StepPool,
-    retries: Mutex<Retries<C::Step>>,
+    retries: Mutex<Retries<AnyStep>>,
     repairs: Mutex<Repairs>,
     /// Used only if the kind is reconciled as a set.
     debounce: Mutex<Debounce>,
     slots: Option<Mutex<Slots>>,
     /// What was last reconciled of each key. A change resets its retries.
     desired_versions: Mutex<HashMap<Key, Vec<DesiredVersion>>>,
-    typed_cache: Mutex<TypedCache<C::Kind>>,
+    typed_cache: Mutex<TypedCache<dyn AnyObject>>,
     /// How far changes of the store were turned into reconciles.
     processed_version: ProcessedVersion,
     inventory: Mutex<inventory::Inventory>,
@@ -102,25 +109,6 @@ type DesiredVersion = (i64, Option<String>);
 /// one that a crash interrupted.
 const SHUTDOWN_TIMEOUT: Duration = Duration::from_secs(10);
 
-/// A [`ControllerRunner`] of any kind.
-#[async_trait]
-pub(crate) trait Runner: Send + Sync {
-    /// Runs until cancelled.
-    async fn run(self: Arc<Self>, workers: usize, stop: CancellationToken);
-    fn diagnostics(&self) -> Diagnostics;
-    fn kind(&self) -> &'static str;
-    /// Orphans that wait for a decision, or that a person wants to keep.
-    fn orphans(&self) -> Option<Orphans>;
-    fn enqueue_every_key(&self);
-    /// The spec with the observed values of these fields.
-    fn accept_changes(&self, object: &Object, differences: &[FieldDiff]) -> Result<Value, Vec<Problem>>;
-    /// The steps if this object were saved. `None` if the kind is reconciled as a set, or the object does not
-    /// match its type.
-    async fn preview(&self, object: &Object) -> Option<Result<Vec<PreviewedStep>, Unavailable>>;
-    /// Whether every change was processed, and no reconcile is running or due.
-    fn is_idle(&self) -> bool;
-}
-
 pub(crate) struct RunnerOptions {
     pub(crate) store: Store,
     /// How many installs or updates may run at once; `None` for no limit.
@@ -129,10 +117,8 @@ pub(crate) struct RunnerOptions {
     pub(crate) initial_list: Arc<InitialList>,
 }
 
-impl<C: Controller> ControllerRunner<C> {
-    const IS_SET: bool = <C::Subject as Subject<C::Kind>>::IS_SET;
-
-    pub(crate) fn new(controller: C, options: RunnerOptions) -> Self {
+impl ControllerRunner {
+    pub(crate) fn new<C: Controller>(controller: C, options: RunnerOptions) -> Self {
         let RunnerOptions { store, slots, seed, initial_list } = options;
         let kind = <C::Kind as kube::Resource>::kind(&()).into_owned();
         let kind = store.kind(&kind).expect("the store has every kind with a controller").clone();
@@ -145,6 +131,8 @@ impl<C: Controller> ControllerRunner<C> {
         let pool = StepPool::new(C::MAX_SLOW_STEPS, C::GUARANTEE);
         Self {
             controller: Arc::new(controller),
+            name: C::NAME,
+            is_set: <C::Subject as Subject<C::Kind>>::IS_SET,
             slow_steps: SlowSteps::new(queue.clone(), clock.clone(), pool.clone()),
             pool,
             queue,
@@ -168,15 +156,15 @@ impl<C: Controller> ControllerRunner<C> {
 
     /// The key under which an object is reconciled.
     fn reconcile_key(&self, object: &Object) -> Key {
-        if Self::IS_SET { self.set_key() } else { object.key() }
+        if self.is_set { self.set_key() } else { object.key() }
     }
 
     fn set_key(&self) -> Key {
         Key::new(self.kind.kind, "", "*")
     }
 
-    fn enqueue_all(&self) {
-        if Self::IS_SET {
+    pub(crate) fn enqueue_all(&self) {
+        if self.is_set {
             self.queue.add(self.set_key());
         }
         for object in self.store.list(&Query::of_kind(self.kind.kind)).items {
@@ -192,7 +180,7 @@ impl<C: Controller> ControllerRunner<C> {
             };
             // Not cancelled by `stop`: a reconcile is short and ends with writing the status.
             if let Err(message) = catch_panic(self.reconcile(&key)).await {
-                tracing::error!(controller = C::NAME, name = %key, message, "controller panicked");
+                tracing::error!(controller = self.name, name = %key, message, "controller panicked");
                 self.counters.failed(&message);
                 let retry = lock(&self.retries).observation_failed(&key, &*self.clock);
                 self.queue.add_after(key.clone(), retry.due.saturating_sub(self.clock.elapsed()));
@@ -200,17 +188,15 @@ impl<C: Controller> ControllerRunner<C> {
             self.queue.done(&key);
         }
     }
-}
 
-#[async_trait]
-impl<C: Controller> Runner for ControllerRunner<C> {
-    async fn run(self: Arc<Self>, workers: usize, stop: CancellationToken) {
+    /// Runs until cancelled.
+    pub(crate) async fn run(self: Arc<Self>, workers: usize, stop: CancellationToken) {
         let mut tasks = tokio::task::JoinSet::new();
         tasks.spawn(self.clone().watch_store(stop.clone()));
         tasks.spawn(self.clone().watch_backend(stop.clone()));
         tasks.spawn(self.clone().list_periodically(stop.clone()));
         tasks.spawn(self.clone().resume_after_initial_list(stop.clone()));
-        for _ in 0..if Self::IS_SET { 1 } else { workers } {
+        for _ in 0..if self.is_set { 1 } else { workers } {
             tasks.spawn(self.clone().run_worker(stop.clone()));
         }
         let overdue = async {
@@ -222,7 +208,7 @@ impl<C: Controller> Runner for ControllerRunner<C> {
             let result = tokio::select! { biased;
                 result = tasks.join_next() => result,
                 () = &mut overdue => {
-                    tracing::warn!(controller = C::NAME, "reconciles did not end in time and were aborted");
+                    tracing::warn!(controller = self.name, "reconciles did not end in time and were aborted");
                     tasks.shutdown().await;
                     break;
                 }
@@ -230,7 +216,7 @@ impl<C: Controller> Runner for ControllerRunner<C> {
             match result {
                 Some(Ok(())) => {}
                 Some(Err(error)) => {
-                    tracing::error!(controller = C::NAME, error = %error, "engine task failed");
+                    tracing::error!(controller = self.name, error = %error, "engine task failed");
                 }
                 None => break,
             }
@@ -238,14 +224,14 @@ impl<C: Controller> Runner for ControllerRunner<C> {
         self.slow_steps.cancel_all().await;
     }
 
-    fn diagnostics(&self) -> Diagnostics {
+    pub(crate) fn diagnostics(&self) -> Diagnostics {
         // In a block of its own, so that the lock is released before the next one.
         let (orphans, breaker) = {
             let inventory = lock(&self.inventory);
             (inventory.orphans(), inventory.breaker())
         };
         Diagnostics {
-            controller: C::NAME,
+            controller: self.name,
             kind: self.kind.kind,
             waiting: self.queue.waiting(),
             busy: self.queue.busy(),
@@ -258,19 +244,21 @@ impl<C: Controller> Runner for ControllerRunner<C> {
         }
     }
 
-    fn kind(&self) -> &'static str {
+    pub(crate) fn kind(&self) -> &'static str {
         self.kind.kind
     }
 
-    fn orphans(&self) -> Option<Orphans> {
+    /// Orphans that wait for a decision, or that a person wants to keep.
+    pub(crate) fn orphans(&self) -> Option<Orphans> {
         lock(&self.inventory).orphans_to_show(self.kind.kind)
     }
 
-    fn enqueue_every_key(&self) {
-        self.enqueue_all();
-    }
-
-    fn accept_changes(&self, object: &Object, differences: &[FieldDiff]) -> Result<Value, Vec<Problem>> {
+    /// The spec with the observed values of these fields.
+    pub(crate) fn accept_changes(
+        &self,
+        object: &Object,
+        differences: &[FieldDiff],
+    ) -> Result<Value, Vec<Problem>> {
         let mut spec = object.spec().clone();
         let failed = |difference: &FieldDiff| {
             let failed = self.controller.accept_change(&mut spec, difference);
@@ -280,27 +268,22 @@ impl<C: Controller> Runner for ControllerRunner<C> {
         if problems.is_empty() { Ok(spec) } else { Err(problems) }
     }
 
-    async fn preview(&self, object: &Object) -> Option<Result<Vec<PreviewedStep>, Unavailable>> {
-        let typed = (!Self::IS_SET).then(|| typed_cache::typed(object).ok()).flatten()?;
-        let desired = Desired {
-            object: Arc::new(typed),
+    /// The steps if this object were saved. `None` if the kind is reconciled as a set, or the object does not
+    /// match its type.
+    pub(crate) async fn preview(&self, object: &Object) -> Option<Result<Vec<PreviewedStep>, Unavailable>> {
+        let typed = (!self.is_set).then(|| self.controller.parse(object).ok()).flatten()?;
+        let desired = AnyDesired {
+            object: typed,
             deleting: object.is_terminating(),
             now: self.clock.now(),
             is_held: false,
         };
-        let observed = match self.controller.observe(Subject::of(std::slice::from_ref(&desired))).await {
-            Ok(observed) => observed,
-            Err(unavailable) => return Some(Err(unavailable)),
-        };
-        let to_preview = |step: &C::Step| PreviewedStep {
-            description: step.description(),
-            is_destructive: step.is_destructive(),
-            writes: step.writes().to_vec(),
-        };
-        Some(Ok(self.controller.preview(&desired, &observed).iter().map(to_preview).collect()))
+        let observed = self.controller.observe(std::slice::from_ref(&desired)).await;
+        Some(observed.map(|observed| self.controller.preview(&desired, &observed)))
     }
 
-    fn is_idle(&self) -> bool {
+    /// Whether every change was processed, and no reconcile is running or due.
+    pub(crate) fn is_idle(&self) -> bool {
         let is_waiting_to_resume =
             self.initial_list.is_complete() && !self.has_resumed.load(Ordering::Acquire);
         let is_caught_up = self.processed_version.has_reached(self.store.resource_version())

@@ -11,7 +11,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::controller::{Controller, PreviewedStep, Unavailable};
 use crate::diagnostics::Diagnostics;
-use crate::driver::{ControllerRunner, InitialList, Orphans, Runner, RunnerOptions};
+use crate::driver::{ControllerRunner, InitialList, Orphans, RunnerOptions};
 use crate::garbage_collector;
 use crate::object::Object;
 use crate::processed_version::ProcessedVersion;
@@ -36,7 +36,7 @@ pub struct Resync {
 #[derive(Clone)]
 pub struct Engine {
     store: Store,
-    runners: Vec<Arc<dyn Runner>>,
+    runners: Vec<Arc<ControllerRunner>>,
     collector_version: ProcessedVersion,
     initial_list: Arc<InitialList>,
     seed: u64,
@@ -126,7 +126,7 @@ impl Engine {
 
     /// Reconciles every object now.
     pub fn reconcile_all(&self) {
-        self.runners.iter().for_each(|runner| runner.enqueue_every_key());
+        self.runners.iter().for_each(|runner| runner.enqueue_all());
     }
 
     /// Reconciles every object now, and waits until that is done.

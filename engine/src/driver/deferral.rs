@@ -2,26 +2,26 @@
 //! failure.
 
 use hearth_meta::labels::{PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
-use hearth_meta::{FieldDiff, Reason, Resource, Timestamp};
-use kube::Resource as _;
+use hearth_meta::{FieldDiff, Reason, Timestamp};
 
+use super::any_value::{AnyDesired, AnyStep};
 use super::classify::SyncState;
 use super::reconcile::Assessment;
 use super::{ControllerRunner, drift, lock};
-use crate::controller::{Blocked, Comparison, Controller, Desired, Outcome, Step, Wait};
+use crate::controller::{Blocked, Comparison, Outcome, Wait};
 use crate::object::Key;
 use crate::pause;
 
-impl<C: Controller> ControllerRunner<C> {
+impl ControllerRunner {
     /// Why the next step must not run now, if so. A step on a set is deferred only if every object that
     /// differs is; otherwise it leaves those that are held as they are.
     pub(super) fn deferral(
         &self,
         key: &Key,
-        desired: &[Desired<C::Kind>],
+        desired: &[AnyDesired],
         assessments: &[Assessment],
-        step: &C::Step,
-    ) -> Option<Outcome<C::Step>> {
+        step: &AnyStep,
+    ) -> Option<Outcome<AnyStep>> {
         if let Some(message) = self.store.observe_only() {
             return Some(Outcome::Blocked(Blocked { reason: Reason::ObserveOnly, message }));
         }
@@ -32,7 +32,7 @@ impl<C: Controller> ControllerRunner<C> {
         }
         let mut deferral = None;
         for (desired, assessment) in desired.iter().zip(assessments) {
-            if Self::IS_SET && assessment.sync_state == SyncState::InSync {
+            if self.is_set && assessment.sync_state == SyncState::InSync {
                 continue;
             }
             let outcome = self.deferral_of(desired, assessment);
@@ -50,8 +50,8 @@ impl<C: Controller> ControllerRunner<C> {
 
     /// Marks the objects of a set whose changes are deferred, so that a step on the others leaves them as they
     /// are.
-    pub(super) fn hold_deferred(&self, desired: &mut [Desired<C::Kind>], assessments: &[Assessment]) {
-        for (desired, assessment) in desired.iter_mut().zip(assessments).filter(|_| Self::IS_SET) {
+    pub(super) fn hold_deferred(&self, desired: &mut [AnyDesired], assessments: &[Assessment]) {
+        for (desired, assessment) in desired.iter_mut().zip(assessments).filter(|_| self.is_set) {
             desired.is_held =
                 assessment.sync_state != SyncState::InSync && self.deferral_of(desired, assessment).is_some();
         }
@@ -60,9 +60,9 @@ impl<C: Controller> ControllerRunner<C> {
     /// Why objects of a set are held, for the one whose deferral ends first.
     pub(super) fn deferral_of_held(
         &self,
-        desired: &[Desired<C::Kind>],
+        desired: &[AnyDesired],
         assessments: &[Assessment],
-    ) -> Option<Outcome<C::Step>> {
+    ) -> Option<Outcome<AnyStep>> {
         let held = desired.iter().zip(assessments).filter(|(desired, _)| desired.is_held);
         let deferrals = held.filter_map(|(desired, assessment)| self.deferral_of(desired, assessment));
         deferrals.min_by_key(|outcome| match outcome {
@@ -72,7 +72,7 @@ impl<C: Controller> ControllerRunner<C> {
     }
 
     /// Until when its owner, its namespace or everything is paused.
-    fn inherited_pause(&self, desired: &Desired<C::Kind>) -> Option<Timestamp> {
+    fn inherited_pause(&self, desired: &AnyDesired) -> Option<Timestamp> {
         let owners = desired.object.meta().owner_references.iter().flatten();
         let pauses =
             owners.filter_map(|owner| pause::of_object(&*self.store.by_uid(&owner.uid)?, desired.now));
@@ -82,9 +82,9 @@ impl<C: Controller> ControllerRunner<C> {
     /// Why an object that differs must not be changed now.
     pub(super) fn deferral_of(
         &self,
-        desired: &Desired<C::Kind>,
+        desired: &AnyDesired,
         assessment: &Assessment,
-    ) -> Option<Outcome<C::Step>> {
+    ) -> Option<Outcome<AnyStep>> {
         if let Some(until) = paused_until(desired).max(self.inherited_pause(desired)) {
             return Some(Outcome::Paused { until });
         }
@@ -122,35 +122,35 @@ impl<C: Controller> ControllerRunner<C> {
 }
 
 /// A pause of the object itself, which is shown even if there is nothing to do.
-pub(super) fn own_pause<K: Resource, S>(desired: &[Desired<K>]) -> Option<Outcome<S>> {
+pub(super) fn own_pause<S>(desired: &[AnyDesired]) -> Option<Outcome<S>> {
     let [desired] = desired else { return None };
     let until = paused_until(desired).filter(|_| !desired.deleting)?;
     Some(Outcome::Paused { until })
 }
 
 /// Until when the object itself is paused.
-fn paused_until<K: Resource>(desired: &Desired<K>) -> Option<Timestamp> {
+fn paused_until(desired: &AnyDesired) -> Option<Timestamp> {
     pause::until(annotation(desired, PAUSED_UNTIL)?, desired.now)
 }
 
 /// Changes when the spec does, or when a person requests a reconcile.
-pub(super) fn desired_version<K: Resource>(desired: &Desired<K>) -> (i64, Option<String>) {
+pub(super) fn desired_version(desired: &AnyDesired) -> (i64, Option<String>) {
     let generation = desired.object.meta().generation.unwrap_or(0);
     (generation, annotation(desired, RECONCILE_REQUESTED_AT).map(str::to_owned))
 }
 
-pub(super) fn reconcile_requested_since<K: Resource>(desired: &Desired<K>, then: Timestamp) -> bool {
+pub(super) fn reconcile_requested_since(desired: &AnyDesired, then: Timestamp) -> bool {
     annotation(desired, RECONCILE_REQUESTED_AT)
         .and_then(|requested| requested.parse::<Timestamp>().ok())
         .is_some_and(|requested| requested > then)
 }
 
-pub(super) fn annotation<'a, K: Resource>(desired: &'a Desired<K>, name: &str) -> Option<&'a str> {
+pub(super) fn annotation<'a>(desired: &'a AnyDesired, name: &str) -> Option<&'a str> {
     desired.object.meta().annotations.as_ref()?.get(name).map(String::as_str)
 }
 
-pub(super) fn reports_drift<K: Resource>(desired: &Desired<K>) -> bool {
-    serde_json::to_value(desired.object.spec()).is_ok_and(|spec| spec["driftPolicy"] == "Report")
+pub(super) fn reports_drift(desired: &AnyDesired) -> bool {
+    desired.object.spec_value()["driftPolicy"] == "Report"
 }
 
 /// Whether something runs is always corrected, whatever the drift policy and however often.

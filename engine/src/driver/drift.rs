@@ -5,17 +5,15 @@
 
 use hearth_meta::condition::StatusCondition;
 use hearth_meta::labels::PUT_BACK_AT;
-use hearth_meta::{
-    CommonStatus, Condition, ConditionStatus, Drift, HasCommonStatus, MicroTime, Reason, Resource, Time,
-    Timestamp,
-};
+use hearth_meta::{CommonStatus, Condition, ConditionStatus, Drift, MicroTime, Reason, Time, Timestamp};
 use sha2::{Digest, Sha256};
 
 use super::ControllerRunner;
+use super::any_value::{AnyDesired, AnyStep};
 use super::classify::SyncState;
 use super::deferral::annotation;
 use super::reconcile::Assessment;
-use crate::controller::{Comparison, Controller, Desired, Outcome, Wait};
+use crate::controller::{Comparison, Outcome, Wait};
 use crate::store::{EventKind, hex};
 
 /// The type of the condition that reports drift.
@@ -43,11 +41,11 @@ pub(super) fn describe(assessment: &Assessment) -> String {
 }
 
 /// Whether a person requested to revert exactly this change. A later change needs a new request.
-pub(super) fn revert_requested<K: Resource>(desired: &Desired<K>, assessment: &Assessment) -> bool {
+pub(super) fn revert_requested(desired: &AnyDesired, assessment: &Assessment) -> bool {
     let Some(request) = annotation(desired, PUT_BACK_AT) else { return false };
     let mut parts = request.split_whitespace();
     let Some(at) = parts.next().and_then(|at| at.parse::<Timestamp>().ok()) else { return false };
-    let Some(drift) = desired.object.status().and_then(|status| status.common().drift.clone()) else {
+    let Some(drift) = desired.object.common_status().and_then(|status| status.drift.clone()) else {
         return false;
     };
     let id = drift_id(assessment);
@@ -106,14 +104,14 @@ fn previous_condition(before: &CommonStatus) -> Option<&StatusCondition> {
     before.conditions.iter().find(|condition| condition.type_ == DRIFTED && condition.status == "True")
 }
 
-impl<C: Controller> ControllerRunner<C> {
+impl ControllerRunner {
     /// Emits events when drift begins, becomes a conflict or ends. They are written before the status: after
     /// a crash, a repeated event is merged, a missing one would be lost.
     pub(super) async fn emit_drift_events(
         &self,
-        desired: &Desired<C::Kind>,
+        desired: &AnyDesired,
         assessment: &Assessment,
-        outcome: &Outcome<C::Step>,
+        outcome: &Outcome<AnyStep>,
         (before, now): (&CommonStatus, Option<&Drift>),
     ) {
         let is_new = now.is_some_and(|now| before.drift.as_ref().is_none_or(|before| before.id != now.id));

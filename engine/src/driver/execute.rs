@@ -2,11 +2,12 @@
 
 use hearth_meta::Reason;
 
+use super::any_value::{AnyDesired, AnyStep};
 use super::classify::SyncState;
 use super::reconcile::Assessment;
 use super::slow_steps::StepStatus;
 use super::{ControllerRunner, deferral, lock};
-use crate::controller::{Blocked, Comparison, Controller, Desired, Outcome, Plan, Step, StepError, Wait};
+use crate::controller::{Blocked, Comparison, Outcome, Plan, StepError, Wait};
 use crate::object::Key;
 
 /// Steps per reconcile. The rest is left to the next one, so that other keys are not held up.
@@ -36,16 +37,16 @@ pub(super) enum NextAction<S> {
     WaitForSlot(Outcome<S>),
 }
 
-impl<C: Controller> ControllerRunner<C> {
+impl ControllerRunner {
     /// Carries out the first step of a plan, unless something prevents it.
     pub(super) async fn execute(
         &self,
         key: &Key,
-        desired: &[Desired<C::Kind>],
+        desired: &[AnyDesired],
         assessments: &[Assessment],
-        plan: Plan<C::Step>,
-        history: &mut StepHistory<C::Step>,
-    ) -> NextAction<C::Step> {
+        plan: Plan<AnyStep>,
+        history: &mut StepHistory<AnyStep>,
+    ) -> NextAction<AnyStep> {
         let Plan { steps, wait, blocked, holds_slot } = plan;
         let Some(step) = steps.into_iter().next() else {
             self.slow_steps.cancel(key).await;
@@ -87,11 +88,11 @@ impl<C: Controller> ControllerRunner<C> {
     async fn run_quick_step(
         &self,
         key: &Key,
-        desired: &[Desired<C::Kind>],
+        desired: &[AnyDesired],
         assessments: &[Assessment],
-        step: C::Step,
-        succeeded: &mut Vec<C::Step>,
-    ) -> NextAction<C::Step> {
+        step: AnyStep,
+        succeeded: &mut Vec<AnyStep>,
+    ) -> NextAction<AnyStep> {
         if has_no_effect(succeeded, &step) {
             return NextAction::Finish(self.fail_without_effect(key, step, assessments));
         }
@@ -111,11 +112,11 @@ impl<C: Controller> ControllerRunner<C> {
     async fn run_slow_step(
         &self,
         key: &Key,
-        desired: &[Desired<C::Kind>],
+        desired: &[AnyDesired],
         assessments: &[Assessment],
-        step: C::Step,
-        succeeded: &[C::Step],
-    ) -> NextAction<C::Step> {
+        step: AnyStep,
+        succeeded: &[AnyStep],
+    ) -> NextAction<AnyStep> {
         match self.slow_steps.status(key, &step).await {
             StepStatus::Running(progress) => NextAction::Finish(Outcome::InProgress { step, progress }),
             StepStatus::None if has_no_effect(succeeded, &step) => {
@@ -128,26 +129,26 @@ impl<C: Controller> ControllerRunner<C> {
         }
     }
 
-    fn fail_without_effect(&self, key: &Key, step: C::Step, assessments: &[Assessment]) -> Outcome<C::Step> {
+    fn fail_without_effect(&self, key: &Key, step: AnyStep, assessments: &[Assessment]) -> Outcome<AnyStep> {
         let mut message = "the step succeeded but had no effect".to_owned();
         let differences = assessments.iter().flat_map(Assessment::differences);
         message.extend(differences.take(MAX_NAMED_DIFFERENCES).map(|difference| format!("; {difference}")));
         self.record_failure(key, step, StepError::new(Reason::StepHadNoEffect, message))
     }
 
-    fn record_failure(&self, key: &Key, step: C::Step, error: StepError) -> Outcome<C::Step> {
+    fn record_failure(&self, key: &Key, step: AnyStep, error: StepError) -> Outcome<AnyStep> {
         let retry = lock(&self.retries).step_failed(key, step.clone(), error.clone(), &*self.clock);
         self.counters.failed(&error.message);
         let attempts = retry.attempts;
-        tracing::warn!(controller = C::NAME, name = %key, step = step.description(), attempts, error = error.message, "step failed");
+        tracing::warn!(controller = self.name, name = %key, step = step.description(), attempts, error = error.message, "step failed");
         Outcome::Failed { step, error, attempts, next_try: retry.at }
     }
 }
 
 /// An object that differs is never reported as in sync, even if the plan is empty.
-fn unresolved_difference<K, S>(desired: &[Desired<K>], assessments: &[Assessment]) -> Option<Outcome<S>> {
+fn unresolved_difference<S>(desired: &[AnyDesired], assessments: &[Assessment]) -> Option<Outcome<S>> {
     let mut objects = desired.iter().zip(assessments);
-    let is_unresolved = |(desired, assessment): &(&Desired<K>, &Assessment)| {
+    let is_unresolved = |(desired, assessment): &(&AnyDesired, &Assessment)| {
         !desired.is_held && assessment.sync_state != SyncState::InSync
     };
     let (_, assessment) = objects.find(is_unresolved)?;

@@ -16,7 +16,7 @@ use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 use super::{ControllerRunner, lock};
-use crate::controller::{Controller, ExternalResource, Outcome, Wait};
+use crate::controller::{ExternalResource, Outcome, Wait};
 use crate::store::WriteError;
 
 /// Controllers that have yet to list their resources. Shared by all controllers of an engine.
@@ -58,7 +58,7 @@ impl InitialList {
     }
 }
 
-impl<C: Controller> ControllerRunner<C> {
+impl ControllerRunner {
     /// Reconciles every object once changes are allowed.
     pub(super) async fn resume_after_initial_list(self: Arc<Self>, stop: CancellationToken) {
         tokio::select! { biased;
@@ -81,7 +81,7 @@ impl<C: Controller> ControllerRunner<C> {
 
     /// Stops all changes if a resource is newer than the store, which proves that the store is an old copy.
     pub(super) async fn compare_versions(&self, resources: &[ExternalResource]) -> Result<(), WriteError> {
-        let is_first = self.initial_list.pending().contains(&C::NAME);
+        let is_first = self.initial_list.pending().contains(&self.name);
         // Later listings include resources that this process created since it started.
         let current_version =
             if is_first { self.store.initial_resource_version() } else { self.store.resource_version() };
@@ -99,14 +99,14 @@ impl<C: Controller> ControllerRunner<C> {
                 newest.store_version
             );
             tracing::error!(
-                controller = C::NAME,
+                controller = self.name,
                 message,
                 "store is an older copy, changes are disabled until a person accepts it"
             );
             self.store.enter_observe_only(&message, newest.store_version).await?;
         }
         if is_first {
-            self.initial_list.complete(C::NAME);
+            self.initial_list.complete(self.name);
         }
         Ok(())
     }

@@ -15,7 +15,7 @@ use super::orphans::OrphanReview;
 use super::reconcile::{OBSERVE_TIMEOUT, no_answer};
 use super::step_pool::Beneficiary;
 use super::{ControllerRunner, lock};
-use crate::controller::{Controller, ExternalResource, StepError};
+use crate::controller::{ExternalResource, StepError};
 use crate::object::Key;
 use crate::panics::catch_panic;
 use crate::store::{EventKind, FormerObject, NewEvent};
@@ -65,7 +65,7 @@ impl Inventory {
     }
 }
 
-impl<C: Controller> ControllerRunner<C> {
+impl ControllerRunner {
     pub(super) async fn list_periodically(self: Arc<Self>, stop: CancellationToken) {
         // Removals are aborted with this task. What remains is found after the next start.
         let mut removals = JoinSet::new();
@@ -73,7 +73,7 @@ impl<C: Controller> ControllerRunner<C> {
             lock(&self.inventory).is_listing = true;
             let listed = catch_panic(self.list_once()).await;
             let orphans = listed.unwrap_or_else(|message| {
-                tracing::error!(controller = C::NAME, message, "listing panicked");
+                tracing::error!(controller = self.name, message, "listing panicked");
                 self.counters.unavailable(&message);
                 lock(&self.inventory).is_available = false;
                 Vec::new()
@@ -95,7 +95,7 @@ impl<C: Controller> ControllerRunner<C> {
     }
 
     fn list_interval(&self) -> Duration {
-        if self.initial_list.pending().contains(&C::NAME) { INITIAL_RETRY_DELAY } else { LIST_INTERVAL }
+        if self.initial_list.pending().contains(&self.name) { INITIAL_RETRY_DELAY } else { LIST_INTERVAL }
     }
 
     /// Lists once and returns the orphans to remove.
@@ -108,7 +108,7 @@ impl<C: Controller> ControllerRunner<C> {
         match resources {
             Ok(resources) => {
                 if let Err(error) = self.compare_versions(&resources).await {
-                    tracing::error!(controller = C::NAME, error = %error, "could not record that the store is an older copy");
+                    tracing::error!(controller = self.name, error = %error, "could not record that the store is an older copy");
                     return Vec::new();
                 }
                 if !std::mem::replace(&mut lock(&self.inventory).is_available, true) {
@@ -148,7 +148,7 @@ impl<C: Controller> ControllerRunner<C> {
             Some(Ok(())) => self.emit_removed(&orphan).await,
             Some(Err(error)) => {
                 let (name, error) = (&orphan.name, error.message);
-                tracing::warn!(controller = C::NAME, name, error, "could not remove an orphan");
+                tracing::warn!(controller = self.name, name, error, "could not remove an orphan");
             }
             None => {}
         }
@@ -187,7 +187,7 @@ impl<C: Controller> ControllerRunner<C> {
             message: format!(
                 "Orphaned resources are kept until somebody decides in `hearth recover status`: {reason}"
             ),
-            reporter: format!("controller/{}", C::NAME),
+            reporter: format!("controller/{}", self.name),
         };
         self.store.record_event(event).await;
     }
@@ -199,7 +199,7 @@ impl<C: Controller> ControllerRunner<C> {
             kind: EventKind::Normal,
             reason: "OrphanRemoved".to_owned(),
             message: format!("Removed orphaned {}", orphan.name),
-            reporter: format!("controller/{}", C::NAME),
+            reporter: format!("controller/{}", self.name),
         };
         self.store.record_event(event).await;
     }

@@ -13,7 +13,7 @@ use sha2::{Digest, Sha256};
 use super::inventory::{Inventory, orphan_key};
 use super::{ControllerRunner, lock};
 use crate::breaker;
-use crate::controller::{Controller, ExternalResource};
+use crate::controller::ExternalResource;
 use crate::object::Key;
 use crate::pause;
 use crate::store::{FormerObject, Store, hex};
@@ -123,7 +123,7 @@ impl Inventory {
     }
 }
 
-impl<C: Controller> ControllerRunner<C> {
+impl ControllerRunner {
     /// Looks up the deleted objects of new orphans in the history.
     pub(super) async fn load_former_objects(&self, orphans: &[ExternalResource]) {
         let uids: Vec<String> = {
@@ -142,7 +142,7 @@ impl<C: Controller> ControllerRunner<C> {
             }
             // Without history, the orphans count as not deleted on request.
             Err(error) => {
-                tracing::warn!(controller = C::NAME, error = %error, "could not read the history of orphans");
+                tracing::warn!(controller = self.name, error = %error, "could not read the history of orphans");
             }
         }
     }

@@ -10,10 +10,11 @@ use futures::future::join_all;
 use hearth_meta::FieldDiff;
 use hearth_meta::labels::finalizer;
 
+use super::any_value::{AnyDesired, AnyObserved, AnyStep};
 use super::classify::{SyncState, classify};
 use super::execute::{NextAction, StepHistory};
 use super::{ControllerRunner, deferral, lock};
-use crate::controller::{Comparison, Controller, Desired, Outcome, Subject, Unavailable, Wait};
+use crate::controller::{Comparison, Outcome, Unavailable, Wait};
 use crate::object::Key;
 use crate::panics::catch_panic;
 
@@ -46,10 +47,10 @@ impl Assessment {
     }
 }
 
-struct ReconcileResult<C: Controller> {
-    desired: Vec<Desired<C::Kind>>,
-    observed: Result<(C::Observed, Vec<Assessment>), Unavailable>,
-    outcome: Outcome<C::Step>,
+struct ReconcileResult {
+    desired: Vec<AnyDesired>,
+    observed: Result<(AnyObserved, Vec<Assessment>), Unavailable>,
+    outcome: Outcome<AnyStep>,
     /// Whether the slow step of the outcome still has to be started.
     starts_slow_step: bool,
     slot_use: SlotUse,
@@ -67,16 +68,16 @@ enum SlotUse {
     Unused,
 }
 
-impl<C: Controller> ControllerRunner<C> {
+impl ControllerRunner {
     pub(super) async fn reconcile(&self, key: &Key) {
         self.counters.reconcile();
-        if Self::IS_SET {
+        if self.is_set {
             lock(&self.debounce).record_reconcile(self.clock.elapsed());
         }
         let result = match catch_panic(self.converge(key)).await {
             Ok(result) => result,
             Err(message) => {
-                tracing::error!(controller = C::NAME, name = %key, message, "controller panicked");
+                tracing::error!(controller = self.name, name = %key, message, "controller panicked");
                 let unavailable = Unavailable(format!("The controller panicked: {message}"));
                 Some(self.unavailable(key, self.desired(key).unwrap_or_default(), unavailable))
             }
@@ -114,11 +115,11 @@ impl<C: Controller> ControllerRunner<C> {
     }
 
     /// Observes, plans and acts until there is nothing more to do now. `None` if the object does not exist.
-    async fn converge(&self, key: &Key) -> Option<ReconcileResult<C>> {
+    async fn converge(&self, key: &Key) -> Option<ReconcileResult> {
         let mut history = StepHistory { succeeded: Vec::new(), failed: None };
         loop {
             let mut desired = match self.desired(key) {
-                Ok(desired) if desired.is_empty() && !Self::IS_SET => return None,
+                Ok(desired) if desired.is_empty() && !self.is_set => return None,
                 Ok(desired) => desired,
                 Err(unavailable) => return Some(self.unavailable(key, Vec::new(), unavailable)),
             };
@@ -137,7 +138,7 @@ impl<C: Controller> ControllerRunner<C> {
                 Err(unavailable) => return Some(self.unavailable(key, desired, unavailable)),
             };
             self.hold_deferred(&mut desired, &assessments);
-            let plan = self.controller.plan(Subject::of(&desired), &observed);
+            let plan = self.controller.plan(&desired, &observed);
             let holds_slot = plan.holds_slot;
             let mut starts_slow_step = false;
             let (outcome, is_queued) =
@@ -166,12 +167,7 @@ impl<C: Controller> ControllerRunner<C> {
         }
     }
 
-    fn unavailable(
-        &self,
-        key: &Key,
-        desired: Vec<Desired<C::Kind>>,
-        unavailable: Unavailable,
-    ) -> ReconcileResult<C> {
+    fn unavailable(&self, key: &Key, desired: Vec<AnyDesired>, unavailable: Unavailable) -> ReconcileResult {
         let retry = lock(&self.retries).observation_failed(key, &*self.clock);
         self.counters.unavailable(&unavailable.0);
         let outcome = Outcome::Unavailable { next_try: retry.at };
@@ -184,18 +180,14 @@ impl<C: Controller> ControllerRunner<C> {
         }
     }
 
-    async fn observe(
-        &self,
-        desired: &[Desired<C::Kind>],
-    ) -> Result<(C::Observed, Vec<Assessment>), Unavailable> {
-        let observed =
-            self.clock.timeout(OBSERVE_TIMEOUT, self.controller.observe(Subject::of(desired))).await;
+    async fn observe(&self, desired: &[AnyDesired]) -> Result<(AnyObserved, Vec<Assessment>), Unavailable> {
+        let observed = self.clock.timeout(OBSERVE_TIMEOUT, self.controller.observe(desired)).await;
         let observed = observed.unwrap_or_else(|| Err(no_answer()))?;
         let assessments = desired.iter().map(|desired| self.assess(desired, &observed)).collect();
         Ok((observed, assessments))
     }
 
-    fn assess(&self, desired: &Desired<C::Kind>, observed: &C::Observed) -> Assessment {
+    fn assess(&self, desired: &AnyDesired, observed: &AnyObserved) -> Assessment {
         let comparison = self.controller.diff(desired, observed);
         let desired_hash = self.desired_hash(desired, observed);
         let intent = self.store.intent(desired.uid());
@@ -212,10 +204,10 @@ impl<C: Controller> ControllerRunner<C> {
     }
 
     /// Drops the finalizers of deleted objects whose resources are removed. Returns false if a write failed.
-    async fn drop_finalizers(&self, result: &ReconcileResult<C>) -> bool {
+    async fn drop_finalizers(&self, result: &ReconcileResult) -> bool {
         let Ok((_, assessments)) = &result.observed else { return true };
         // Objects of a set are independent here: one that fails must not keep another from being deleted.
-        if !Self::IS_SET && !matches!(result.outcome, Outcome::InSync) {
+        if !self.is_set && !matches!(result.outcome, Outcome::InSync) {
             return true;
         }
         let removed =
@@ -225,9 +217,9 @@ impl<C: Controller> ControllerRunner<C> {
         let dropped = join_all(removed.map(|(desired, _)| async {
             lock(&self.repairs).forget(desired.uid());
             let key = Key::new(self.kind.kind, desired.namespace(), desired.name());
-            let dropped = self.store.remove_finalizer(&key, desired.uid(), &finalizer(C::NAME)).await;
+            let dropped = self.store.remove_finalizer(&key, desired.uid(), &finalizer(self.name)).await;
             if let Err(error) = &dropped {
-                tracing::warn!(controller = C::NAME, name = %key, error = %error, "could not drop a finalizer");
+                tracing::warn!(controller = self.name, name = %key, error = %error, "could not drop a finalizer");
             }
             dropped.is_ok()
         }));
@@ -245,7 +237,7 @@ impl<C: Controller> ControllerRunner<C> {
     }
 
     /// A new spec, or a person's request, is tried at once, however often the old spec failed.
-    fn reset_retries_if_changed(&self, key: &Key, desired: &[Desired<C::Kind>]) {
+    fn reset_retries_if_changed(&self, key: &Key, desired: &[AnyDesired]) {
         let now: Vec<_> = desired.iter().map(deferral::desired_version).collect();
         let mut desired_versions = lock(&self.desired_versions);
         match desired_versions.get_mut(key) {
@@ -268,7 +260,7 @@ impl<C: Controller> ControllerRunner<C> {
         self.update_slot(key, SlotUse::Unused);
     }
 
-    fn schedule_next(&self, key: &Key, outcome: &Outcome<C::Step>) {
+    fn schedule_next(&self, key: &Key, outcome: &Outcome<AnyStep>) {
         let resync = lock(&self.retries).jitter(RESYNC_INTERVAL);
         let after = match outcome {
             Outcome::Failed { .. } => Some(lock(&self.retries).step_due(key, self.clock.elapsed())),

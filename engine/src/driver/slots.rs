@@ -12,7 +12,7 @@ use hearth_meta::{Reason, Time, Timestamp};
 
 use super::{ControllerRunner, lock};
 use crate::clock::Clock;
-use crate::controller::{Controller, Wait};
+use crate::controller::Wait;
 use crate::diagnostics::SlotHolder;
 use crate::object::Key;
 
@@ -138,7 +138,7 @@ impl Slots {
     }
 }
 
-impl<C: Controller> ControllerRunner<C> {
+impl ControllerRunner {
     /// What to wait for if an install has to wait for a slot.
     pub(super) fn wait_for_slot(&self, key: &Key) -> Option<Wait> {
         let mut slots = lock(self.slots.as_ref()?);

@@ -12,9 +12,10 @@ use hearth_meta::{Progress, Reason, Time};
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
+use super::any_value::AnyStep;
 use super::step_pool::{Beneficiary, Place, StepPool};
 use crate::clock::Clock;
-use crate::controller::{Step, StepError};
+use crate::controller::StepError;
 use crate::object::Key;
 use crate::panics::catch_panic;
 use crate::queue::Queue;
@@ -23,16 +24,16 @@ use crate::queue::Queue;
 const PROGRESS_INTERVAL: Duration = Duration::from_secs(1);
 
 /// The slow steps of one controller, at most one per key.
-pub(super) struct SlowSteps<S> {
-    steps: Mutex<HashMap<Key, SlowStep<S>>>,
+pub(super) struct SlowSteps {
+    steps: Mutex<HashMap<Key, SlowStep>>,
     /// Receives the key when its step ends.
     queue: Queue,
     clock: Arc<dyn Clock>,
     pool: StepPool,
 }
 
-struct SlowStep<S> {
-    step: S,
+struct SlowStep {
+    step: AnyStep,
     monitor: Arc<StepMonitor>,
     task: JoinHandle<()>,
 }
@@ -80,14 +81,14 @@ pub(super) enum StepStatus {
     Running(Option<Progress>),
 }
 
-impl<S: Step> SlowSteps<S> {
+impl SlowSteps {
     pub(super) fn new(queue: Queue, clock: Arc<dyn Clock>, pool: StepPool) -> Self {
         Self { steps: Mutex::new(HashMap::new()), queue, clock, pool }
     }
 
     /// The status of a planned step. Cancels any other slow step of the key, since the plan no longer
     /// contains it.
-    pub(super) async fn status(&self, key: &Key, planned: &S) -> StepStatus {
+    pub(super) async fn status(&self, key: &Key, planned: &AnyStep) -> StepStatus {
         let status = self.find(key, planned);
         if status.is_none() {
             self.cancel(key).await;
@@ -95,14 +96,14 @@ impl<S: Step> SlowSteps<S> {
         status.unwrap_or(StepStatus::None)
     }
 
-    fn find(&self, key: &Key, planned: &S) -> Option<StepStatus> {
+    fn find(&self, key: &Key, planned: &AnyStep) -> Option<StepStatus> {
         let steps = self.lock();
         let slow_step = steps.get(key).filter(|slow_step| slow_step.step == *planned)?;
         Some(StepStatus::Running(slow_step.monitor.lock().progress.clone()))
     }
 
     /// Removes and returns the slow step of a key and its result, if it has ended.
-    pub(super) fn take_finished(&self, key: &Key) -> Option<(S, Result<(), StepError>)> {
+    pub(super) fn take_finished(&self, key: &Key) -> Option<(AnyStep, Result<(), StepError>)> {
         let mut steps = self.lock();
         let result = steps.get(key)?.monitor.lock().result.take()?;
         steps.remove(key).map(|slow_step| (slow_step.step.clone(), result))
@@ -117,7 +118,7 @@ impl<S: Step> SlowSteps<S> {
     }
 
     /// Starts a slow step. `work` receives the monitor, for progress and cancellation.
-    pub(super) fn start<W, F>(&self, key: Key, beneficiary: Beneficiary, step: S, work: W)
+    pub(super) fn start<W, F>(&self, key: Key, beneficiary: Beneficiary, step: AnyStep, work: W)
     where
         W: FnOnce(Arc<StepMonitor>) -> F,
         F: Future<Output = Result<(), StepError>> + Send + 'static,
@@ -153,12 +154,12 @@ impl<S: Step> SlowSteps<S> {
         self.lock().len()
     }
 
-    fn lock(&self) -> MutexGuard<'_, HashMap<Key, SlowStep<S>>> {
+    fn lock(&self) -> MutexGuard<'_, HashMap<Key, SlowStep>> {
         self.steps.lock().unwrap_or_else(PoisonError::into_inner)
     }
 }
 
-impl<S> SlowStep<S> {
+impl SlowStep {
     async fn end(mut self) {
         self.monitor.cancel.cancel();
         if let Err(error) = (&mut self.task).await {
@@ -168,7 +169,7 @@ impl<S> SlowStep<S> {
 }
 
 /// Cancels the step if the engine is dropped without being stopped.
-impl<S> Drop for SlowStep<S> {
+impl Drop for SlowStep {
     fn drop(&mut self) {
         self.monitor.cancel.cancel();
     }

@@ -3,25 +3,24 @@
 
 use futures::future::join;
 use hearth_meta::condition::with_transition_times;
-use hearth_meta::{DiffState, FieldDiff, HasCommonStatus, Reason, Time};
-use kube::Resource;
-use kube::core::object::HasStatus;
+use hearth_meta::{DiffState, FieldDiff, Reason, Time};
 
+use super::any_value::{AnyDesired, AnyObserved, AnyStatus, AnyStep};
 use super::classify::SyncState;
 use super::reconcile::Assessment;
 use super::{ControllerRunner, drift, lock};
-use crate::controller::{Comparison, Controller, Desired, Outcome, Unavailable};
+use crate::controller::{Comparison, Outcome, Unavailable};
 use crate::object::Key;
 use crate::store::WriteError;
 
-impl<C: Controller> ControllerRunner<C> {
+impl ControllerRunner {
     /// Writes the status of an object and, if it is in sync, that its desired state was applied. Returns
     /// false if the status must be written again.
     pub(super) async fn update_status(
         &self,
-        desired: &Desired<C::Kind>,
-        observed: Result<(&C::Observed, &Assessment), &Unavailable>,
-        outcome: &Outcome<C::Step>,
+        desired: &AnyDesired,
+        observed: Result<(&AnyObserved, &Assessment), &Unavailable>,
+        outcome: &Outcome<AnyStep>,
     ) -> bool {
         let applied = async {
             if let Ok((observed, assessment)) = observed
@@ -38,14 +37,14 @@ impl<C: Controller> ControllerRunner<C> {
 
     async fn complete_status(
         &self,
-        desired: &Desired<C::Kind>,
-        observed: Result<(&C::Observed, &Assessment), &Unavailable>,
-        outcome: &Outcome<C::Step>,
+        desired: &AnyDesired,
+        observed: Result<(&AnyObserved, &Assessment), &Unavailable>,
+        outcome: &Outcome<AnyStep>,
     ) -> bool {
         let outcome = &self.outcome_for(desired, observed.map(|(_, assessment)| assessment), outcome);
-        let mut report = self.controller.status(desired, observed.map(|(observed, _)| observed), outcome);
-        let mut status = report.status;
-        let before = desired.object.status().map(|status| status.common().clone()).unwrap_or_default();
+        let (mut status, mut conditions) =
+            self.controller.status(desired, observed.map(|(observed, _)| observed), outcome);
+        let before = desired.object.common_status().cloned().unwrap_or_default();
         let now = Time(self.clock.now());
         let drift = match observed {
             Ok((_, assessment)) if assessment.sync_state == SyncState::Drifted => {
@@ -59,12 +58,12 @@ impl<C: Controller> ControllerRunner<C> {
         if let Some(assessment) = assessment {
             self.emit_drift_events(desired, assessment, outcome, (&before, drift.as_ref())).await;
         }
-        report.conditions.extend(drift::condition(drift.as_ref(), assessment, outcome, &before.conditions));
+        conditions.extend(drift::condition(drift.as_ref(), assessment, outcome, &before.conditions));
         let common = status.common_mut();
         common.drift = drift;
         common.observed_generation = desired.object.meta().generation;
         common.conditions =
-            with_transition_times(&report.conditions, &before.conditions, desired.object.meta(), now.clone());
+            with_transition_times(&conditions, &before.conditions, desired.object.meta(), now.clone());
         common.next_try_at = match outcome {
             Outcome::Failed { next_try, .. } | Outcome::Unavailable { next_try } => Some(Time(*next_try)),
             _ => None,
@@ -84,18 +83,18 @@ impl<C: Controller> ControllerRunner<C> {
             // Unknown: keep the last known differences.
             Err(_) => before.differences,
         };
-        self.write_status(desired, &status).await
+        self.write_status(desired, &*status).await
     }
 
     /// The outcome for one object. In a set, one that is held has an outcome of its own, and those in sync are
     /// not affected by what defers the changes of others.
     fn outcome_for(
         &self,
-        desired: &Desired<C::Kind>,
+        desired: &AnyDesired,
         assessment: Result<&Assessment, &Unavailable>,
-        outcome: &Outcome<C::Step>,
-    ) -> Outcome<C::Step> {
-        let (true, Ok(assessment)) = (Self::IS_SET, assessment) else { return outcome.clone() };
+        outcome: &Outcome<AnyStep>,
+    ) -> Outcome<AnyStep> {
+        let (true, Ok(assessment)) = (self.is_set, assessment) else { return outcome.clone() };
         let is_deferral = match outcome {
             Outcome::DriftReported | Outcome::Paused { .. } => true,
             Outcome::Waiting(wait) => wait.reason == Reason::ConflictingWriters,
@@ -108,23 +107,17 @@ impl<C: Controller> ControllerRunner<C> {
         }
     }
 
-    async fn write_status(
-        &self,
-        desired: &Desired<C::Kind>,
-        status: &<C::Kind as HasStatus>::Status,
-    ) -> bool {
-        if desired.object.status() == Some(status) {
-            return true;
-        }
-        let value = match serde_json::to_value(status) {
+    async fn write_status(&self, desired: &AnyDesired, status: &dyn AnyStatus) -> bool {
+        let Some(events) = self.controller.status_change(desired, status) else { return true };
+        let value = match status.to_value() {
             Ok(value) => value,
             Err(error) => {
-                tracing::error!(controller = C::NAME, error = %error, "could not serialize a status");
+                tracing::error!(controller = self.name, error = %error, "could not serialize a status");
                 return true;
             }
         };
         // Before the status: after a crash in between, a repeated event is merged, a missing one would be lost.
-        for event in self.controller.status_events(desired.object.status(), status) {
+        for event in events {
             self.emit_event(desired, event.kind, event.reason, event.message).await;
         }
         let key = Key::new(self.kind.kind, desired.namespace(), desired.name());
@@ -132,7 +125,7 @@ impl<C: Controller> ControllerRunner<C> {
             // The object may have been deleted meanwhile.
             Ok(_) | Err(WriteError::NotFound(_)) => true,
             Err(error) => {
-                tracing::warn!(controller = C::NAME, name = %key, error = %error, "could not write a status");
+                tracing::warn!(controller = self.name, name = %key, error = %error, "could not write a status");
                 false
             }
         }

@@ -5,44 +5,44 @@ use std::sync::Arc;
 use futures::future::try_join_all;
 use hearth_meta::Reason;
 
+use super::any_value::{AnyDesired, AnyStep};
 use super::classify::SyncState;
 use super::reconcile::Assessment;
 use super::slow_steps::StepMonitor;
 use super::step_pool::Beneficiary;
 use super::{ControllerRunner, deferral, drift, lock};
-use crate::controller::{Controller, Desired, Step, StepContext, StepError, Subject};
+use crate::controller::{StepContext, StepError};
 use crate::object::Key;
 use crate::store::{EventKind, Intent, NewEvent, WriteError};
 
-impl<C: Controller> ControllerRunner<C> {
+impl ControllerRunner {
     /// Runs a quick step to its end.
     pub(super) async fn run_step(
         &self,
-        desired: &[Desired<C::Kind>],
+        desired: &[AnyDesired],
         assessments: &[Assessment],
-        step: &C::Step,
+        step: &AnyStep,
     ) -> Result<(), StepError> {
-        if Self::IS_SET {
+        if self.is_set {
             lock(&self.debounce).record_write(self.clock.elapsed());
         }
         self.begin_step(desired, assessments, step).await?;
         let context =
             StepContext { store: self.store.clone(), cancel: Default::default(), progress: Arc::new(|_| {}) };
         let timeout = step.timeout();
-        self.clock
-            .timeout(timeout, self.controller.act(step, Subject::of(desired), &context))
-            .await
-            .unwrap_or_else(|| {
+        self.clock.timeout(timeout, self.controller.act(step, desired, &context)).await.unwrap_or_else(
+            || {
                 context.cancel.cancel();
                 let message = format!("the step did not end within {} s", timeout.as_secs());
                 Err(StepError::new(Reason::Stalled, message))
-            })?;
+            },
+        )?;
         self.emit_step_event(desired, Some(assessments), step).await;
         Ok(())
     }
 
     /// Starts a slow step in the background. [`ControllerRunner::begin_step`] must have succeeded.
-    pub(super) fn start_slow_step(&self, key: &Key, desired: &[Desired<C::Kind>], step: &C::Step) {
+    pub(super) fn start_slow_step(&self, key: &Key, desired: &[AnyDesired], step: &AnyStep) {
         let (controller, store, clock, queue) =
             (self.controller.clone(), self.store.clone(), self.clock.clone(), self.queue.clone());
         let beneficiary = self.beneficiary(desired);
@@ -55,15 +55,13 @@ impl<C: Controller> ControllerRunner<C> {
                     queue.add(key.clone());
                 }
             });
-            async move {
-                controller.act(&step, Subject::of(&desired), &StepContext { store, cancel, progress }).await
-            }
+            async move { controller.act(&step, &desired, &StepContext { store, cancel, progress }).await }
         };
         self.slow_steps.start(key.clone(), beneficiary, step.clone(), work);
     }
 
     /// On whose behalf a step runs. An object without a namespace belongs to that of its owner.
-    fn beneficiary(&self, desired: &[Desired<C::Kind>]) -> Beneficiary {
+    fn beneficiary(&self, desired: &[AnyDesired]) -> Beneficiary {
         let [desired] = desired else { return Beneficiary::default() };
         let owner = desired.owner_uid();
         let namespace = match desired.namespace() {
@@ -77,9 +75,9 @@ impl<C: Controller> ControllerRunner<C> {
     /// like Hearth's own change.
     pub(super) async fn begin_step(
         &self,
-        desired: &[Desired<C::Kind>],
+        desired: &[AnyDesired],
         assessments: &[Assessment],
-        step: &C::Step,
+        step: &AnyStep,
     ) -> Result<(), StepError> {
         let affected = || {
             let objects = desired.iter().zip(assessments);
@@ -100,7 +98,7 @@ impl<C: Controller> ControllerRunner<C> {
     }
 
     /// Reports that drift is being repaired, and counts the repair.
-    async fn emit_repair_event(&self, desired: &Desired<C::Kind>, assessment: &Assessment) {
+    async fn emit_repair_event(&self, desired: &AnyDesired, assessment: &Assessment) {
         if deferral::reports_drift(desired) && drift::revert_requested(desired, assessment) {
             let message = format!("Reverting a change on request: {}", drift::describe(assessment));
             self.emit_event(desired, EventKind::Normal, "PutBack", message).await;
@@ -120,9 +118,9 @@ impl<C: Controller> ControllerRunner<C> {
 
     async fn open_intent(
         &self,
-        desired: &Desired<C::Kind>,
+        desired: &AnyDesired,
         assessment: &Assessment,
-        step: &C::Step,
+        step: &AnyStep,
     ) -> Result<(), WriteError> {
         let before = self.store.intent(desired.uid());
         let is_recorded = before.as_ref().is_some_and(|intent| {
@@ -148,7 +146,7 @@ impl<C: Controller> ControllerRunner<C> {
     }
 
     /// Records that the desired state was applied and verified.
-    pub(super) async fn close_intent(&self, desired: &Desired<C::Kind>, target: &str) {
+    pub(super) async fn close_intent(&self, desired: &AnyDesired, target: &str) {
         let intent = self.store.intent(desired.uid());
         let now = self.clock.now();
         let closed = Intent {
@@ -166,7 +164,7 @@ impl<C: Controller> ControllerRunner<C> {
             Ok(()) | Err(WriteError::Conflict(_)) => {}
             // The next reconcile finds the object in sync and tries again.
             Err(error) => {
-                tracing::warn!(controller = C::NAME, error = %error, "could not close an intent");
+                tracing::warn!(controller = self.name, error = %error, "could not close an intent");
             }
         }
     }
@@ -174,9 +172,9 @@ impl<C: Controller> ControllerRunner<C> {
     /// Emits the event of a step on every object it affected.
     pub(super) async fn emit_step_event(
         &self,
-        desired: &[Desired<C::Kind>],
+        desired: &[AnyDesired],
         assessments: Option<&[Assessment]>,
-        step: &C::Step,
+        step: &AnyStep,
     ) {
         let (reason, message) = step.event();
         let affected: Vec<_> = match assessments {
@@ -185,7 +183,7 @@ impl<C: Controller> ControllerRunner<C> {
                 let affected = objects.filter(|(desired, assessment)| is_affected(desired, assessment));
                 affected.map(|(desired, _)| desired).collect()
             }
-            None if Self::IS_SET => Vec::new(),
+            None if self.is_set => Vec::new(),
             None => desired.iter().collect(),
         };
         for desired in &affected {
@@ -201,7 +199,7 @@ impl<C: Controller> ControllerRunner<C> {
 
     pub(super) async fn emit_event(
         &self,
-        desired: &Desired<C::Kind>,
+        desired: &AnyDesired,
         kind: EventKind,
         reason: &str,
         message: String,
@@ -212,13 +210,13 @@ impl<C: Controller> ControllerRunner<C> {
             kind,
             reason: reason.to_owned(),
             message,
-            reporter: format!("controller/{}", C::NAME),
+            reporter: format!("controller/{}", self.name),
         };
         self.store.record_event(note).await;
     }
 }
 
 /// Whether a step changes the resources of this object.
-fn is_affected<K>(desired: &Desired<K>, assessment: &Assessment) -> bool {
+fn is_affected(desired: &AnyDesired, assessment: &Assessment) -> bool {
     !desired.is_held && assessment.sync_state != SyncState::InSync
 }

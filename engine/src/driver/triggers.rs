@@ -12,7 +12,7 @@ use hearth_meta::labels::SYSTEM;
 use tokio_util::sync::CancellationToken;
 
 use super::{ControllerRunner, lock};
-use crate::controller::{Controller, Trigger, Watch, Watches};
+use crate::controller::{Trigger, Watch, Watches};
 use crate::object::{Key, Object};
 use crate::panics::{catch_panic, panic_message};
 use crate::store::{Change, Query};
@@ -20,7 +20,7 @@ use crate::store::{Change, Query};
 /// Delay before subscribing to a backend again, and how long the new subscription must last before a resync.
 const RESUBSCRIBE_DELAY: Duration = Duration::from_secs(1);
 
-impl<C: Controller> ControllerRunner<C> {
+impl ControllerRunner {
     /// Follows changes of the controller's own objects, of those they own and of those they refer to.
     pub(super) async fn watch_store(self: Arc<Self>, stop: CancellationToken) {
         let watches = self.controller.watches();
@@ -80,7 +80,7 @@ impl<C: Controller> ControllerRunner<C> {
                     Ok(keys) => keys.into_iter().for_each(|key| self.enqueue(key, retry_now)),
                     Err(panic) => {
                         let message = panic_message(&*panic);
-                        tracing::error!(controller = C::NAME, message, "watch panicked");
+                        tracing::error!(controller = self.name, message, "watch panicked");
                         self.counters.failed(&message);
                         self.enqueue_all();
                     }
@@ -106,7 +106,7 @@ impl<C: Controller> ControllerRunner<C> {
     /// An object whose desired state changed has priority. If the kind is reconciled as a set, changes are collected
     /// first.
     fn enqueue_object(&self, object: &Object) {
-        if Self::IS_SET {
+        if self.is_set {
             self.enqueue_set();
         } else {
             self.queue.add_urgent(object.key());
@@ -119,11 +119,11 @@ impl<C: Controller> ControllerRunner<C> {
         if key.kind != self.kind.kind {
             return;
         }
-        let key = if Self::IS_SET { self.set_key() } else { key };
+        let key = if self.is_set { self.set_key() } else { key };
         if retry_now {
             lock(&self.retries).observation_succeeded(&key);
         }
-        if Self::IS_SET {
+        if self.is_set {
             self.enqueue_set();
         } else {
             self.queue.add(key);
@@ -145,7 +145,7 @@ impl<C: Controller> ControllerRunner<C> {
                 connected = catch_panic(self.follow_events(events, is_resubscribed)) => connected,
             };
             let is_connected = connected.unwrap_or_else(|message| {
-                tracing::error!(controller = C::NAME, message, "event stream of a backend panicked");
+                tracing::error!(controller = self.name, message, "event stream of a backend panicked");
                 self.counters.failed(&message);
                 false
             });

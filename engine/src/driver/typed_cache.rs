@@ -4,32 +4,29 @@
 use std::collections::{HashMap, HashSet};
 use std::sync::{Arc, Weak};
 
-use hearth_meta::Resource;
-use kube::Resource as _;
-use kube::core::object::HasSpec;
-
+use super::any_value::{AnyDesired, AnyObject, AnyObserved};
 use super::{ControllerRunner, lock};
-use crate::controller::{Controller, Desired, Unavailable, spec_hash};
+use crate::controller::Unavailable;
 use crate::object::{Key, Object};
 use crate::store::Query;
 
 /// By key. An entry is removed when its object is deleted.
-pub(super) struct TypedCache<K>(HashMap<Key, CachedObject<K>>);
+pub(super) struct TypedCache<K: ?Sized>(HashMap<Key, CachedObject<K>>);
 
-struct CachedObject<K> {
+struct CachedObject<K: ?Sized> {
     /// The stored object this was parsed from. Weak, since it only serves to notice a newer version.
     source: Weak<Object>,
     object: Arc<K>,
     spec_hash: Option<String>,
 }
 
-impl<K> Default for TypedCache<K> {
+impl<K: ?Sized> Default for TypedCache<K> {
     fn default() -> Self {
         Self(HashMap::new())
     }
 }
 
-impl<K> TypedCache<K> {
+impl<K: ?Sized> TypedCache<K> {
     fn get(&self, key: &Key, source: &Arc<Object>) -> Option<Arc<K>> {
         let cached = self.0.get(key)?;
         std::ptr::eq(cached.source.as_ptr(), Arc::as_ptr(source)).then(|| cached.object.clone())
@@ -53,24 +50,16 @@ impl<K> TypedCache<K> {
     }
 }
 
-/// An object as controllers read it. `managedFields` are left out: only the API server needs them, and they
-/// are often the larger half.
-pub(super) fn typed<K: Resource>(object: &Object) -> Result<K, String> {
-    let mut typed = object.typed::<K>()?;
-    typed.meta_mut().managed_fields = None;
-    Ok(typed)
-}
-
-impl<C: Controller> ControllerRunner<C> {
+impl ControllerRunner {
     /// The desired state of a key. If an object does not match its type, its desired state is unknown, and
     /// nothing may be changed on behalf of it.
-    pub(super) fn desired(&self, key: &Key) -> Result<Vec<Desired<C::Kind>>, Unavailable> {
-        let objects = if Self::IS_SET {
+    pub(super) fn desired(&self, key: &Key) -> Result<Vec<AnyDesired>, Unavailable> {
+        let objects = if self.is_set {
             self.store.list(&Query::of_kind(self.kind.kind)).items
         } else {
             self.store.get(key).into_iter().collect()
         };
-        if Self::IS_SET {
+        if self.is_set {
             lock(&self.typed_cache).retain(&objects);
         }
         let now = self.clock.now();
@@ -85,35 +74,35 @@ impl<C: Controller> ControllerRunner<C> {
                 Unavailable(error)
             })?;
             let deleting = object.meta().deletion_timestamp.is_some();
-            Ok(Desired { object, deleting, now, is_held: false })
+            Ok(AnyDesired { object, deleting, now, is_held: false })
         };
         objects.iter().map(read).collect()
     }
 
     /// The cached object, or a newly parsed one.
-    pub(super) fn read(&self, object: &Arc<Object>) -> Result<Arc<C::Kind>, String> {
+    pub(super) fn read(&self, object: &Arc<Object>) -> Result<Arc<dyn AnyObject>, String> {
         let key = object.key();
         if let Some(read) = lock(&self.typed_cache).get(&key, object) {
             return Ok(read);
         }
-        let typed = Arc::new(typed::<C::Kind>(object)?);
+        let typed = self.controller.parse(object)?;
         let cached = CachedObject { source: Arc::downgrade(object), object: typed.clone(), spec_hash: None };
         lock(&self.typed_cache).0.insert(key, cached);
         Ok(typed)
     }
 
-    pub(super) fn desired_hash(&self, desired: &Desired<C::Kind>, observed: &C::Observed) -> String {
+    pub(super) fn desired_hash(&self, desired: &AnyDesired, observed: &AnyObserved) -> String {
         if let Some(hash) = self.controller.desired_hash(desired, observed) {
             return hash;
         }
         let key = Key::new(self.kind.kind, desired.namespace(), desired.name());
-        let known = |typed_cache: &mut TypedCache<C::Kind>| {
+        let known = |typed_cache: &mut TypedCache<dyn AnyObject>| {
             typed_cache.entry(&key, &desired.object)?.spec_hash.clone()
         };
         if let Some(hash) = known(&mut lock(&self.typed_cache)) {
             return hash;
         }
-        let hash = spec_hash(desired.object.spec());
+        let hash = desired.object.spec_hash();
         if let Some(cached) = lock(&self.typed_cache).entry(&key, &desired.object) {
             cached.spec_hash = Some(hash.clone());
         }
