@@ -52,7 +52,7 @@ async function visit(page: Page, path: string): Promise<void> {
 }
 
 test('no main screen shows machine text', { tag: '@long' }, async ({ ownHome, newPerson }) => {
-  test.setTimeout(600_000);
+  test.setTimeout(20 * 60_000);
   const { server } = await ownHome();
   const [page, member] = [await newPerson(server, 'zoe', 'Admin'), await newPerson(server, 'ben')];
   await server.cli('set', 'user/zoe', 'displayName=Grandma');

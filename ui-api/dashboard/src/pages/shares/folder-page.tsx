@@ -134,7 +134,7 @@ function Objects({ entry }: { entry: Entry }) {
   return (
     <section>
       <h2>{texts.place}</h2>
-      <p className="code">{source?.spec.path ?? source?.status?.path}</p>
+      {source?.spec.path && <p className="code">{source.spec.path}</p>}
       <p className="folder-state">
         {source && <a href={paths.object('folders', source.metadata)}>{texts.editFolder}</a>}
         {source && !source.spec.path && <a href={paths.disks}>{t.storage.places.toOtherDisk}</a>}
