@@ -28,14 +28,34 @@ fn with_shop(seed: u64, shop: &Value) -> Simulation {
     simulation
 }
 
+/// A stopped server that has all that the shop needs.
+fn before_install(seed: u64) -> Simulation {
+    let mut simulation = settled(seed);
+    simulation.apply(&secret("sesame"));
+    simulation.settle();
+    simulation.crash();
+    simulation
+}
+
 #[test]
-fn install_completes_despite_crash() {
+fn install_completes_despite_sample_of_crashes() {
+    let (mut base, change) = (before_install(11), Change::apply(shop("shop", "1")));
+    let baseline = crash::run_without_crash(&base, &change).unwrap();
+    base.start();
+    base.settle();
+    let mut count = 0;
+    let crashes = crash::for_each_crash(&mut base, &change, |crash| {
+        count += 1;
+        if count % 5 == 1 { crash.check_recovery(&change, &baseline) } else { Ok(()) }
+    });
+    let crashes = crashes.unwrap_or_else(|error| panic!("{error}"));
+    assert!(crashes >= 10, "only {crashes} crashes");
+}
+
+#[test]
+fn long_install_completes_despite_crash() {
     for_each_seed(&[11], |seed| {
-        let mut simulation = settled(seed);
-        simulation.apply(&secret("sesame"));
-        simulation.settle();
-        simulation.crash();
-        crash_everywhere(10, simulation, &Change::apply(shop("shop", "1")));
+        crash_everywhere(10, before_install(seed), &Change::apply(shop("shop", "1")));
     });
 }
 
