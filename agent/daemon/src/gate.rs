@@ -10,6 +10,7 @@ use std::sync::Arc;
 
 use async_trait::async_trait;
 use hearth_backends::BackendError;
+use hearth_backends::containers::remapping::Remapping;
 use hearth_controllers::Naming;
 use hearth_engine::{Object, Query};
 use hearth_gate::{Declarations, DeclaredContainer, DeclaredNetwork, Gate, GateError, Rule, Settings};
@@ -23,14 +24,20 @@ use crate::Agent;
 use refusals::Refusals;
 
 /// Serves until cancelled.
-pub async fn serve(agent: Arc<Agent>, listener: UnixListener, stop: CancellationToken) {
+pub async fn serve(
+    agent: Arc<Agent>,
+    remapping: Arc<dyn Remapping>,
+    listener: UnixListener,
+    stop: CancellationToken,
+) {
     let config = &agent.config;
     let settings = Settings {
         docker: config.docker.trim_start_matches("unix://").into(),
         bind_roots: vec![config.instances_dir(), config.folder_mounts()],
         reserved_ports: config.lan_listen.iter().chain([&config.listen]).map(|api| api.port()).collect(),
     };
-    let gate = Gate::new(settings, Arc::new(StoredDeclarations::new(agent)));
+    let declarations = StoredDeclarations { remapping: Some(remapping), ..StoredDeclarations::new(agent) };
+    let gate = Gate::new(settings, Arc::new(declarations));
     stop.run_until_cancelled(gate.serve(listener)).await;
 }
 
@@ -38,6 +45,7 @@ struct StoredDeclarations {
     agent: Arc<Agent>,
     naming: Naming,
     refusals: Refusals,
+    remapping: Option<Arc<dyn Remapping>>,
 }
 
 #[async_trait]
@@ -71,6 +79,18 @@ impl Declarations for StoredDeclarations {
         spec.network_of =
             spec.network_of.map(|name| self.naming.backend_name(&object.key().namespace, &name));
         Ok(DeclaredContainer { uid: object.uid().to_owned(), spec, binds, device_groups })
+    }
+
+    async fn ensure_mapped(
+        &self,
+        sources: &[String],
+        devices: &[String],
+    ) -> Result<Option<Vec<String>>, GateError> {
+        let Some(remapping) = &self.remapping else { return Ok(None) };
+        remapping.ensure_mapped(sources, devices).await.map_err(|error| match error {
+            BackendError::NotFound(message) => GateError::NotFound(message),
+            error => gate_error(error),
+        })
     }
 
     /// A bridge with the addresses of the home network would receive what the host sends to its router.
@@ -107,7 +127,12 @@ impl Declarations for StoredDeclarations {
 
 impl StoredDeclarations {
     fn new(agent: Arc<Agent>) -> Self {
-        Self { naming: Naming::new(&agent.config.name_prefix), refusals: Refusals::default(), agent }
+        Self {
+            naming: Naming::new(&agent.config.name_prefix),
+            refusals: Refusals::default(),
+            remapping: None,
+            agent,
+        }
     }
 
     /// An object has exactly one name in Docker.

@@ -22,5 +22,6 @@ pub mod upgrade;
 
 pub use agent::{Agent, StateOptions};
 pub use config::{Account, Config};
+pub use hearth_linux::remapping::run_map_mount;
 pub use hearth_receiver::run as run_receiver;
 pub use run::run;

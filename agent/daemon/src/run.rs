@@ -42,7 +42,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
         };
     }
     disk::make_room_for_start(&config);
-    let backends = connect_backends(&config)?;
+    let (backends, remapping) = connect_backends(&config)?;
     let agent = Agent::open(config, backends).await?;
     let config = &agent.config;
     finish_deletions(config);
@@ -62,7 +62,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     let listener = socket::bind(&config.root_socket(), rustix::process::getegid().as_raw())?;
     tasks.spawn(api::serve(api::router(agent.clone()), listener, Peer::Root, stop.clone()));
     let listener = socket::bind(&config.gate_socket(), config.account.gid)?;
-    tasks.spawn(gate::serve(agent.clone(), listener, stop.clone()));
+    tasks.spawn(gate::serve(agent.clone(), remapping, listener, stop.clone()));
 
     if config.launches_server {
         let (agent, stop) = (agent.clone(), stop.clone());

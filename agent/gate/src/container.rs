@@ -5,6 +5,7 @@ pub(crate) mod body;
 pub(crate) mod existing;
 mod limits;
 mod agreement;
+mod remapping;
 
 use http::{Method, StatusCode};
 use serde_json::json;
@@ -46,7 +47,7 @@ impl Exchange<'_> {
         let declared = self.check_access(name, body.access()).await?;
         require_declared(name, &[("Labels", self.has_lineage(&body.labels))])?;
         agreement::check_body(name, body, &declared)?;
-        self.docker.post(&format!("/containers/create?name={name}"), body).await
+        self.docker.post(&format!("/containers/create?name={name}"), &self.remap_new(body).await?).await
     }
 
     pub(crate) async fn create_temporary(&self, body: &TemporaryBody) -> Result<Reply, GateError> {
@@ -92,7 +93,8 @@ impl Exchange<'_> {
         Rule::Forbidden.require(container.is_confined(), || {
             format!("container {} has privileges that Hearth never gives; remove it", container.name())
         })?;
-        self.check_access(container.name(), container.access()).await.map(drop)
+        self.check_access(container.name(), container.access()).await?;
+        self.remap_for_start(container).await
     }
 
     async fn check_access(&self, name: &str, mut access: Access<'_>) -> Result<DeclaredContainer, GateError> {

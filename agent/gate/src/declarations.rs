@@ -26,6 +26,14 @@ pub trait Declarations: Send + Sync {
     /// Fails unless the container is declared, its grants are approved, and what it mounts is in place now.
     async fn container(&self, name: &str) -> Result<DeclaredContainer, GateError>;
 
+    /// Makes checked sources of mounts and devices usable for a remapped container, and returns the paths that it must
+    /// mount instead; `None` if Docker has no `userns-remap`.
+    async fn ensure_mapped(
+        &self,
+        sources: &[String],
+        devices: &[String],
+    ) -> Result<Option<Vec<String>>, GateError>;
+
     /// Fails unless the network is declared and its subnet is free.
     async fn network(&self, name: &str) -> Result<DeclaredNetwork, GateError>;
 

@@ -1,5 +1,7 @@
 //! Containers of a container engine: inspect, create, start, stop, remove, logs and usage.
 
+pub mod remapping;
+
 use std::collections::BTreeMap;
 use std::fmt;
 use std::net::Ipv4Addr;

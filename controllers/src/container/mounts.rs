@@ -13,7 +13,8 @@ use super::observe::ContainerObservation;
 impl ContainerController {
     /// What cannot be read is unknown, and no reason to restart anything.
     pub(super) async fn find_replaced_mounts(&self, container: Option<&ObservedContainer>) -> Vec<String> {
-        match container.filter(|container| container.state.running && !container.mounts.is_empty()) {
+        let has_mounts = |it: &&ObservedContainer| !it.mounts.is_empty() || !it.devices.is_empty();
+        match container.filter(|container| container.state.running).filter(has_mounts) {
             Some(container) => {
                 self.backends.file_systems.replaced_mounts(container).await.unwrap_or_default()
             }
@@ -79,12 +80,15 @@ pub(super) fn replaced_mounts(
     if observed.volumes.values().any(Result::is_err) || observed.files.is_err() {
         return Vec::new();
     }
-    let replaced = container.mounts.iter().filter(|mount| observed.replaced_mounts.contains(&mount.path));
-    replaced
-        .map(|mount| {
-            let desired = format!("what is at {} now", mount.host_path);
+    let mounts = container.mounts.iter().map(|mount| ("mounts", &mount.path, &mount.host_path));
+    // In a user namespace, devices are mounts too.
+    mounts
+        .chain(container.devices.iter().map(|path| ("devices", path, path)))
+        .filter(|(_, path, _)| observed.replaced_mounts.contains(path))
+        .map(|(field, path, host_path)| {
+            let desired = format!("what is at {host_path} now");
             let observed = "what was there when the container started".to_owned();
-            FieldDiff::new(format!("spec.mounts[{}]", mount.path), Some(desired), Some(observed))
+            FieldDiff::new(format!("spec.{field}[{path}]"), Some(desired), Some(observed))
         })
         .collect()
 }

@@ -166,6 +166,9 @@ impl Cli {
             Command::Agent(agent::Agent { command: Some(agent::AgentCommand::Receive), .. }) => {
                 ControlFlow::Break(hearth_agent::run_receiver())
             }
+            Command::Agent(agent::Agent { command: Some(agent::AgentCommand::MapMount), .. }) => {
+                ControlFlow::Break(hearth_agent::run_map_mount())
+            }
             Command::Agent(args) if args.command.is_none() => ControlFlow::Break(agent::serve(&args)),
             _ => ControlFlow::Continue(self),
         }

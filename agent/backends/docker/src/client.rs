@@ -11,12 +11,14 @@ use futures::channel::oneshot;
 use futures::future::{Either, select};
 use futures::{Stream, StreamExt};
 use hearth_backends::BackendError;
+use hearth_backends::containers::remapping::Remapping;
 
 use crate::error::Call;
 use crate::images::ImageCache;
 use crate::networks::host_routes;
 use crate::probes::Checks;
 use crate::registry::PlatformDigests;
+use crate::remapping::KnownRoot;
 use crate::transport::Transport;
 
 /// For calls that read. Docker responds in milliseconds, but on a machine that is swapping it takes seconds.
@@ -39,6 +41,8 @@ pub struct Docker {
     pub(crate) platform_digests: Arc<PlatformDigests>,
     pub(crate) host_routes: host_routes::Source,
     pub(crate) checks: Arc<Checks>,
+    pub(crate) known_root: Arc<tokio::sync::Mutex<Option<KnownRoot>>>,
+    pub(crate) remapping: Option<Arc<dyn Remapping>>,
 }
 
 impl Docker {
@@ -63,6 +67,8 @@ impl Docker {
             image_cache: Arc::default(),
             platform_digests: Arc::default(),
             checks: Arc::default(),
+            known_root: Arc::default(),
+            remapping: None,
             host_routes: Arc::new(|| Box::pin(async { host_routes::read() })),
         })
     }
@@ -70,6 +76,11 @@ impl Docker {
     /// For a process in a container, which does not see the routes of the host.
     pub fn with_host_routes(self, host_routes: host_routes::Source) -> Self {
         Self { host_routes, ..self }
+    }
+
+    /// For a process on the host: its containers also work on a Docker with `userns-remap`.
+    pub fn with_remapping(self, remapping: Arc<dyn Remapping>) -> Self {
+        Self { remapping: Some(remapping), ..self }
     }
 
     /// Executes a call that reads, within [`READ_TIMEOUT`].

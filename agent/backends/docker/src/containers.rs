@@ -69,6 +69,7 @@ impl Containers for Docker {
             let image = self.image_by_id(&config.image_id).await?.unwrap_or_default();
             body.entrypoint = Some(check::entrypoint_for_empty_command(config, &image.defaults.entrypoint)?);
         }
+        self.remap_new(config, body.host_config.get_or_insert_default()).await?;
         let options = CreateContainerOptionsBuilder::default().name(&config.name).build();
         match self.write(WRITE_TIMEOUT, self.api.create_container(Some(options), body)).await {
             Ok(created) => Ok(created.id),
@@ -81,6 +82,7 @@ impl Containers for Docker {
     }
 
     async fn start(&self, id: &str) -> Result<(), BackendError> {
+        self.remap_for_start(id).await?;
         let started = self.write(WRITE_TIMEOUT, self.api.start_container(check_name(id)?, None)).await;
         if started.as_ref().is_err_and(is_address_taken) {
             return Err(self.fixed_address_error(id).await);

@@ -9,6 +9,7 @@
 //! - `names`: validates names and image references.
 //! - `containers`, `networks`, `images`, `events`, `probes`: one capability each.
 //! - `registry`, [`https`]: ask registries for newer images.
+//! - `remapping`: what a Docker with `userns-remap` needs.
 //! - [`system`]: Hearth's own images and the server's container.
 //!
 //! Requires Docker 20.10 (API 1.41) or newer.
@@ -24,6 +25,7 @@ mod images;
 mod events;
 mod probes;
 mod registry;
+mod remapping;
 pub mod https;
 pub mod system;
 mod others;

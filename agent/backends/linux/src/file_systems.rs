@@ -15,6 +15,9 @@ use hearth_backends::{BackendError, FileSystems};
 use rustix::fs::{Mode, OFlags, ResolveFlags, StatVfs};
 use rustix::io::Errno;
 
+use crate::remapping::bindfs;
+use crate::remapping::devices::is_lost;
+
 #[derive(Clone, Copy, Debug, Default)]
 pub struct LinuxFileSystems;
 
@@ -38,11 +41,13 @@ impl FileSystems for LinuxFileSystems {
 
     async fn replaced_mounts(&self, container: &ObservedContainer) -> Result<Vec<String>, BackendError> {
         let Some(pid) = container.state.pid else { return Ok(Vec::new()) };
-        let (id, mounts) = (container.id.clone(), container.mounts.clone());
+        let (id, mounts, devices) =
+            (container.id.clone(), container.mounts.clone(), container.devices.clone());
         run_blocking(move || {
             let root = open_root(pid, &id)?;
             let replaced = mounts.into_iter().filter(|mount| is_replaced(&root, mount));
-            let paths = replaced.map(|mount| mount.path).collect();
+            let lost = devices.into_iter().filter(|device| is_lost(&root, device.as_ref()));
+            let paths = replaced.map(|mount| mount.path).chain(lost).collect();
             // A container that has exited meanwhile has lost all its mounts.
             open_root(pid, &id).map(|_| paths)
         })
@@ -87,7 +92,10 @@ fn is_replaced(root: &OwnedFd, mount: &BindMount) -> bool {
     let mounted = rustix::fs::openat2(root, &mount.path, flags, Mode::empty(), ResolveFlags::IN_ROOT)
         .and_then(rustix::fs::fstat);
     match mounted {
-        Ok(mounted) => (mounted.st_dev, mounted.st_ino) != (current.st_dev, current.st_ino),
+        Ok(mounted) => {
+            (mounted.st_dev, mounted.st_ino) != (current.st_dev, current.st_ino)
+                && !bindfs::shows(&mounted, &mount.host_path)
+        }
         // The container's file system lost its disk, while the one at the host path works.
         Err(Errno::IO | Errno::NODEV | Errno::STALE | Errno::NOTCONN) => true,
         Err(_) => false,

@@ -88,6 +88,7 @@ fn expand(pattern: &str) -> io::Result<BTreeSet<PathBuf>> {
 fn find_device(path: &Path) -> io::Result<Option<Device>> {
     let mut nodes = Vec::new();
     collect_nodes(path, fs::metadata(path), &mut nodes)?;
+    let nodes = Vec::from_iter(nodes.into_iter().map(|(_, node)| node));
     if nodes.is_empty() || nodes.iter().any(|node| node.file_type().is_block_device()) {
         return Ok(None);
     }
@@ -97,14 +98,18 @@ fn find_device(path: &Path) -> io::Result<Option<Device>> {
     Ok(Some(Device { path: path.display().to_string(), groups, numbers }))
 }
 
-fn collect_nodes(path: &Path, metadata: io::Result<Metadata>, nodes: &mut Vec<Metadata>) -> io::Result<()> {
+pub(crate) fn collect_nodes(
+    path: &Path,
+    metadata: io::Result<Metadata>,
+    nodes: &mut Vec<(PathBuf, Metadata)>,
+) -> io::Result<()> {
     let Some(metadata) = if_exists(metadata)? else { return Ok(()) };
     if metadata.is_dir() {
         for entry in list(path)? {
             collect_nodes(&entry, fs::symlink_metadata(&entry), nodes)?;
         }
     } else if metadata.file_type().is_char_device() || metadata.file_type().is_block_device() {
-        nodes.push(metadata);
+        nodes.push((path.to_owned(), metadata));
     }
     Ok(())
 }

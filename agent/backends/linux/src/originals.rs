@@ -165,7 +165,11 @@ impl OtherFiles for LinuxOriginals {
 
     async fn inspect(&self, source: &str, path: &str) -> Result<OtherPath, BackendError> {
         let (originals, source, path) = (self.clone(), source.to_owned(), path.to_owned());
-        run_blocking(move || originals.observe(&source, &path)).await
+        let mut found = run_blocking(move || originals.observe(&source, &path)).await?;
+        if let OtherPath::Text { owner, .. } = &mut found {
+            *owner = self.volumes.find_id_map().await?.map_or(*owner, |ids| ids.unshift(*owner));
+        }
+        Ok(found)
     }
 
     async fn copy(
@@ -176,6 +180,7 @@ impl OtherFiles for LinuxOriginals {
     ) -> Result<Option<CopyProgress>, BackendError> {
         let (originals, source, target) = (self.clone(), source.to_owned(), data_dir.clone());
         let (lane, work) = (data_dir.to_string(), PathBuf::from(path));
+        let ids = self.volumes.find_id_map().await?;
         let polled = self.lanes.poll(&lane, &work, move |path, job| {
             let path = path.to_string_lossy();
             let real = originals.resolve(&source, &path)?.map_err(|found| match found {
@@ -183,7 +188,7 @@ impl OtherFiles for LinuxOriginals {
                 _ => BackendError::NotFound(format!("{path} does not exist any more")),
             })?;
             let original = open_directory(&real).map_err(|error| unreadable(&path, &error))?;
-            originals.volumes.disk.fill_once(&target, &original, job)
+            originals.volumes.disk.fill_once(&target, &original, ids, job)
         });
         match polled.await? {
             Polled::Running(progress) => Ok(Some(progress)),

@@ -49,10 +49,12 @@ use std::sync::{Arc, Mutex};
 use async_trait::async_trait;
 use hearth_backends::BackendError;
 use hearth_backends::archive::Archive;
+use hearth_backends::containers::remapping::RemappedRoot;
 use hearth_backends::instance_files::{InstanceFiles, MountedFiles};
 use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, Volumes};
 use rustix::fs::{FlockOperation, Mode};
 
+use content::Content;
 pub use deletion::remove_tree;
 use directory::Directory;
 use error::{ReadResultExt, WriteResultExt};
@@ -96,6 +98,7 @@ pub fn read_package_directory(directory: &Path) -> Result<BTreeMap<String, Vec<u
 pub struct LinuxVolumes {
     pub(crate) disk: Arc<Disk>,
     jobs: Jobs,
+    pub(crate) engine: Option<Arc<dyn RemappedRoot>>,
 }
 
 /// The root directory of all instances, and the kind of marker its file system supports.
@@ -105,7 +108,7 @@ pub(crate) struct Disk {
     marker: Marker,
     former_paths: Option<PathBuf>,
     closed: Closed,
-    mounts: Option<Arc<Mounts>>,
+    pub(crate) mounts: Option<Arc<Mounts>>,
     /// Held while a mount is added or removed.
     mounting: Arc<Mutex<()>>,
 }
@@ -125,6 +128,7 @@ impl LinuxVolumes {
         Ok(Self {
             disk: Arc::new(Disk { root, marker, former_paths: None, closed, mounts: None, mounting }),
             jobs: Jobs::default(),
+            engine: None,
         })
     }
 
@@ -137,6 +141,11 @@ impl LinuxVolumes {
     /// Lets it use data on Disks, which it mounts beside these folders.
     pub fn with_mounts_of(self, folders: &LinuxFolders) -> Self {
         Self { disk: Arc::new(Disk { mounts: Some(folders.mounts.clone()), ..(*self.disk).clone() }), ..self }
+    }
+
+    /// Lets it follow this engine's remapping of user namespaces.
+    pub fn with_engine(self, engine: Arc<dyn RemappedRoot>) -> Self {
+        Self { engine: Some(engine), ..self }
     }
 
     /// Completes deletions that were interrupted when the process died. Call it once at the start of the server. It may
@@ -201,6 +210,10 @@ impl Volumes for LinuxVolumes {
         content: Option<Archive>,
     ) -> Result<(), BackendError> {
         let (data_dir, marker) = (data_dir.clone(), marker.to_owned());
+        let content = match content {
+            Some(archive) => Some(Content { archive, ids: self.find_id_map().await? }),
+            None => None,
+        };
         self.run_blocking(move |disk| disk.create(&data_dir, &marker, owner, mode, content)).await
     }
 

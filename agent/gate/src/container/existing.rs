@@ -6,6 +6,7 @@
 use std::collections::BTreeMap;
 
 use bytes::Bytes;
+use hearth_backends::containers::remapping::original_source;
 use hearth_meta::labels::UID;
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
@@ -63,6 +64,7 @@ struct HostConfig {
     network_mode: String,
     pid_mode: String,
     ipc_mode: String,
+    userns_mode: String,
     cap_add: Option<Vec<String>>,
     cap_drop: Option<Vec<String>>,
     security_opt: Option<Vec<String>>,
@@ -160,6 +162,14 @@ impl ExistingContainer {
             && host.device_cgroup_rules.as_ref().is_none_or(Vec::is_empty)
     }
 
+    pub(super) fn is_unmapped(&self) -> bool {
+        !self.host_config.userns_mode.is_empty()
+    }
+
+    pub(super) fn has_host_network(&self) -> bool {
+        self.host_config.network_mode == HOST_NETWORK
+    }
+
     pub(super) fn has_own_stack(&self) -> bool {
         let mode = &self.host_config.network_mode;
         mode != HOST_NETWORK && !mode.contains(':')
@@ -182,7 +192,7 @@ impl ExistingContainer {
 
     fn binds(&self) -> Vec<Bind> {
         let bind = |mount: &MountPoint| Bind {
-            source: mount.source.clone(),
+            source: original_source(&mount.source).unwrap_or(&mount.source).to_owned(),
             target: mount.destination.clone(),
             read_only: !mount.is_writable,
         };

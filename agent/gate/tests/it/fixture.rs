@@ -25,6 +25,7 @@ use tokio::net::{UnixListener, UnixStream};
 use crate::recorder::{Recorded, Recorder, image_id};
 
 pub(crate) const CREATE: &str = "POST /containers/create?name=own_web";
+pub(crate) const MAPPED: &str = "/run/hearth-folders/own/.mapped";
 
 #[derive(Clone, Default)]
 pub(crate) struct State {
@@ -32,6 +33,8 @@ pub(crate) struct State {
     pub(crate) subnet: String,
     pub(crate) images: Vec<String>,
     pub(crate) is_server_refused: bool,
+    /// The sources and devices that were mapped; `None` if Docker does not remap.
+    pub(crate) mapped: Option<Vec<String>>,
     pub(crate) refusals: Vec<(Rule, String)>,
 }
 
@@ -55,6 +58,17 @@ impl Declarations for Agent {
 
     async fn container(&self, _: &str) -> Result<DeclaredContainer, GateError> {
         Ok(self.0.lock().unwrap().container.clone())
+    }
+
+    async fn ensure_mapped(
+        &self,
+        sources: &[String],
+        devices: &[String],
+    ) -> Result<Option<Vec<String>>, GateError> {
+        Ok(self.0.lock().unwrap().mapped.as_mut().map(|mapped| {
+            mapped.extend([sources, devices].concat());
+            sources.iter().map(|source| format!("{MAPPED}{source}")).collect()
+        }))
     }
 
     async fn network(&self, _: &str) -> Result<DeclaredNetwork, GateError> {

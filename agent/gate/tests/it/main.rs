@@ -5,6 +5,7 @@ mod fixture;
 mod recorder;
 mod hostile_requests;
 mod hostile_containers;
+mod remapping;
 mod responses;
 mod fuzz;
 mod real_docker;

@@ -54,6 +54,9 @@ pub(crate) enum AgentCommand {
     /// Receive the backups of another home, as a child of the agent.
     #[command(hide = true)]
     Receive,
+    /// Create an ID-mapped mount, for the agent.
+    #[command(hide = true)]
+    MapMount,
     /// Show the running version, and which store the agent follows.
     Status,
     /// Follow the server's store although it was restored or replaced.
@@ -141,7 +144,7 @@ pub(crate) async fn run(args: Agent, out: &Output) -> Outcome {
         Some(AgentCommand::Upgrade(command)) => upgrade::run(&args, command, out)
             .await
             .map_err(|error| Failure::new(Exit::Rejected, format!("{error:#}"))),
-        Some(AgentCommand::Receive) | None => {
+        Some(AgentCommand::Receive | AgentCommand::MapMount) | None => {
             Err(Failure::usage("`hearth agent` cannot run inside another command"))
         }
     }

@@ -85,6 +85,10 @@ impl Declarations for Stored {
         Ok(DeclaredContainer { uid, binds: binds.collect(), spec, device_groups: Vec::new() })
     }
 
+    async fn ensure_mapped(&self, _: &[String], _: &[String]) -> Result<Option<Vec<String>>, GateError> {
+        Ok(None)
+    }
+
     async fn network(&self, name: &str) -> Result<DeclaredNetwork, GateError> {
         Err(Rule::Undeclared.refuse(name))
     }

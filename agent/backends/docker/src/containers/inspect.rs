@@ -16,6 +16,7 @@ use bollard::models::{
     ContainerConfig, ContainerInspectResponse, ContainerState as DockerState, EndpointSettings, HealthConfig,
     HealthStatusEnum, HostConfig, MountPoint, MountType, PortMap, RestartPolicy, RestartPolicyNameEnum,
 };
+use hearth_backends::containers::remapping::original_source;
 use hearth_backends::containers::{
     BindMount, ContainerState, Health, NetworkEndpoint, ObservedContainer, TmpfsMount,
 };
@@ -161,7 +162,11 @@ fn mounts_from(mounts: Option<&[MountPoint]>) -> Vec<BindMount> {
     let binds = mounts.unwrap_or_default().iter().filter(|mount| mount.typ.as_deref() == Some("bind"));
     let mut mounts: Vec<BindMount> = binds
         .map(|mount| BindMount {
-            host_path: mount.source.clone().unwrap_or_default(),
+            host_path: mount
+                .source
+                .as_deref()
+                .map_or("", |path| original_source(path).unwrap_or(path))
+                .into(),
             path: mount.destination.clone().unwrap_or_default(),
             read_only: mount.rw == Some(false),
         })

@@ -12,7 +12,7 @@ use bollard::models::{
 };
 use hearth_meta::path::clean;
 
-use super::create::{LOG_DRIVER, LOG_MAX_FILE, LOG_MAX_SIZE};
+use super::create::{HOST_NETWORK, LOG_DRIVER, LOG_MAX_FILE, LOG_MAX_SIZE};
 use super::inspect::{endpoints, is_no_new_privileges, parse_port};
 use crate::images::Image;
 
@@ -106,7 +106,9 @@ fn privileges(unmanaged: &mut UnmanagedSettings, host: &HostConfig, default_runt
 fn namespaces(unmanaged: &mut UnmanagedSettings, host: &HostConfig) {
     unmanaged.add_text("pid namespace", host.pid_mode.as_ref());
     unmanaged.add_text("uts namespace", host.uts_mode.as_ref());
-    unmanaged.add_text("user namespace", host.userns_mode.as_ref());
+    // Docker never remaps a container on the host's network.
+    let is_on_host = host.network_mode.as_deref() == Some(HOST_NETWORK);
+    unmanaged.add_text("user namespace", host.userns_mode.as_ref().filter(|_| !is_on_host));
     let ipc = host.ipc_mode.as_ref().filter(|mode| !matches!(mode.as_str(), "private" | "shareable"));
     unmanaged.add_text("ipc namespace", ipc);
     unmanaged.add_text("cgroup", host.cgroup.as_ref());

@@ -85,7 +85,8 @@ pub(super) fn end_sessions(uid: u32) -> Result<(), BackendError> {
 
 /// The running processes of an account. Those of containers may have the same ID by chance, and are left out.
 ///
-/// A person can create a PID namespace too, but only in a new user namespace, which Hearth's containers do not have.
+/// A person can create a PID namespace too, but only in a new user namespace. Containers that have one use
+/// remapped IDs, which no account has.
 pub(super) fn list_processes(uid: u32) -> Result<Vec<Pid>, BackendError> {
     let unreadable = |error| BackendError::Unavailable(format!("cannot read /proc: {error}"));
     let own_pids = fs::read_link("/proc/self/ns/pid").map_err(unreadable)?;

@@ -9,9 +9,10 @@
 
 use std::os::fd::{AsRawFd, OwnedFd};
 use std::path::{Path, PathBuf};
-use std::sync::{Mutex, PoisonError};
+use std::sync::{Mutex, MutexGuard, PoisonError};
 
 use hearth_backends::BackendError;
+use hearth_backends::containers::remapping::MAPPED_DIR;
 use hearth_backends::folders::SHARE_MOUNT_PREFIX;
 use rustix::fs::{Mode, OFlags, StatVfsMountFlags};
 use rustix::io::Errno;
@@ -31,11 +32,13 @@ pub(crate) struct Mounts {
     root: PathBuf,
     /// Held while the tmpfs is mounted, so that this happens once.
     preparing: Mutex<()>,
+    /// Held while an ID-mapped mount is added or removed, so that none outlives its source.
+    mapping: Mutex<()>,
 }
 
 impl Mounts {
     pub(crate) fn new(root: PathBuf) -> Self {
-        Self { root, preparing: Mutex::default() }
+        Self { root, preparing: Mutex::default(), mapping: Mutex::default() }
     }
 
     pub(crate) fn path(&self, name: &str) -> PathBuf {
@@ -106,14 +109,25 @@ impl Mounts {
     }
 
     pub(crate) fn unbind(&self, name: &str) -> Result<(), BackendError> {
-        let path = self.path(name);
-        if mount_points()?.contains(&path) {
-            run("umount", &["--no-canonicalize", "--lazy"], &path)?;
-        }
-        match rustix::fs::rmdir(host_path(&path)) {
-            Err(Errno::NOENT) => Ok(()),
-            other => other.map_write_error("remove", &path),
-        }
+        let (path, _mapping) = (self.path(name), self.lock_mapped());
+        remove_mounts(&[&self.mapped_path(&path), &path])
+    }
+
+    pub(crate) fn lock_mapped(&self) -> MutexGuard<'_, ()> {
+        self.mapping.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    /// Where remapped containers find this absolute path.
+    pub(crate) fn mapped_path(&self, source: &Path) -> PathBuf {
+        self.path(MAPPED_DIR).join(source.strip_prefix("/").unwrap_or(source))
+    }
+
+    /// Creates an empty mount point at [`Self::mapped_path`].
+    pub(crate) fn prepare_mapped(&self, source: &Path) -> Result<(), BackendError> {
+        let path = self.mapped_path(source);
+        self.ensure_root()?;
+        remove_mounts(&[&path])?;
+        create_root(&host_path(&path))
     }
 
     fn ensure_root(&self) -> Result<(), BackendError> {
@@ -124,6 +138,20 @@ impl Mounts {
         create_root(&host_path(&self.root))?;
         run("mount", &["-t", "tmpfs", "-o", "mode=0700,size=1m", "hearth"], &self.root)
     }
+}
+
+/// Also removes their mount points.
+fn remove_mounts(paths: &[&PathBuf]) -> Result<(), BackendError> {
+    let mounted = mount_points()?;
+    paths.iter().try_for_each(|path| {
+        if mounted.contains(path) {
+            run("umount", &["--no-canonicalize", "--lazy"], path)?;
+        }
+        match rustix::fs::rmdir(host_path(path)) {
+            Err(Errno::NOENT) => Ok(()),
+            other => other.map_write_error("remove", path),
+        }
+    })
 }
 
 fn share_name(name: &str) -> String {

@@ -7,6 +7,7 @@ use hearth_backends::BackendError;
 
 use crate::folders::mounts::{Mount, list_mounts};
 use crate::folders::system_directories::locate;
+use crate::remapping::bindfs;
 use crate::volumes::directory::Directory;
 
 /// Such as `immich (process 4711)`.
@@ -18,6 +19,9 @@ pub(super) fn find(directory: &Directory) -> Result<Option<String>, BackendError
     let (device, inner) = locate(&mounts, &path).ok_or_else(|| unknown(&"it is on no mount"))?;
     let mut namespaces = BTreeSet::new();
     for process in fs::read_dir("/proc").map_err(|error| unknown(&error))?.flatten() {
+        if bindfs::serves(&process.path(), directory) {
+            return Ok(Some(format!("an app, through bindfs (process {})", process.file_name().display())));
+        }
         // What is no process, or has just ended, has no such link.
         if !fs::read_link(process.path().join("ns/mnt")).is_ok_and(|namespace| namespaces.insert(namespace)) {
             continue;

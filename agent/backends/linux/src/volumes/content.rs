@@ -16,15 +16,24 @@ use tar::EntryType;
 use super::data_dir::DEFAULT_MODE;
 use super::directory::Directory;
 use super::error::WriteResultExt;
+use crate::remapping::IdMap;
+
+/// A directory of an image.
+pub(super) struct Content {
+    pub(super) archive: Archive,
+    /// A Docker with `userns-remap` sends the owners that the files have on the machine.
+    pub(super) ids: Option<IdMap>,
+}
 
 /// Must run on a blocking thread of the runtime. `owner` replaces the owners in the archive.
 pub(super) fn unpack(
-    archive: Archive,
+    Content { archive, ids }: Content,
     into: &Directory,
     owner: Option<(u32, u32)>,
 ) -> Result<(), BackendError> {
     let mut reader = BlockingReader { archive: archive.fuse().boxed(), chunk: Cursor::default() };
-    let unpacked = unpack_entries(&mut reader, into.path(), owner);
+    let new_owner = |original| owner.unwrap_or_else(|| ids.map_or(original, |ids| ids.unshift(original)));
+    let unpacked = unpack_entries(&mut reader, into.path(), new_owner);
     // The source cleans up at its end.
     let rest = io::copy(&mut reader, &mut io::sink());
     let has_files = unpacked.and_then(|has_files| rest.map(|_| has_files)).map_err(|error| {
@@ -37,7 +46,11 @@ pub(super) fn unpack(
 }
 
 /// Returns whether anything was created in the directory.
-fn unpack_entries(reader: impl Read, into: &Path, owner: Option<(u32, u32)>) -> io::Result<bool> {
+fn unpack_entries(
+    reader: impl Read,
+    into: &Path,
+    new_owner: impl Fn((u32, u32)) -> (u32, u32),
+) -> io::Result<bool> {
     let can_change_owner = rustix::process::geteuid().is_root();
     let mut archive = tar::Archive::new(reader);
     archive.set_preserve_permissions(true);
@@ -58,7 +71,7 @@ fn unpack_entries(reader: impl Read, into: &Path, owner: Option<(u32, u32)>) -> 
             let target = entry.link_name()?.unwrap_or_default();
             path_inside(into, target.parent().unwrap_or(Path::new("/")))?;
         }
-        let owner = can_change_owner.then(|| owner.unwrap_or(original_owner));
+        let owner = can_change_owner.then(|| new_owner(original_owner));
         if path == into {
             (top_owner, top_mode) = (owner, mode | 0o700);
         } else {
@@ -137,7 +150,7 @@ mod tests {
         let state = || fs::metadata(into.path()).map(|found| (found.uid(), found.mode())).unwrap();
         let before = state();
         let entries = archive(&[(EntryType::Directory, "./", ""), (EntryType::Regular, "file", "")]);
-        unpack_entries(&entries[..entries.len() - 1], into.path(), None).unwrap_err();
+        unpack_entries(&entries[..entries.len() - 1], into.path(), |owner| owner).unwrap_err();
         assert_eq!(state(), before);
     }
 
@@ -154,7 +167,11 @@ mod tests {
                 (EntryType::Symlink, "up", ".."),
                 (EntryType::Link, "hard", target),
             ]);
-            assert_eq!(unpack_entries(entries.as_slice(), &into, None).is_ok(), is_allowed, "{target}");
+            assert_eq!(
+                unpack_entries(entries.as_slice(), &into, |owner| owner).is_ok(),
+                is_allowed,
+                "{target}"
+            );
             assert_eq!(into.join("hard").exists(), is_allowed, "{target}");
         }
     }
@@ -184,7 +201,7 @@ mod tests {
                 found.map(|found| (found.uid(), found.mode(), found.len(), found.nlink()))
             };
             let before = state();
-            drop(unpack_entries(archive(entries).as_slice(), &into, None));
+            drop(unpack_entries(archive(entries).as_slice(), &into, |owner| owner));
             assert_eq!(state(), before, "{entries:?}");
         }
     }

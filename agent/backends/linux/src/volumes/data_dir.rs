@@ -3,11 +3,10 @@
 use std::path::Path;
 
 use hearth_backends::BackendError;
-use hearth_backends::archive::Archive;
 use hearth_backends::volumes::{DataDir, DataDirState, ListedDataDir, ObservedDataDir};
 use rustix::fs::{FileType, Gid, Mode, RenameFlags, Uid};
 
-use super::content::unpack;
+use super::content::{Content, unpack};
 use super::directory::{Directory, Lookup};
 use super::error::WriteResultExt;
 use super::on_disk::DataRoot;
@@ -76,7 +75,7 @@ impl Disk {
         marker: &str,
         owner: Option<(u32, u32)>,
         mode: Option<u32>,
-        content: Option<Archive>,
+        content: Option<Content>,
     ) -> Result<(), BackendError> {
         let mode = mode.map(parse_mode).transpose()?;
         let _lock = self.open_locked()?;

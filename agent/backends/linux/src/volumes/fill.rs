@@ -13,6 +13,7 @@ use super::snapshots::job::Job;
 use super::snapshots::{pass, walk};
 use crate::moves::verified::{self, Use};
 use crate::place;
+use crate::remapping::IdMap;
 
 /// In the instance's directory. After an interruption, the copy in it is continued.
 pub(crate) const STAGING_DIR: &str = ".hearth-import";
@@ -25,6 +26,7 @@ impl Disk {
         &self,
         data_dir: &DataDir,
         original: &Directory,
+        ids: Option<IdMap>,
         job: &Job,
     ) -> Result<(), BackendError> {
         let (instance, receipt) = (self.instance_dir(&data_dir.instance)?, data_dir.to_string());
@@ -37,6 +39,7 @@ impl Disk {
         let staging = instance.ensure_own(STAGING_DIR)?;
         let copy = staging.ensure_own(COPY)?;
         let copied = copy_tree(original, &copy, job).and_then(|()| {
+            ids.map_or(Ok(()), |ids| ids.unshift_tree(&copy))?;
             Ok(rustix::fs::fsetxattr(copy.fd(), RECEIPT, receipt.as_bytes(), XattrFlags::empty())?)
         });
         if let Err(error) = copied {

@@ -6,6 +6,7 @@ use std::os::unix::fs::{DirBuilderExt as _, OpenOptionsExt as _, PermissionsExt 
 use std::path::{Component, Path};
 use std::time::Duration;
 
+use hearth_backends::containers::remapping::{MAPPED_DIR, MOUNTS_DIR};
 use hearth_charts::yaml;
 use hearth_kinds::App;
 use hearth_meta::labels::{EXPORTING_UNTIL, OWNER_UID};
@@ -93,8 +94,11 @@ async fn write(
     stopped.map_err(|_| {
         Failure::new(Exit::TimedOut, format!("{target} did not stop; see `hearth why {target}`"))
     })??;
-    let project =
+    let mut project =
         Project::of(&load_parts(target, client).await?).map_err(|why| Failure::new(Exit::Rejected, why))?;
+    if has_mapped_mounts() {
+        project.leave_unmapped();
+    }
     for (from, to) in &project.directories {
         out.message(&format!("Copying {to}"));
         copy(from, &inside(folder, to)?).await?;
@@ -130,6 +134,11 @@ async fn write(
     // A person may delete the app's data next.
     rustix::fs::sync();
     Ok(project.notes)
+}
+
+/// Whether apps on this machine run on a Docker with `userns-remap`.
+fn has_mapped_mounts() -> bool {
+    fs::read_dir(MOUNTS_DIR).into_iter().flatten().flatten().any(|it| it.path().join(MAPPED_DIR).exists())
 }
 
 /// The server chooses the names, so they are single names in a folder that no copy has filled.

@@ -2,6 +2,7 @@
 //! directories that its images declare, and the values of all variables. It is as closed as the app was.
 
 use base64::prelude::{BASE64_STANDARD, Engine};
+use hearth_backends::containers::remapping::UNMAPPED;
 use hearth_charts::compose::escaped;
 use hearth_kinds::container::{
     ContainerType, DependencyCondition, EnvPart, EnvVar, MountedFile, PublishedPort, Restart,
@@ -86,6 +87,15 @@ impl Project {
         );
         project.compose = escaped(without_empty(json!({ "services": services, "networks": networks })));
         Ok(project)
+    }
+
+    /// Compose makes no ID-mapped mounts, so remapped services could use neither the copies nor shared folders.
+    pub(super) fn leave_unmapped(&mut self) {
+        for service in self.compose["services"].as_object_mut().into_iter().flat_map(Map::values_mut) {
+            service["userns_mode"] = UNMAPPED.into();
+        }
+        let note = "its services have `userns_mode: host` to keep their files, so root in them is the machine's root";
+        self.notes.push(note.to_owned());
     }
 
     fn networks(&mut self, parts: &Parts) -> Value {

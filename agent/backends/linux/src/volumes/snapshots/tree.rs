@@ -160,7 +160,7 @@ pub(crate) fn create_file(parent: BorrowedFd<'_>, name: &[u8]) -> io::Result<Fil
     Ok(rustix::fs::openat(parent, name, flags, Mode::RUSR | Mode::WUSR)?.into())
 }
 
-pub(super) fn set_metadata(file: &File, node: &Node) -> io::Result<()> {
+pub(crate) fn set_metadata(file: &File, node: &Node) -> io::Result<()> {
     // First, since it clears capabilities and the setuid bit.
     std::os::unix::fs::fchown(file, Some(node.owner.0), Some(node.owner.1))?;
     for (name, value) in &node.attributes {
