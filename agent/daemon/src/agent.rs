@@ -4,6 +4,7 @@ use std::path::PathBuf;
 use std::sync::Arc;
 
 use hearth_backends::Backends;
+use hearth_backends::containers::remapping::Remapping;
 use hearth_backends::remote::Remote;
 use hearth_engine::store::StoreHooks;
 use hearth_engine::{Clock, Store, SystemClock};
@@ -59,13 +60,13 @@ impl Agent {
 }
 
 /// The backends of this machine. None of its services needs to be running.
-pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
+pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc<dyn Remapping>)> {
     let docker = Arc::new(hearth_docker::Docker::connect(&config.docker)?);
     let volumes = hearth_linux::LinuxVolumes::new(config.instances_dir())?;
     let volumes = volumes.with_former_paths(config.agent_dir().join("former-paths"));
     let folders = hearth_linux::LinuxFolders::new(config.data_dir.clone(), config.folder_mounts());
     let folders = folders.without_system_directories();
-    let volumes = Arc::new(volumes.with_mounts_of(&folders));
+    let volumes = Arc::new(volumes.with_mounts_of(&folders).with_engine(docker.clone()));
     let state_dir = config.agent_dir().join("backups");
     let backups = Arc::new(hearth_linux::LinuxBackups::new(
         state_dir,
@@ -76,7 +77,7 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
     let disks =
         Arc::new(hearth_linux::LinuxDisks::new(config.agent_dir().join("disks"), config.data_dir.clone()));
     let files = Arc::new(hearth_linux::LinuxFiles::new(folders.clone()));
-    Ok(Backends {
+    let backends = Backends {
         files: files.clone(),
         file_changes: files,
         system: Arc::new(hearth_linux::LinuxSystem),
@@ -93,7 +94,7 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
         names: Arc::new(hearth_avahi::Avahi::new(None)),
         volumes: volumes.clone(),
         instance_files: volumes.clone(),
-        snapshots: volumes,
+        snapshots: volumes.clone(),
         folders: Arc::new(folders),
         repositories: backups.clone(),
         transfers: backups,
@@ -116,5 +117,6 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<Backends> {
         host_config: Arc::new(hearth_linux::LinuxHostConfig),
         // Images, events and the proxy are the server's concern.
         ..Backends::of(Remote::default())
-    })
+    };
+    Ok((backends, volumes))
 }

@@ -63,8 +63,8 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
     }
     let host = Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses });
     let folders = hearth_linux::LinuxFolders::new(config.data_dir.clone(), folder_mounts(config));
-    let volumes =
-        Arc::new(hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?.with_mounts_of(&folders));
+    let volumes = hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?.with_mounts_of(&folders);
+    let volumes = Arc::new(volumes.with_engine(Arc::new(docker.clone())));
     let state_dir = config.data_dir.join("backups");
     let backups = Arc::new(hearth_linux::LinuxBackups::new(
         state_dir,
@@ -86,7 +86,7 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         moves: Arc::new(hearth_linux::LinuxMoves::new(folders.clone(), (*volumes).clone())),
         other_files: Arc::new(hearth_linux::LinuxOriginals::new(folders.clone(), (*volumes).clone())),
         other_containers: Arc::new(docker.clone()),
-        containers: Arc::new(docker.clone()),
+        containers: Arc::new(docker.clone().with_remapping(volumes.clone())),
         probes: Arc::new(docker.clone()),
         networks: Arc::new(docker.clone()),
         images: Arc::new(docker.clone()),

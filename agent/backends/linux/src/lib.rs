@@ -5,6 +5,7 @@
 //! - [`receivers`]: the processes that receive the backups of other homes.
 //! - [`file_systems`]: free space, and what running containers have mounted.
 //! - [`folders`]: directories of people's files, and their mounts for containers.
+//! - [`remapping`]: ID-mapped mounts and devices, for a Docker with `userns-remap`.
 //! - [`disks`]: drives, the file systems and pools on them, and their encryption.
 //! - [`moves`]: moving a folder to another disk.
 //! - [`originals`]: the files of apps that move in.
@@ -49,6 +50,7 @@ mod place;
 mod private_files;
 mod program;
 pub mod receivers;
+pub mod remapping;
 pub mod sensors;
 pub mod shares;
 pub mod tailnet;
