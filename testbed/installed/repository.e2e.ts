@@ -53,6 +53,7 @@ async function install(box: Box, { url }: Releases): Promise<void> {
   const output = await type(commands.slice(-1));
   expect(output).toContain('Hearth 1.0.0 is running.');
   expect(output).toContain('setup code');
+  expect(output).not.toContain('Setting up linux-image');
   await eventually(() => box.run(`curl --fail --max-time 5 --header Accept:text/html ${DASHBOARD} | grep -i '<html'`));
   await box.run('systemctl is-active docker; systemctl is-active smbd');
 }
