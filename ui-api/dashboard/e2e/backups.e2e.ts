@@ -1,5 +1,8 @@
 /** Setting up backups, saving their key, and getting things back. */
+import { once } from 'node:events';
 import { readFileSync } from 'node:fs';
+import { createServer } from 'node:http';
+import type { AddressInfo } from 'node:net';
 import { join } from 'node:path';
 import type { Page } from '@playwright/test';
 import { expectAccessible, expectToFit } from './accessibility';
@@ -17,16 +20,15 @@ const USB = {
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
 const follow = (page: Page, name: string) => page.getByRole('main').getByRole('link', { name, exact: true }).click();
 
-test('a USB disk is set up from Home, and its key is saved', async ({ ownHome }) => {
+test('a USB disk is set up from Home, with its key and notifications', async ({ ownHome }) => {
   const { page } = await ownHome(NOTES);
   await expect(page.getByRole('region', { name: 'Backups' })).toContainText('Nothing is backed up.');
   await follow(page, 'Set up backups');
   await expect(page.getByLabel('Folder on the disk')).toHaveValue('hearth');
   await press(page, 'Test and back up');
-  await expect(heading(page)).toContainText('Last backup just now.');
+  await expect(heading(page)).toContainText('Print this key');
   await expectAccessible(page);
 
-  await follow(page, 'Save the key');
   const key = (await page.getByRole('code').textContent()) ?? '';
   await press(page, 'I have saved it');
   await expect(page.getByText(key)).toHaveCount(0);
@@ -36,14 +38,20 @@ test('a USB disk is set up from Home, and its key is saved', async ({ ownHome })
   await expect(groups).toHaveAttribute('aria-invalid');
   await groups.fill(key.split('-').slice(-2).join('-'));
   await press(page, 'Confirm the key');
+  await press(page, 'Add a way to reach you');
+  const ntfy = createServer((_, response) => response.end()).unref();
+  await once(ntfy.listen(0, '127.0.0.1'), 'listening');
+  await page.getByLabel('Address of the topic').fill(`http://127.0.0.1:${(ntfy.address() as AddressInfo).port}/family`);
+  await press(page, 'Save');
   await expect(heading(page)).toHaveText('Last backup just now.');
+  await expect(page.getByText('Hearth has one way to reach people.')).toBeVisible();
 });
 
 test('an unreachable server names its cause, and is corrected', { tag: '@long' }, async ({ ownHome }) => {
   const { page } = await ownHome();
   await page.setViewportSize(PHONE);
   await follow(page, 'Set up backups');
-  await page.getByRole('radio', { name: 'SFTP' }).check();
+  await page.getByRole('radio', { name: 'Other computer' }).check();
   await page.getByLabel('Server', { exact: true }).fill('unreachable.example');
   await page.getByLabel('User name').fill('anna');
   await press(page, 'Test and back up');
@@ -55,7 +63,9 @@ test('an unreachable server names its cause, and is corrected', { tag: '@long' }
   await page.getByLabel('Server', { exact: true }).fill('nas.example');
   await page.getByLabel('Password').fill('a secret');
   await press(page, 'Test and save');
-  await expect(heading(page)).toContainText('Last backup');
+  await press(page, 'Finish later');
+  await follow(page, 'Save the key');
+  await expect(heading(page)).toContainText('Print this key');
 });
 
 test('an app comes back as a copy and in its place', async ({ ownHome }) => {
@@ -88,7 +98,7 @@ test('the first run looks for backups only with the setup code', async ({ browse
   await expect(page.getByLabel('Setup code')).toHaveAttribute('aria-invalid');
   await page.getByLabel('Setup code').fill(readFileSync(join(server.dataDir, 'setup-code'), 'utf8'));
   await press(page, 'Continue');
-  await page.getByRole('radio', { name: 'REST' }).check();
+  await page.getByRole('radio', { name: 'Backup server' }).check();
   await page.getByLabel('Address').fill('https://unreachable.example/family');
   await page.getByLabel('Key of the backups').fill('any key');
   await press(page, 'Find my backups');
@@ -127,6 +137,7 @@ test('space is offered to a friend, and its code becomes a place', async ({ ownH
   await expectToFit(page);
   await page.getByLabel('Code from your friend').fill(code);
   await press(page, 'Test and back up');
+  await press(page, 'Finish later');
   await expect(heading(page)).toContainText('Last backup');
 
   await press(page, 'Undo deletions');

@@ -20,6 +20,8 @@ interface ApproveButtonProps {
   grants: string;
   title: string;
   look?: 'main' | 'plain';
+  /** Opens the sheet without a click, where approving is the next step of a task. */
+  asksAtOnce?: boolean;
 }
 
 const UUID = /\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b/;
@@ -33,9 +35,9 @@ const withDiskNames = (sentence: string, disks: BackupDisk[] = []) =>
       : uuid;
   });
 
-export function ApproveButton({ request, grants, title, look }: ApproveButtonProps) {
+export function ApproveButton({ request, grants, title, look, asksAtOnce }: ApproveButtonProps) {
   const texts = t.issues.approval;
-  const [isOpen, sheet] = useDisclosure();
+  const [isOpen, sheet] = useDisclosure(asksAtOnce);
   const form = useId();
   const disks = useQuery({ queryKey: ['approval disks'], queryFn: loadDisks, enabled: isOpen && UUID.test(grants) });
   const { run, error, unavailable, isAsked } = useAction(

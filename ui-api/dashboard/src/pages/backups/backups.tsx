@@ -1,6 +1,7 @@
 /** The places for backups with their state, and the restores that are under way or have just ended. */
 import { useLocation, useNavigate } from '@tanstack/react-router';
 import { useBackups, useTargets } from '../../api/backup-targets';
+import { openedBundle } from '../../api/bundle';
 import { useConnectionReason } from '../../components/use-action';
 import { useTitle } from '../../components/use-title';
 import { useNow } from '../../lib/clock';
@@ -8,8 +9,10 @@ import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Forbidden, Loading } from '../../ui/states';
+import { NotificationsLine } from '../notifications/notifications-line';
 import { PlaceSheet } from './place-sheet';
 import { RestoreList } from './restore-list';
+import { SetUpSteps } from './set-up-steps';
 import { Spaces } from './spaces';
 import { freshest, hasProblem, lastBackupSentence } from './status';
 import { TargetCard } from './target-card';
@@ -24,7 +27,7 @@ const isBeingSetUp = ({ status }: { status?: { reason?: string | null } | null }
 export default function BackupsPage() {
   const { items: targets, isComplete, denial } = useTargets();
   const backups = useBackups().items;
-  const isAdding = new URLSearchParams(useLocation().searchStr).has('add');
+  const query = new URLSearchParams(useLocation().searchStr);
   const navigate = useNavigate();
   const unavailable = useConnectionReason();
   const now = useNow();
@@ -34,6 +37,9 @@ export default function BackupsPage() {
   const best = freshest(targets);
   const isEmpty = targets.length === 0;
   const show = (href: string) => void navigate({ href, replace: true, resetScroll: false });
+  const close = () => show(paths.backups);
+  const added = targets.find(({ metadata }) => metadata.name === query.get('added'));
+  if (added) return <SetUpSteps target={added} onEnd={close} />;
   return (
     <div className="backups">
       <h1>
@@ -54,6 +60,7 @@ export default function BackupsPage() {
       <Button look={isEmpty ? 'main' : 'plain'} unavailable={unavailable} onClick={() => show(paths.newBackupTarget)}>
         {isEmpty ? texts.setUp : texts.addPlace}
       </Button>
+      {!isEmpty && !openedBundle() && <NotificationsLine />}
       <Spaces />
       <nav className="manual-links small" aria-label={texts.manual.title}>
         <span className="soft">{texts.manual.title}</span>
@@ -63,7 +70,12 @@ export default function BackupsPage() {
           </a>
         ))}
       </nav>
-      {isAdding && <PlaceSheet onClose={() => show(paths.backups)} />}
+      {query.has('add') && (
+        <PlaceSheet
+          onClose={close}
+          onSaved={(name) => void navigate({ href: `${paths.backups}?added=${name}`, replace: true })}
+        />
+      )}
     </div>
   );
 }

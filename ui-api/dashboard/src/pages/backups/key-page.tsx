@@ -23,10 +23,17 @@ import { TargetPage } from './target-page';
 const texts = t.backups.key;
 
 export default function KeyPage() {
-  return <TargetPage title={texts.title}>{(target) => <KeySteps target={target} />}</TargetPage>;
+  const navigate = useNavigate();
+  const leave = () => void navigate({ to: paths.backups });
+  return <TargetPage title={texts.title}>{(target) => <KeySteps target={target} onConfirmed={leave} />}</TargetPage>;
 }
 
-function KeySteps({ target }: { target: BackupTarget }) {
+interface KeyStepsProps {
+  target: BackupTarget;
+  onConfirmed?: () => void;
+}
+
+export function KeySteps({ target, onConfirmed }: KeyStepsProps) {
   const [isConfirming, setConfirming] = useState(false);
   const [unlocked, setUnlocked] = useState<string>();
   // The key is in memory only while this page is open.
@@ -40,7 +47,7 @@ function KeySteps({ target }: { target: BackupTarget }) {
   });
   const key = unlocked ?? data;
   const confirm = () => setConfirming(true);
-  if (isConfirming) return <Confirmation target={target} onBack={() => setConfirming(false)} />;
+  if (isConfirming) return <Confirmation {...{ target, onConfirmed }} onBack={() => setConfirming(false)} />;
   if (key) return <PrintedKey target={target} text={key} onSaved={confirm} />;
   const needsPassword = error instanceof RequestError && error.causes.some(({ field }) => field === 'password');
   return (
@@ -107,12 +114,8 @@ function PrintedKey({ target, text, onSaved }: { target: BackupTarget; text: str
   );
 }
 
-function Confirmation({ target, onBack }: { target: BackupTarget; onBack: () => void }) {
-  const navigate = useNavigate();
-  const send = async (value: (name: string) => string) => {
-    await confirmKey(target, value('key').trim());
-    await navigate({ to: paths.backups });
-  };
+function Confirmation({ target, onConfirmed, onBack }: KeyStepsProps & { onBack: () => void }) {
+  const send = (value: (name: string) => string) => confirmKey(target, value('key').trim()).then(onConfirmed);
   return (
     <>
       <h1>{texts.confirmSentence}</h1>

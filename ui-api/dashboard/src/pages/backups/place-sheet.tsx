@@ -11,8 +11,14 @@ import { DISK_POLLING, LocationFields, locationProblems } from './location-field
 
 const texts = t.backups.place;
 
+interface PlaceSheetProps {
+  target?: BackupTarget;
+  onClose: () => void;
+  onSaved?: (name: string) => void;
+}
+
 /** Sets up a target, or changes the place of `target`. The result of Hearth's test appears on the Backups page. */
-export function PlaceSheet({ target, onClose }: { target?: BackupTarget; onClose: () => void }) {
+export function PlaceSheet({ target, onClose, onSaved = onClose }: PlaceSheetProps) {
   const [kind, setKind] = useState(kindOf(target?.spec ?? {}));
   const [wantsToKeep, setWantsToKeep] = useState(true);
   const disks = useQuery({ ...DISK_POLLING, queryKey: ['disks'], queryFn: loadDisks, enabled: kind === 'disk' });
@@ -22,16 +28,17 @@ export function PlaceSheet({ target, onClose }: { target?: BackupTarget; onClose
   const send = async (value: (name: string) => string) => {
     const place = readPlace(kind, value, disks.data ?? []);
     if (place.location.disk?.uuid === '') throw new Error(texts.chooseDisk);
+    const name = target?.metadata.name ?? freeName(kind === 'disk' ? 'usb' : kind, taken);
     if (target) await moveTarget(target, place, keeps);
-    else await createTarget(freeName(kind === 'disk' ? 'usb' : kind, taken), place);
-    onClose();
+    else await createTarget(name, place);
+    onSaved(name);
   };
   return (
     <Sheet
       isOpen
       onClose={onClose}
       title={target ? t.backups.target.changePlace : texts.title}
-      subtitle={!target && texts.lead}
+      subtitle={!target && `${texts.lead} ${t.backups.steps.ahead}`}
     >
       <CredentialForm send={send} button={target ? texts.save : texts.submit}>
         {(problem) => (

@@ -25,13 +25,18 @@ interface TargetProps {
   target: BackupTarget;
 }
 
-export function TargetNotices({ target }: TargetProps) {
+interface NoticesProps extends TargetProps {
+  /** Asks for the password of an approval without a click. */
+  asksAtOnce?: boolean;
+}
+
+export function TargetNotices({ target, asksAtOnce }: NoticesProps) {
   const { repositoryId, keyConfirmedAt, reason, onDataDisk } = target.status ?? {};
   // A target has one reason at a time, and a failed backup must not hide that the key is not saved.
   const needsKeySaved = repositoryId && (!keyConfirmedAt || reason === 'BackupKeyUnconfirmed');
   return (
     <>
-      <MainNotice target={target} />
+      <MainNotice {...{ target, asksAtOnce }} />
       {needsKeySaved && (
         <ReasonRow target={target} reason="BackupKeyUnconfirmed">
           <a className="btn main" href={paths.backupKey(target.metadata.name)}>
@@ -48,7 +53,7 @@ export function TargetNotices({ target }: TargetProps) {
   );
 }
 
-function MainNotice({ target }: TargetProps) {
+function MainNotice({ target, asksAtOnce }: NoticesProps) {
   const { reason, repositoryId, message } = target.status ?? {};
   if (!hasProblem(target) || !reason) {
     return repositoryId ? null : <Row icon={<Mark name="busy" />} title={texts.target.testing} />;
@@ -61,7 +66,7 @@ function MainNotice({ target }: TargetProps) {
         <Row
           icon={<Mark name="need" />}
           title={texts.approval.BackupTarget}
-          actions={<ApprovalButton object={target} />}
+          actions={<ApprovalButton object={target} asksAtOnce={asksAtOnce} />}
         >
           <p>{texts.approval.advice}</p>
         </Row>

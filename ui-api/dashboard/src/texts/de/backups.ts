@@ -82,18 +82,32 @@ export const backups: Translation['backups'] = {
     sshKeyName: 'die Zeile für den SFTP-Server',
     notFound: 'Diesen Sicherungsort gibt es nicht',
   },
+  steps: {
+    ahead: 'Danach druckst du ihren Schlüssel und wählst, wie Hearth dir Fehler meldet.',
+    later: 'Später abschließen',
+    notify: 'Soll Hearth dir sagen, wenn eine Sicherung fehlschlägt?',
+    notifyLead:
+      'Hearth kann eine Nachricht an dein Handy oder eine E-Mail senden. Sonst merkst du es erst, wenn du Hearth öffnest.',
+  },
   place: {
     title: 'Sicherungen einrichten',
     lead: 'Alles ist enthalten, auch was du später hinzufügst. Sicherungen sind verschlüsselt und entstehen jede Nacht.',
     kind: 'Wohin',
-    kinds: { disk: 'USB-Platte', friend: 'Freunde', folder: 'Ordner', sftp: 'SFTP', s3: 'S3', rest: 'REST' },
+    kinds: {
+      disk: 'USB-Platte',
+      friend: 'Freunde',
+      folder: 'Ordner',
+      sftp: 'Anderer Computer',
+      s3: 'Online-Speicher',
+      rest: 'Backup-Server',
+    },
     about: {
       disk: 'Eine Festplatte, die am Server angeschlossen ist. Nichts darauf wird gelöscht.',
       friend: 'Das Hearth von Freunden, die dir Platz anbieten. Sie können deine Sicherungen nicht lesen.',
       folder: 'Ein Ordner des Servers, etwa von einem Netzlaufwerk.',
-      sftp: 'Ein anderer Computer oder ein NAS, erreichbar über SSH.',
-      s3: 'Ein Bucket bei einem Speicherdienst im Internet.',
-      rest: 'Ein Computer, auf dem der REST-Server des Sicherungsprogramms restic läuft.',
+      sftp: 'Ein Computer oder ein Netzwerkspeicher (NAS), zu Hause oder anderswo. Schalte in seinen Einstellungen SFTP ein, einen sicheren Weg, Dateien zu übertragen.',
+      s3: 'Platz, den du im Internet mietest. Wähle einen Dienst mit der Angabe „S3-kompatibel“ und lege dort einen Speicherbereich an, einen sogenannten Bucket. Der Dienst zeigt dann die Adresse und die beiden Schlüssel.',
+      rest: 'Nur wenn jemand einen Server für restic betreibt, das freie Programm, mit dem Hearth sichert. Die Person nennt ihn REST-Server und gibt dir seine Adresse.',
     },
     disk: 'Festplatte',
     diskTitle: (name) => `Festplatte „${name}“`,
@@ -137,7 +151,7 @@ export const backups: Translation['backups'] = {
     key: 'Schlüssel',
     printed: 'Gedruckt',
     howTo:
-      'So stellst du alles auf einem neuen Server wieder her: Installiere Hearth, öffne es im Browser und wähle „Aus einer Sicherung wiederherstellen“. Gib den Ort und den Schlüssel von diesem Blatt ein. Auch das freie Programm restic öffnet die Sicherungen, mit dem Schlüssel als Passwort.',
+      'So stellst du alles auf einem neuen Server wieder her: Installiere Hearth, öffne es im Browser und wähle „Aus einer Sicherung wiederherstellen“. Gib den Ort und den Schlüssel von diesem Blatt ein. Ohne Hearth öffnet auch das freie Sicherungsprogramm restic die Sicherungen, mit dem Schlüssel als Passwort.',
     alsoCredentials:
       'Du brauchst außerdem den Benutzernamen und das Passwort für diesen Ort. Schreib beides auf dieses Blatt.',
     friendCode: 'Du brauchst außerdem einen neuen Code von deinen Freunden.',

@@ -87,18 +87,32 @@ export const backups: Translation['backups'] = {
     sshKeyName: 'la ligne pour le serveur SFTP',
     notFound: 'Cet emplacement de sauvegarde n’existe pas',
   },
+  steps: {
+    ahead: 'Ensuite, vous imprimez leur clé et choisissez comment Hearth vous signale un échec.',
+    later: 'Terminer plus tard',
+    notify: 'Hearth doit-il vous prévenir si une sauvegarde échoue ?',
+    notifyLead:
+      'Il peut envoyer un message sur votre téléphone, ou un e-mail. Sinon, vous ne le verrez qu’en ouvrant Hearth.',
+  },
   place: {
     title: 'Configurer les sauvegardes',
     lead: 'Tout est inclus, même ce que vous ajouterez plus tard. Les sauvegardes sont chiffrées et ont lieu chaque nuit.',
     kind: 'Où',
-    kinds: { disk: 'Disque USB', friend: 'Ami', folder: 'Dossier', sftp: 'SFTP', s3: 'S3', rest: 'REST' },
+    kinds: {
+      disk: 'Disque USB',
+      friend: 'Ami',
+      folder: 'Dossier',
+      sftp: 'Autre ordinateur',
+      s3: 'Stockage en ligne',
+      rest: 'Serveur de sauvegarde',
+    },
     about: {
       disk: 'Un disque branché sur le serveur. Rien n’y est effacé.',
       friend: 'Le Hearth d’une personne qui vous offre de l’espace. Elle ne peut pas lire vos sauvegardes.',
       folder: 'Un dossier du serveur, par exemple celui d’un lecteur réseau.',
-      sftp: 'Un autre ordinateur ou un NAS, accessible par SSH.',
-      s3: 'Un espace (bucket) chez un service de stockage sur Internet.',
-      rest: 'Un ordinateur qui exécute le serveur REST du programme de sauvegarde restic.',
+      sftp: 'Un ordinateur ou un disque réseau (NAS), chez vous ou ailleurs. Dans ses réglages, activez SFTP, un moyen sûr d’envoyer des fichiers.',
+      s3: 'De l’espace loué sur Internet. Choisissez un service « compatible S3 » et créez-y un espace de stockage, appelé bucket. Le service affiche alors l’adresse et les deux clés.',
+      rest: 'Seulement si quelqu’un gère un serveur pour restic, le programme libre avec lequel Hearth fait ses sauvegardes. Cette personne l’appelle serveur REST et vous donne son adresse.',
     },
     disk: 'Disque',
     diskTitle: (name) => `Disque « ${name} »`,
@@ -142,7 +156,7 @@ export const backups: Translation['backups'] = {
     key: 'Clé',
     printed: 'Date d’impression',
     howTo:
-      'Pour restaurer sur un nouveau serveur : installez Hearth, ouvrez-le dans un navigateur et choisissez « Restaurer une sauvegarde ». Saisissez l’emplacement et la clé indiqués sur cette page. Le programme libre restic ouvre aussi les sauvegardes, avec la clé comme mot de passe.',
+      'Pour restaurer sur un nouveau serveur : installez Hearth, ouvrez-le dans un navigateur et choisissez « Restaurer une sauvegarde ». Saisissez l’emplacement et la clé indiqués sur cette page. Sans Hearth, le programme de sauvegarde libre restic les ouvre aussi, avec la clé comme mot de passe.',
     alsoCredentials:
       'Il vous faudra aussi le nom d’utilisateur et le mot de passe de cet emplacement. Notez-les sur cette page.',
     friendCode: 'Il vous faudra aussi un nouveau code de votre ami.',
