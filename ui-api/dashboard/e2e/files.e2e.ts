@@ -39,7 +39,7 @@ async function openOwnFolder(page: Page): Promise<void> {
 test('an admin opens a folder, fills it and tidies it', async ({ ownHome, newPerson }) => {
   const page = await newPerson((await ownHome()).server, 'anna', 'Admin');
   await link(page, 'Go to your files').click();
-  await page.getByRole('button', { name: /^Give me access.*Photos/ }).click();
+  await button(page, 'Photos').click();
   await expect(page.getByText('This folder is empty.')).toBeVisible();
   await upload(page, [file('beach.png', PICTURE), file('notes.txt', '<b>Sun</b>'), file('void.txt', '')]);
   await expect(uploads(page)).toContainText('Uploaded 3 of 3.');

@@ -22,6 +22,7 @@ import { type OpenFolder, useFolders } from './use-folders';
 import './files.css';
 
 const texts = t.files;
+const HINT_ID = 'closed-folders-hint';
 
 export default function FilesPage() {
   return isHosted() || openedBundle() ? <SharesPage /> : <Folders />;
@@ -63,6 +64,11 @@ function Folders() {
               <ClosedFolder key={entry.name} entry={entry} />
             ))}
           </ul>
+          {closed.length > 0 && (
+            <p id={HINT_ID} className="small soft">
+              {texts.openingAddsYou}
+            </p>
+          )}
         </section>
       )}
     </div>
@@ -81,6 +87,7 @@ function FolderRow({ folder: { name, title, description, right } }: { folder: Op
   );
 }
 
+/** It opens like any other folder, because an admin may give themselves the right anyway. */
 function ClosedFolder({ entry }: { entry: Entry }) {
   const person = usePerson();
   const navigate = useNavigate();
@@ -94,14 +101,17 @@ function ClosedFolder({ entry }: { entry: Entry }) {
     <li>
       <Folder className="i pic" aria-hidden="true" />
       <div>
-        <b>{entry.title}</b>
+        <Button
+          look="link"
+          aria-describedby={HINT_ID}
+          unavailable={open.unavailable || (open.isAsked && texts.working)}
+          onClick={() => open.run()}
+        >
+          {entry.title}
+        </Button>
         <p className="small soft">{entry.description}</p>
         {open.error && <Failure title={t.shares.changeFailed} error={open.error} />}
       </div>
-      <Button unavailable={open.unavailable || (open.isAsked && texts.working)} onClick={() => open.run()}>
-        {texts.giveAccess}
-        <span className="sr">: {entry.title}</span>
-      </Button>
     </li>
   );
 }

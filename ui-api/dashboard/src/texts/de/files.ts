@@ -13,7 +13,8 @@ export const files: Translation['files'] = {
   closedHint:
     'Hierher gehört, was auch andere oder Apps sehen sollen. Admins entscheiden, wer welchen Ordner öffnen darf.',
   open: 'Dateien öffnen',
-  giveAccess: 'Mir Zugriff geben',
+  openingAddsYou:
+    'Wenn du einen dieser Ordner zum ersten Mal öffnest, wirst du zu den Personen hinzugefügt, die ihn nutzen dürfen.',
   readOnly: 'Du darfst diesen Ordner lesen, aber nicht ändern.',
   sharing: 'Personen und Geräte',
   earlierVersions: 'Frühere Versionen',

@@ -13,7 +13,8 @@ export const files: Translation['files'] = {
   closedHint:
     'Mettez-y ce que d’autres ou des applis doivent voir aussi. Les admins décident qui peut ouvrir chaque dossier.',
   open: 'Ouvrir ses fichiers',
-  giveAccess: 'Me donner l’accès',
+  openingAddsYou:
+    'La première fois que vous ouvrez l’un de ces dossiers, vous rejoignez les personnes qui peuvent l’utiliser.',
   readOnly: 'Vous pouvez lire ce dossier, mais pas le modifier.',
   sharing: 'Personnes et appareils',
   earlierVersions: 'Versions précédentes',
