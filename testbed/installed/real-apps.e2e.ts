@@ -11,7 +11,13 @@ import { openQbittorrent } from './real-apps/qbittorrent';
 import { liveThrough, type RealApp } from './real-apps/story';
 import { openSyncthing } from './real-apps/syncthing';
 
-const PLATFORMS = ['debian-12', 'debian-13', 'docker-28'];
+/** With their options of `testbed/box up`. */
+const PLATFORMS = {
+  'debian-12': ['--platform', 'debian-12'],
+  'debian-13': ['--platform', 'debian-13'],
+  'docker-28': ['--platform', 'docker-28'],
+  remapped: ['--platform', 'debian-13', '--userns-remap'],
+};
 const APPS: RealApp[] = [
   { name: 'gitea', source: 'compose file', open: openGitea },
   { name: 'gitea', source: 'package', open: openGitea },
@@ -33,12 +39,12 @@ const TIMEOUT = 15 * 60_000;
 playwright.skip(!process.env.HEARTH_TEST_REAL_APPS, 'needs the images of `testbed/test --box` or `--long`');
 playwright.describe.configure({ timeout: TIMEOUT });
 
-for (const platform of PLATFORMS) {
+for (const [platform, flags] of Object.entries(PLATFORMS)) {
   // The apps of a platform share one home. After a failure, Playwright makes a new one.
   const test = playwright.extend<object, { home: Home }>({
     home: [
       ({ launchOptions }, use) =>
-        withBoxes(launchOptions, ['--platform', platform], async (boxes) => {
+        withBoxes(launchOptions, flags, async (boxes) => {
           await setUpHome(boxes, boxes.deb);
           await use(boxes);
         }),

@@ -11,6 +11,7 @@ NEWEST_DOCKER_PACKAGES='docker.io docker-cli containerd runc tini tini-static'
 NEWEST_DOCKER_RELEASE=forky
 # The image store that is the default from Docker 29 on.
 NEWEST_DOCKER_SETTINGS='{"features": {"containerd-snapshotter": true}}'
+REMAPPING_SETTINGS='{"userns-remap": "dockremap", "features": {"containerd-snapshotter": false}}'
 
 # choose_platform NAME: sets what the functions below make, and BARE_IMAGE and BOX_IMAGE.
 choose_platform() {
@@ -90,5 +91,26 @@ RUN mkdir -p /tmp/newest/lists/partial && cd /tmp/newest && \\
     apt-get "\$@" --error-on=any update && apt-get "\$@" download $NEWEST_DOCKER_PACKAGES && \\
     dpkg --install --auto-deconfigure *.deb && rm -r /tmp/newest && \\
     mkdir -p /etc/docker && echo '$NEWEST_DOCKER_SETTINGS' >/etc/docker/daemon.json
+DOCKERFILE
+}
+
+# Replaces BOX_IMAGE by one whose Docker has userns-remap, and builds that if it is missing.
+choose_remapping_image() {
+    local recipe
+    recipe=$(remapping_recipe)
+    BOX_IMAGE=hearth/box:$(tag_of <<<"$recipe")
+    has_image "$BOX_IMAGE" || quietly "box-image-$PLATFORM-remapping" build_image "$BOX_IMAGE" <<<"$recipe"
+}
+
+# The two ranges differ, so that tests notice a confusion of users and groups.
+# A user namespace may mount proc and sysfs only if they are already mounted somewhere with nothing hidden.
+remapping_recipe() {
+    cat <<DOCKERFILE
+FROM $BOX_IMAGE
+RUN apt-get update && apt-get install --yes --no-install-recommends bindfs && useradd --system --user-group dockremap && \\
+    echo dockremap:1000000000:1000000000 >/etc/subuid && echo dockremap:200000:65536 >/etc/subgid && \\
+    mkdir -p /etc/docker /etc/systemd/system/docker.service.d && echo '$REMAPPING_SETTINGS' >/etc/docker/daemon.json && \\
+    printf '[Service]\nExecStartPre=-mount --mkdir --types %s\n' 'proc proc /run/box/proc' 'sysfs -r sysfs /run/box/sys' \\
+        >/etc/systemd/system/docker.service.d/remapping.conf
 DOCKERFILE
 }
