@@ -99,7 +99,7 @@ guest() {
         root@127.0.0.1 "$@"
 }
 
-visit() { curl --silent --fail-with-body --noproxy '*' --max-time 120 --connect-to "::127.0.0.1:$(<"$WORK/port-80")" "$@"; }
+visit() { curl --silent --show-error --fail-with-body --noproxy '*' --max-time 600 --connect-to "::127.0.0.1:$(<"$WORK/port-80")" "$@"; }
 
 # eventually COMMAND...: with long pauses, because each question takes the guest's only processor.
 eventually() {
