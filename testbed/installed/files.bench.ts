@@ -1,14 +1,15 @@
 /** The measurements of `testbed/benches/files`. */
 import { join } from 'node:path';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
-import { press, smbclient } from '../../ui-api/dashboard/e2e/household';
+import { DASHBOARD, press, smbclient } from '../../ui-api/dashboard/e2e/household';
 import { run } from '../../ui-api/dashboard/e2e/server';
-import { type Home, withInstalledHome } from './home';
+import { AGENT_PID, type Home, withInstalledHome } from './home';
 
 const BYTES = Number(process.env.HEARTH_BENCHMARK_GIGABYTES) * 1e9;
 const FOLDER = '/var/lib/hearth/folders/ben/files';
 const ROUNDS = 7;
-const SERVER_DATA_KIB = `awk '/RssAnon/ { print $2 }' /proc/$(pgrep -n -f '^[^ ]*hearth serve')/status`;
+const SERVER_PID = `$(pgrep -n -f '^[^ ]*hearth serve')`;
+const SERVER_DATA_KIB = `awk '/RssAnon/ { print $2 }' /proc/${SERVER_PID}/status`;
 
 test('files', ({ launchOptions }) => {
   test.setTimeout(0);
@@ -16,9 +17,11 @@ test('files', ({ launchOptions }) => {
     await compareFolders(home);
     const film = join(home.directory, 'film.bin');
     await run('sh', ['-c', `head -c ${BYTES} /dev/urandom >${film}; sync`]);
-    await compareUploads(home, film, 'without a limit');
+    const unlimited = await compareUploads(home, film, 'without a limit');
     await home.laptop.run('tc qdisc add dev eth0 root tbf rate 1gbit burst 1mb latency 20ms');
     await compareUploads(home, film, 'at 1 Gbit/s');
+    await home.laptop.run('tc qdisc del dev eth0 root');
+    await compareCurl(home, film, unlimited);
   });
 });
 
@@ -54,7 +57,42 @@ async function speedOf(transfer: () => Promise<unknown>): Promise<number> {
   return BYTES / 1000 / (performance.now() - start);
 }
 
-async function compareUploads({ server, laptop, ben }: Home, film: string, link: string): Promise<void> {
+/** The seconds of processor time that each program on the way has used so far. */
+async function readProcessorTimes({ server, browser }: Home): Promise<Record<string, number>> {
+  const { processInfo } = await (await browser.newBrowserCDPSession()).send('SystemInfo.getProcessInfo');
+  const of = async (pid: string) => Number(await server.run(`awk '{ print ($14 + $15) / 100 }' /proc/${pid}/stat`));
+  return {
+    browser: processInfo.reduce((sum, { cpuTime }) => sum + cpuTime, 0),
+    proxy: await of('$(pgrep -n -x caddy)'),
+    server: await of(SERVER_PID),
+    agent: await of(AGENT_PID),
+  };
+}
+
+const describeSpeeds = (own: number, samba: number) =>
+  `${own.toFixed()} MB/s against ${samba.toFixed()} MB/s, ratio ${(own / samba).toFixed(2)}`;
+
+interface Comparison {
+  samba: number;
+  /** Those of the browser's requests, with its session. */
+  headers: Record<string, string>;
+}
+
+/** Shows what the server's side can take, because the browser needs most of the processors that both sides share here. */
+async function compareCurl({ laptop }: Home, film: string, { samba, headers }: Comparison): Promise<void> {
+  const flags = Object.entries(headers)
+    .filter(([name]) => name !== 'content-length')
+    .flatMap(([name, value]) => ['--header', `${name}: ${value}`]);
+  const url = `${DASHBOARD}/hearth/v1/files/ben/upload?path=film.bin&bytes=${BYTES}&modified=1`;
+  const curl = ['curl', '--fail-with-body', '--noproxy', '*', ...flags, '--upload-file', film, url];
+  const own = await speedOf(async () =>
+    expect(await run('sh', ['-c', `${laptop.visit} "$@"`, 'sh', ...curl])).toContain('"path":"film.bin"'),
+  );
+  console.log(`curl without a limit: ${describeSpeeds(own, samba)}`);
+}
+
+async function compareUploads(home: Home, film: string, link: string): Promise<Comparison> {
+  const { server, laptop, ben } = home;
   const samba = await speedOf(async () => {
     await run('sh', ['-c', `${laptop.visit} ${smbclient('ben', 'ben')} -c 'put ${film} film.bin'`]);
     await server.run(`sync ${FOLDER}/film.bin`);
@@ -69,6 +107,8 @@ async function compareUploads({ server, laptop, ben }: Home, film: string, link:
     const [chooser] = await Promise.all([ben.waitForEvent('filechooser'), press(ben, 'Upload files')]);
     await chooser.setFiles(film);
   };
+  const timesBefore = await readProcessorTimes(home);
+  let headers = {};
   const own = await speedOf(async () => {
     await add();
     await server.run(
@@ -78,13 +118,17 @@ async function compareUploads({ server, laptop, ben }: Home, film: string, link:
     const resumed = ben.waitForRequest((request) => request.method() === 'PUT');
     await add();
     expect(Number(new URL((await resumed).url()).searchParams.get('offset'))).toBeGreaterThan(BYTES / 3);
+    headers = await (await resumed).allHeaders();
     await peak;
   });
+  const times = Object.entries(await readProcessorTimes(home)).map(
+    ([name, seconds]) => `${name} ${(((seconds - (timesBefore[name] ?? 0)) * 1e9) / BYTES).toFixed(1)}`,
+  );
   const sum = (text: string) => text.split(' ')[0];
   expect(sum(await server.run(`sha256sum ${FOLDER}/film.bin`))).toBe(sum(await run('sha256sum', [film])));
   await server.run(`rm ${FOLDER}/film.bin; sync`);
   const added = (Number(await peak) - before) / 1024;
-  console.log(
-    `${link}: ${own.toFixed()} MB/s against ${samba.toFixed()} MB/s, ratio ${(own / samba).toFixed(2)}; ${added.toFixed(1)} MiB more`,
-  );
+  console.log(`${link}: ${describeSpeeds(own, samba)}; ${added.toFixed(1)} MiB more`);
+  console.log(`    seconds of processor time for a GB: ${times.join(', ')}`);
+  return { samba, headers };
 }
