@@ -2,10 +2,10 @@
 import { readFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, heading, test, tile } from '../../ui-api/dashboard/e2e/browser';
-import { DASHBOARD, eventually, smbclient } from '../../ui-api/dashboard/e2e/household';
+import { DASHBOARD, eventually, passwordOf, smbclient } from '../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../ui-api/dashboard/e2e/server';
-import { setUpBackups, withBackupDisk } from './backups';
+import { withBackupDisk } from './backups';
 import { applyApp, containersOf, type Home, installHome } from './home';
 import { writeSampleFiles } from './sample-files';
 import { WAYS, Walk } from './walk';
@@ -17,7 +17,7 @@ test('files, Store and Home by mouse, phone and keyboard', { tag: ['@real', '@bo
   withBackupDisk(launchOptions, 'debian-12', async (boxes) => {
     const home = await installHome(boxes);
     await home.server.run('hearth share photos --write anna');
-    await setUpBackups(home.server);
+    await setUpBackups(new Walk(home.anna, 'phone'));
     await applyApp(home.server, 'notes');
     for (const way of WAYS) {
       const [anna, ben, trip] = [new Walk(home.anna, way), new Walk(home.ben, way), join(home.directory, way)];
@@ -32,6 +32,28 @@ test('files, Store and Home by mouse, phone and keyboard', { tag: ['@real', '@bo
 );
 
 const tick = ({ page }: Walk, name: string) => page.getByRole('checkbox', { name: `Select ${name}`, exact: true });
+
+async function setUpBackups(anna: Walk): Promise<void> {
+  const { page, button } = anna;
+  await page.goto(DASHBOARD);
+  await anna.task('choose a disk for backups', async () => {
+    await anna.press(anna.link('Set up backups'));
+    await expect(anna.field('Folder on the disk')).toBeVisible();
+    await anna.press(button('Test and back up'));
+    await anna.type(anna.field('Admin password'), passwordOf('anna'));
+    await anna.press(anna.inSheet('Approve'));
+    await expect(heading(page)).toContainText('Print this key');
+  });
+  await anna.task('save their key', async () => {
+    const key = (await page.getByRole('code').textContent()) ?? '';
+    await anna.press(button('I have saved it'));
+    await anna.type(anna.field('Last two groups of the key'), key.split('-').slice(-2).join('-'));
+    await anna.press(button('Confirm the key'));
+    await expect(button('Add a way to reach you')).toBeVisible();
+  });
+  await button('Finish later').click();
+  await expect(heading(page)).toContainText('Last backup', { timeout: 120_000 });
+}
 
 async function addAndView(anna: Walk, trip: string): Promise<void> {
   const { page, way, button, link } = anna;
