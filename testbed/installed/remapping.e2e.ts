@@ -199,7 +199,7 @@ test('a remapped app gets a device, and another moves in and out', LONG, ({ laun
 );
 
 test('the executable alone follows a Docker whose remapping changes', LONG, ({ launchOptions }) =>
-  withBoxes(launchOptions, [REMAP], async (boxes) => {
+  withBoxes(launchOptions, [REMAP, '--platform', 'docker-28'], async (boxes) => {
     const { server } = boxes;
     await server.copy(BINARY, '/usr/local/bin/hearth');
     await server.copy(process.env.HEARTH_TEST_CADDY ?? '', '/usr/local/bin/caddy');
