@@ -51,7 +51,7 @@ add_credentials() {
     credential systemd.unit-dropin.systemd-networkd.service '[Unit]' After=systemd-tmpfiles-setup.service
     # A start with this unit as its goal never finishes. It shortens the wait for the time limit.
     credential systemd.extra-unit.hang.service '[Service]' "ExecStart=sh -c 'mkdir /run/systemd/system/$timer.d && \
-        printf \"[Timer]\\nOnBootSec=60\" >/run/systemd/system/$timer.d/test.conf && systemctl daemon-reload'"
+        printf \"[Timer]\\nOnBootSec=30\" >/run/systemd/system/$timer.d/test.conf && systemctl daemon-reload'"
 }
 
 kernel_arguments() {
@@ -103,7 +103,7 @@ visit() { curl --silent --show-error --fail-with-body --noproxy '*' --max-time 6
 
 # eventually COMMAND...: with long pauses, because each question takes the guest's only processor.
 eventually() {
-    local end=$((SECONDS + 1800))
+    local end=$((SECONDS + 3600))
     until "$@" >"$WORK/answer" 2>&1; do
         { is_on && [ $SECONDS -lt $end ]; } ||
             fail "'$*' did not succeed: $(<"$WORK/answer"); the console is in $RUN_DIR/appliance-vm.log"
