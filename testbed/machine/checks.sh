@@ -4,7 +4,7 @@
 PASSED=0
 FAILED=0
 # Lints come late: while cargo runs for them, the test runner could not begin.
-CHECKS=(format spelling scripts python conformance dashboard lints)
+CHECKS=(format spelling scripts slots python conformance dashboard lints)
 LONG_CHECKS=(docs benchmarks)
 # These have no type annotations, and ruff and mypy leave them alone.
 UNCHECKED_PYTHON=(
@@ -55,6 +55,7 @@ check_format() { cargo fmt --all --check; }
 check_lints() { nice -n 19 cargo clippy --quiet --locked --workspace --all-targets -- -D warnings; }
 check_docs() { RUSTDOCFLAGS="-D warnings" nice -n 19 cargo doc --quiet --locked --workspace --no-deps; }
 check_spelling() { typos --config .typos.toml; }
+check_slots() { "$TESTBED/appliance/decisions"; }
 
 check_benchmarks() {
     CARGO_TARGET_DIR=$TARGET_DIR nice -n 19 cargo check --quiet --locked \

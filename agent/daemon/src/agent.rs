@@ -12,7 +12,7 @@ use hearth_engine::{Clock, Store, SystemClock};
 use crate::approvals::Approvals;
 use crate::launch::Launcher;
 use crate::mirror::{Mirror, open_store};
-use crate::{Config, policy};
+use crate::{Config, policy, upgrade};
 
 pub struct Agent {
     pub config: Config,
@@ -81,6 +81,7 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
         files: files.clone(),
         file_changes: files,
         system: Arc::new(hearth_linux::LinuxSystem),
+        releases: Arc::new(upgrade::connect_releases(config)),
         interfaces: Arc::new(hearth_linux::LinuxInterfaces::new(config.agent_dir().join("network"))),
         dlna: Arc::new(hearth_linux::LinuxDlna { folders: folders.clone() }),
         disks: disks.clone(),

@@ -7,12 +7,15 @@
 //! package may be unavailable and dpkg may be locked.
 
 use std::path::{Path, PathBuf};
+use std::sync::Arc;
 use std::time::Duration;
 
 use anyhow::{Context, Result};
 use hearth_agent_client::mirror::messages::HeldVersion;
 use hearth_backends::{BackendError, Containers};
 use hearth_docker::Docker;
+use hearth_kinds::machine::updates::HeldRelease;
+use hearth_linux::releases::{LinuxReleases, LoadVersions, Versions};
 
 use crate::disk::DataDisks;
 use crate::{Agent, Config, launch};
@@ -110,6 +113,18 @@ pub(crate) fn is_on_trial(data_dir: &Path) -> Result<bool> {
 pub(crate) fn find_held_version(data_dir: &Path) -> Option<HeldVersion> {
     let held = Directory { data_dir: data_dir.to_owned() }.load().ok()?.held?;
     Some(HeldVersion { version: held.version.name, reason: held.reason })
+}
+
+/// Only an agent that the launcher has started looks for new versions.
+pub(crate) fn connect_releases(config: &Config) -> LinuxReleases {
+    let (directory, running) = (Directory::of(config), running_version());
+    let is_launched = std::env::var_os(INSTALLED_VARIABLE).is_some() || directory.join("current").exists();
+    let versions: LoadVersions = Arc::new(move || {
+        let record = directory.load().map_err(|error| BackendError::Unavailable(format!("{error:#}")))?;
+        let failed = record.held.map(|held| HeldRelease { version: held.version.name, reason: held.reason });
+        Ok(Versions { running: running.clone(), on_trial: record.trial.is_some(), armed: None, failed })
+    });
+    LinuxReleases::new("/".into(), config.agent_dir().join("updates"), is_launched.then_some(versions))
 }
 
 impl Machine for &Config {

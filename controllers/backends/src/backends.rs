@@ -84,6 +84,7 @@ backends! {
     files: Files, FilesRequest;
     file_changes: FileChanges, FileChangesRequest;
     system: System, SystemRequest;
+    releases: Releases, ReleasesRequest;
     interfaces: Interfaces, InterfacesRequest;
     dlna: Dlna, DlnaRequest;
     moves: Moves, MovesRequest;

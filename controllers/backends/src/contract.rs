@@ -38,6 +38,7 @@ pub mod domain;
 pub mod tunnel;
 pub mod originals;
 pub mod receivers;
+pub mod releases;
 pub mod folders;
 pub mod shared_files;
 pub mod shares;

@@ -1,4 +1,4 @@
-//! `Machine`: the name and the time zone of the computer. There is at most one, named `main`.
+//! `Machine`: the name, the time zone and the updates of the computer. There is at most one, named `main`.
 
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::{Gate, ListObjects};
@@ -9,7 +9,10 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::DriftPolicy;
+use crate::app::UpdateWindow;
 use crate::kind::{Kind, Placement, Rights};
+
+pub mod updates;
 
 /// The name of the only Machine.
 pub const NAME: &str = "main";
@@ -42,6 +45,9 @@ pub struct MachineSpec {
     /// What happens when one of them is changed outside Hearth.
     #[serde(default = "DriftPolicy::report")]
     pub drift_policy: DriftPolicy,
+    /// What is updated at night. Without it, Hearth only reports updates.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub updates: Option<updates::AutomaticUpdates>,
 }
 
 /// Observed state of a Machine.
@@ -118,6 +124,12 @@ impl Kind for Machine {
             ("spec.hostName", new.spec.host_name.as_deref().and_then(|name| check_name(name).err())),
             ("spec.timeZone", new.spec.time_zone.as_deref().and_then(|zone| check_time_zone(zone).err())),
         ];
-        checks.into_iter().filter_map(|(field, message)| Some(Problem::new(field, message?))).collect()
+        let window =
+            new.spec.updates.iter().flat_map(|updates| &updates.window).flat_map(UpdateWindow::check);
+        checks
+            .into_iter()
+            .filter_map(|(field, message)| Some(Problem::new(field, message?)))
+            .chain(window)
+            .collect()
     }
 }

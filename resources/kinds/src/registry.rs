@@ -127,7 +127,7 @@ impl Entry {
         (self.is_namespaced)()
     }
 
-    /// Generates the schema of the whole object anew. [`KindInfo::schema`] keeps it until the process ends.
+    /// Generates the schema of the whole object again. [`KindInfo::schema`] keeps it until the process ends.
     pub fn generate_schema(&self) -> Value {
         let schema = (self.crd)().spec.versions.into_iter().next().and_then(|version| version.schema);
         serde_json::to_value(schema.and_then(|schema| schema.open_api_v3_schema)).unwrap_or_default()

@@ -94,6 +94,7 @@ const UNUSED_BACKENDS: &[&str] = &[
     "OtherFiles",
     "Perimeter",
     "Receivers",
+    "Releases",
     "Repositories",
     "Sensors",
     "Shares",

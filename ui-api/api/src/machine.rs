@@ -1,9 +1,12 @@
 //! The machine itself, under `/hearth/v1/machine`.
 
+use hearth_kinds::machine::updates::UpdateReport;
+use hearth_meta::ObjectRef;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 pub const PATH: &str = "/hearth/v1/machine";
+pub const UPDATES_PATH: &str = "/hearth/v1/machine/updates";
 
 /// `GET /hearth/v1/machine`: what the machine has at present. The kinds Machine and NetworkChange change it.
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
@@ -42,4 +45,22 @@ pub struct PowerRequest {
 pub enum PowerAction {
     Restart,
     SwitchOff,
+}
+
+/// `GET /hearth/v1/machine/updates`, and the response of the requests below that path.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct MachineUpdates {
+    #[serde(flatten)]
+    pub report: UpdateReport,
+    /// A backup or another object at work. Nothing is installed and nothing restarts until it has finished.
+    pub waits_for: Option<ObjectRef>,
+}
+
+/// The body of `POST /hearth/v1/machine/updates/hearth`.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(deny_unknown_fields)]
+pub struct ReleaseRequest {
+    /// The version whose notes the person has seen. It must be the available one.
+    pub version: String,
 }

@@ -31,6 +31,7 @@ pub fn schemas() -> Value {
     requests.subschema_for::<files::FileRequest>();
     requests.subschema_for::<files::FileTransfer>();
     requests.subschema_for::<machine::PowerRequest>();
+    requests.subschema_for::<machine::ReleaseRequest>();
     requests.subschema_for::<storage::DiskKey>();
     requests.subschema_for::<storage::EraseRequest>();
 
@@ -51,6 +52,7 @@ pub fn schemas() -> Value {
     responses.subschema_for::<files::FileUpload>();
     responses.subschema_for::<files::FoundFiles>();
     responses.subschema_for::<machine::MachineSettings>();
+    responses.subschema_for::<machine::MachineUpdates>();
     responses.subschema_for::<install::InstallPlan>();
     responses.subschema_for::<install::ListedOriginal>();
     responses.subschema_for::<notifications::TestResult>();

@@ -34,6 +34,7 @@ mod connection_close;
 mod pause_warnings;
 mod files;
 mod machine;
+mod machine_updates;
 mod former_names;
 mod state;
 mod backup;

@@ -8,6 +8,7 @@
 //! - `notifications` tells people about the issues that [`health`] keeps.
 //! - `auth` identifies callers and has their permissions.
 //! - [`diagnose`] finds what needs a person, and why. [`usage`] keeps the history of what the machine and its apps use.
+//! - `machine_updates` decides when Hearth itself and the system are updated.
 //! - [`apps`] has the catalogue, and plans installations and updates.
 //! - [`recover`] backs up, repairs and replaces a store. [`manifests`] applies the files of a folder.
 //! - `backups` reads what a backup target holds, and its key.
@@ -22,6 +23,7 @@ pub mod health;
 mod auth;
 pub mod diagnose;
 pub mod usage;
+mod machine_updates;
 pub mod apps;
 pub mod recover;
 mod backups;

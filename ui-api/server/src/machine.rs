@@ -35,6 +35,8 @@ pub struct MachineAccess {
     /// The HTTP port of the apps.
     pub http_port: u16,
     pub https_port: u16,
+    /// Notified when a person has begun an update of the machine.
+    pub update_request: Arc<tokio::sync::Notify>,
 }
 
 /// Connects the backends of the real machine, or with `--fake` those of a simulated one.
@@ -79,6 +81,11 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
         files: files.clone(),
         file_changes: files,
         system: Arc::new(hearth_linux::LinuxSystem),
+        releases: Arc::new(hearth_linux::LinuxReleases::new(
+            "/".into(),
+            config.data_dir.join("updates"),
+            None,
+        )),
         interfaces: Arc::new(hearth_linux::LinuxInterfaces::new(config.data_dir.join("network"))),
         dlna: Arc::new(hearth_linux::LinuxDlna { folders: folders.clone() }),
         disks: disks.clone(),

@@ -52,6 +52,7 @@ pub(crate) struct State {
     pub(crate) filter_rules: Vec<String>,
     pub(crate) system: System,
     pub(crate) computer: crate::system::Computer,
+    pub(crate) releases: crate::ReleasesState,
     /// How containers behave, by container name or image reference.
     pub(crate) behaviours: BTreeMap<String, Behaviour>,
     /// What containers write when they start: container name or image reference, file and text.

@@ -101,9 +101,13 @@ impl System for Machine {
             .map(drop)
     }
 
-    /// The request is counted among the writes, and the machine keeps running.
+    /// The request is counted among the writes, and only updates notice it.
     async fn shut_down(&self, restarts: bool) -> Result<(), BackendError> {
-        self.call(Op::ShutDown, if restarts { "to restart" } else { "for good" }, |_| Ok(())).await
+        self.call(Op::ShutDown, if restarts { "to restart" } else { "for good" }, |state| {
+            state.releases.boot(&state.now.wall);
+            Ok(())
+        })
+        .await
     }
 }
 

@@ -15,6 +15,7 @@
 //! - [`dlna`]: folders for televisions, through minidlna.
 //! - [`system`]: the name, the time zone and the power of the machine.
 //! - [`interfaces`]: its addresses, and trials of other ones.
+//! - [`releases`]: new versions of Hearth, and security updates.
 //! - [`host`]: ports in use, the firewall, and devices.
 //! - [`sensors`]: the health of drives and pools, memory pressure, and what the machine and its containers use.
 //! - [`host_config`]: drop-ins under `/etc`, systemd units and Debian packages.
@@ -50,6 +51,7 @@ mod place;
 mod private_files;
 mod program;
 pub mod receivers;
+pub mod releases;
 pub mod remapping;
 pub mod sensors;
 pub mod shares;
@@ -76,6 +78,7 @@ pub use originals::LinuxOriginals;
 pub use perimeter::LinuxPerimeter;
 pub use program::{check_executes, run_step};
 pub use receivers::LinuxReceivers;
+pub use releases::LinuxReleases;
 pub use sensors::LinuxSensors;
 pub use shares::Samba;
 pub use system::LinuxSystem;

@@ -1,13 +1,13 @@
 //! The directory `agent/upgrade`: the record, and copies of the executables that it names.
 
 use std::fs::{self, DirBuilder, File, Permissions};
-use std::io::{self, ErrorKind, Read};
+use std::io::{self, ErrorKind};
 use std::os::unix::fs::{DirBuilderExt, PermissionsExt, symlink};
 use std::path::{Path, PathBuf};
 
 use anyhow::{Context, Result, ensure};
 use hearth_engine::private_file;
-use sha2::{Digest, Sha256};
+pub(super) use hearth_linux::releases::load_digest;
 
 use super::plan::{Record, Version};
 use crate::Config;
@@ -109,16 +109,6 @@ pub(super) fn load_version(installed: &Path) -> Result<Version> {
 
 fn packaged_file(installed: &Path, name: &str) -> PathBuf {
     installed.with_file_name("../lib/hearth").join(name)
-}
-
-pub(super) fn load_digest(path: &Path) -> io::Result<String> {
-    let (mut file, mut hasher, mut buffer) = (File::open(path)?, Sha256::new(), vec![0; 64 << 10]);
-    loop {
-        match file.read(&mut buffer)? {
-            0 => return Ok(hasher.finalize().iter().map(|byte| format!("{byte:02x}")).collect()),
-            length => hasher.update(&buffer[..length]),
-        }
-    }
 }
 
 /// Creates a private directory and its parents, durably.

@@ -332,3 +332,24 @@ async fn measures_only_its_own_data_directory() {
     let answer = client.post::<_, serde_json::Value>(READ_PATH, &with_path).await;
     assert!(answer.is_err(), "{answer:?}");
 }
+
+#[tokio::test]
+async fn server_chooses_neither_package_nor_version() {
+    let folder = TempDir::new().unwrap();
+    let Served { client, remote, machine } = serve(folder.path(), None).await;
+    machine.publish_release("2.0.0");
+    hearth_backends::Releases::check(&remote).await.unwrap();
+    let download =
+        |version: &str| json!({ "DownloadRelease": { "version": version, "is_automatic": false } });
+    let mut with_source = download("2.0.0");
+    with_source["DownloadRelease"]["url"] = json!("file:///tmp");
+    for request in [
+        with_source,
+        download("0.0.1"),
+        json!({ "InstallRelease": { "version": "../../server/hearth.deb" } }),
+        json!({ "InstallSecurityUpdates": { "is_automatic": false, "packages": ["telnetd"] } }),
+    ] {
+        assert!(client.post::<_, ()>(CHANGE_PATH, &request).await.is_err(), "{request}");
+    }
+    assert_eq!(client.post::<_, ()>(CHANGE_PATH, &download("2.0.0")).await, Ok(()));
+}

@@ -48,7 +48,7 @@ impl UpdateWindow {
         parse_time_of_day(&self.start).zip(parse_time_of_day(&self.end))
     }
 
-    pub(super) fn check(&self) -> Vec<Problem> {
+    pub(crate) fn check(&self) -> Vec<Problem> {
         let problem = |field, message| vec![Problem::new(format!("spec.updates.window.{field}"), message)];
         match (parse_time_of_day(&self.start), parse_time_of_day(&self.end)) {
             (None, _) => problem("start", "must be a time of day such as \"03:00\""),

@@ -113,6 +113,25 @@ fn fake_damaged_drive_that_disappears_is_not_solved() {
 }
 
 #[test]
+fn fake_silent_source_of_releases_is_an_issue_after_days() {
+    on_fake(async |server| {
+        let machine = server.machine.fake().unwrap();
+        server.start_observers().await;
+        machine.change_releases(|releases| releases.is_unreachable = true);
+        assert!(server.cli(&["machine", "updates", "--check"]).await.contains("not known: cannot download"));
+        assert!(!server.try_cli(&["doctor"]).await.stdout.contains("cannot download"));
+        server.advance_clock(Duration::from_hours(72));
+        until(server, "it is an issue", || open_issue(server, "update-source").is_some()).await;
+        machine.change_releases(|releases| releases.is_unreachable = false);
+        machine.publish_release("2.0.0");
+        server.advance_clock(Duration::from_hours(6));
+        until(server, "the version is found", || open_issue(server, "new-version").is_some()).await;
+        assert_eq!(open_issue(server, "update-source"), None);
+        assert!(server.cli(&["machine", "update", "--yes"]).await.contains("Installed Hearth 2.0.0"));
+    });
+}
+
+#[test]
 fn fake_absent_channel_is_an_issue_and_catches_up() {
     on_fake(async |server| {
         let (absent, other) = (Webhook::start(), Webhook::start());

@@ -1,8 +1,8 @@
-//! `hearth machine`: the name, time zone, address and power of the computer, and its folders for televisions.
+//! `hearth machine`: the name, time zone, address, updates and power of the computer, and its folders for televisions.
 
 use std::time::Duration;
 
-use clap::{Args, Subcommand};
+use clap::{Args, Subcommand, ValueEnum};
 use hearth_api::machine::{MachineSettings, PATH, PowerAction};
 use hearth_kinds::network_change::{FixedAddress, NetworkChangePhase, default_trial_seconds};
 use hearth_kinds::{NetworkChange, NetworkChangeSpec, machine, media_server};
@@ -16,14 +16,16 @@ use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 use crate::resource::{Target, collection, find_kind};
 
+mod updates;
+
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const MAX_POLLS: u32 = 120;
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(5);
 
-/// Show or change the settings of the computer, or restart it.
+/// Show or change the settings of the computer, update or restart it.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth machine\n  hearth machine set --name attic --time-zone Europe/Berlin\n  hearth machine address 192.168.1.20/24\n  hearth machine televisions media/movies media/music\n  hearth machine restart"
+    after_help = "Examples:\n  hearth machine\n  hearth machine set --name attic --time-zone Europe/Berlin\n  hearth machine address 192.168.1.20/24\n  hearth machine televisions media/movies media/music\n  hearth machine update\n  hearth machine restart"
 )]
 pub(super) struct Machine {
     #[command(subcommand)]
@@ -32,16 +34,7 @@ pub(super) struct Machine {
 
 #[derive(Debug, Subcommand)]
 enum MachineCommand {
-    /// Set its name or its time zone.
-    #[command(arg_required_else_help = true)]
-    Set {
-        /// The name under which the router lists it.
-        #[arg(long)]
-        name: Option<String>,
-        /// Such as Europe/Berlin.
-        #[arg(long, value_name = "ZONE")]
-        time_zone: Option<String>,
-    },
+    Set(Set),
     Address(Address),
     /// Keep the address that is on trial. Run it at the machine, or with --server and that address.
     Confirm,
@@ -54,10 +47,38 @@ enum MachineCommand {
         #[arg(long, conflicts_with = "folders")]
         off: bool,
     },
+    Updates(updates::Updates),
+    Update(updates::Update),
     /// Restart the computer.
     Restart(Confirmation),
     /// Switch the computer off.
     SwitchOff(Confirmation),
+}
+
+/// Set its name, its time zone, or what it updates at night.
+#[derive(Debug, Args)]
+#[command(arg_required_else_help = true)]
+struct Set {
+    /// The name under which the router lists it.
+    #[arg(long)]
+    name: Option<String>,
+    /// Such as Europe/Berlin.
+    #[arg(long, value_name = "ZONE")]
+    time_zone: Option<String>,
+    /// What happens without a person: new versions of Hearth, security updates, and a restart that they need.
+    #[arg(long, value_name = "LIST", value_delimiter = ',')]
+    at_night: Vec<Nightly>,
+    /// When that may begin, such as 03:00-05:00.
+    #[arg(long, value_name = "FROM-TO", value_parser = parse_window)]
+    window: Option<(String, String)>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, ValueEnum)]
+enum Nightly {
+    Hearth,
+    Security,
+    Restart,
+    Nothing,
 }
 
 /// Try a fixed address, or one from the router. The former one returns unless you confirm it within 5 minutes.
@@ -86,7 +107,9 @@ struct Confirmation {
 pub(super) async fn run(args: Machine, client: &Client, out: &Output) -> Outcome {
     match args.command {
         None => show(client, out).await?,
-        Some(MachineCommand::Set { name, time_zone }) => set(name, time_zone, client, out).await?,
+        Some(MachineCommand::Set(args)) => set(args, client, out).await?,
+        Some(MachineCommand::Updates(args)) => updates::show(&args, client, out).await?,
+        Some(MachineCommand::Update(args)) => updates::install(&args, client, out).await?,
         Some(MachineCommand::Address(address)) => try_address(address, client, out).await?,
         Some(MachineCommand::Confirm) => confirm(client, out).await?,
         Some(MachineCommand::Televisions { folders, .. }) => {
@@ -133,15 +156,22 @@ async fn save(kind: &str, name: &str, spec: Value, client: &Client, out: &Output
     Ok(())
 }
 
-async fn set(
-    name: Option<String>,
-    zone: Option<String>,
-    client: &Client,
-    out: &Output,
-) -> Result<(), Failure> {
-    let fields = [("hostName", name), ("timeZone", zone)].into_iter();
-    let spec = Value::from_iter(fields.filter_map(|(field, value)| Some((field, value?))));
+async fn set(args: Set, client: &Client, out: &Output) -> Result<(), Failure> {
+    let fields = [("hostName", args.name), ("timeZone", args.time_zone)].into_iter();
+    let mut spec = Value::from_iter(fields.filter_map(|(field, value)| Some((field, value?))));
+    if !args.at_night.is_empty() {
+        let [hearth, security, restart] =
+            [Nightly::Hearth, Nightly::Security, Nightly::Restart].map(|it| args.at_night.contains(&it));
+        spec["updates"] = json!({ "hearth": hearth, "security": security, "restart": restart });
+    }
+    if let Some((start, end)) = args.window {
+        spec["updates"]["window"] = json!({ "start": start, "end": end });
+    }
     save("machine", machine::NAME, spec, client, out).await
+}
+
+fn parse_window(text: &str) -> Result<(String, String), &'static str> {
+    text.split_once('-').map(|(start, end)| (start.into(), end.into())).ok_or("write it as 03:00-05:00")
 }
 
 async fn list_changes(client: &Client) -> Result<Vec<(Target, Option<NetworkChangePhase>)>, Failure> {

@@ -107,6 +107,8 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("machine televisions films", "/items/0/result"),
     ("wait mediaserver/home", "/items/0/wait"),
     ("machine confirm", "/items/0/result"),
+    ("machine updates --check", "/checkedAt"),
+    ("machine update --yes", "/version"),
     ("machine restart --yes", "/result"),
     ("machine switch-off --yes", "/result"),
     ("remote on", "/status/publicKey"),

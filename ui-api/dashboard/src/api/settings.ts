@@ -34,7 +34,7 @@ function create(plural: string, kind: string, name: string, spec: object): Promi
 
 const ignoreMissing = (error: unknown) => (isStatus(error, 404) ? undefined : Promise.reject(error));
 
-export async function saveMachine(spec: Pick<Machine['spec'], 'hostName' | 'timeZone'>): Promise<void> {
+export async function saveMachine(spec: { hostName?: string; timeZone?: string; updates?: object }): Promise<void> {
   const changed = await request(objectPath('machines', { name: 'main' }), { ...MERGE, body: { spec } }).catch(
     ignoreMissing,
   );

@@ -37,7 +37,12 @@ const isNetworkApproval = ({ reason, cause }: Issue) =>
   reason === 'ApprovalRequired' && cause?.object.kind === 'NetworkChange';
 
 /** Whether its cause is changed on the page Settings. */
-export const isAboutSettings = ({ cause }: Issue) => (cause?.object.kind ?? '') in t.settings.subjects;
+const CHECKS_OF_UPDATES = ['new-version', 'own-update', 'restart', 'security-updates', 'update-source'];
+
+export const isAboutSettings = ({ cause, reason, params }: Issue) =>
+  (cause?.object.kind ?? '') in t.settings.subjects ||
+  reason === 'UpgradeFailed' ||
+  CHECKS_OF_UPDATES.includes(params.check ?? '');
 
 /** The name of the Disk that causes it. */
 export const findDisk = ({ cause }: Issue) =>

@@ -15,6 +15,7 @@ import { home } from './de/home';
 import { issues } from './de/issues';
 import { languages } from './de/languages';
 import { machine } from './de/machine';
+import { machineUpdates } from './de/machine-updates';
 import { notifications } from './de/notifications';
 import { oidc } from './de/oidc';
 import { pages } from './de/pages';
@@ -79,6 +80,7 @@ export const de: Translation = {
   reasons,
   search,
   settings,
+  machineUpdates,
   shares,
   shell,
   signIn,

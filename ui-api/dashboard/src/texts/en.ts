@@ -15,6 +15,7 @@ import { home } from './en/home';
 import { issues } from './en/issues';
 import { languages } from './en/languages';
 import { machine } from './en/machine';
+import { machineUpdates } from './en/machine-updates';
 import { notifications } from './en/notifications';
 import { oidc } from './en/oidc';
 import { pages } from './en/pages';
@@ -62,6 +63,7 @@ export const en = {
   reasons,
   search,
   settings,
+  machineUpdates,
   shares,
   shell,
   signIn,

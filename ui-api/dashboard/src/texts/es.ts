@@ -15,6 +15,7 @@ import { home } from './es/home';
 import { issues } from './es/issues';
 import { languages } from './es/languages';
 import { machine } from './es/machine';
+import { machineUpdates } from './es/machine-updates';
 import { notifications } from './es/notifications';
 import { oidc } from './es/oidc';
 import { pages } from './es/pages';
@@ -79,6 +80,7 @@ export const es: Translation = {
   reasons,
   search,
   settings,
+  machineUpdates,
   shares,
   shell,
   signIn,

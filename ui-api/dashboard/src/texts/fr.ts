@@ -15,6 +15,7 @@ import { home } from './fr/home';
 import { issues } from './fr/issues';
 import { languages } from './fr/languages';
 import { machine } from './fr/machine';
+import { machineUpdates } from './fr/machine-updates';
 import { notifications } from './fr/notifications';
 import { oidc } from './fr/oidc';
 import { pages } from './fr/pages';
@@ -79,6 +80,7 @@ export const fr: Translation = {
   reasons,
   search,
   settings,
+  machineUpdates,
   shares,
   shell,
   signIn,

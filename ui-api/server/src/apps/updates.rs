@@ -22,6 +22,7 @@ use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, PULL_REQUESTED_AT, RETRY_REQ
 use k8s_openapi::jiff::tz::TimeZone;
 use kube::ResourceExt;
 use policy::Action;
+pub(crate) use policy::{is_busy, opening_day};
 use search::{Packages, Search};
 use tokio_util::sync::CancellationToken;
 
@@ -103,6 +104,10 @@ impl Updater {
         {
             let search = app.uid().and_then(|uid| searches.get(&uid));
             let Some(action) = search.and_then(|search| search.action(app)) else { continue };
+            // If a new version of Hearth fails, its store goes back to before this update.
+            if self.backends.releases.inspect().await.is_ok_and(|report| report.is_changing()) {
+                return;
+            }
             match self.request(app, action).await {
                 Ok(()) => return,
                 Err(error) => tracing::warn!(

@@ -7,6 +7,7 @@ mod agent;
 mod backends;
 mod disk_space;
 mod disks;
+mod updates;
 mod vitals;
 mod firewall;
 mod certificates;

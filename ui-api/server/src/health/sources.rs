@@ -201,6 +201,10 @@ fn finding_of_check(check: &Check) -> Option<Finding> {
         ("manifests" | "question", Warning) => (Severity::Warning, "Hearth waits for a decision", &[]),
         ("machine", Warning) => (Severity::Warning, "The machine cannot be checked", &[]),
         ("firewall", Warning) => (Info, "The firewall keeps other devices out", &[]),
+        ("own-update", Warning) => (Severity::Warning, "Hearth could not update itself", &[]),
+        ("update-source", Warning) => (Severity::Warning, "Hearth cannot look for updates", &[]),
+        ("new-version", Warning) => (Info, "A new version of Hearth is available", &[]),
+        ("security-updates", Warning) => (Info, "Security updates are available", &[]),
         ("restart", Warning) => (Info, "The machine needs a restart", &[]),
         _ => return None,
     };

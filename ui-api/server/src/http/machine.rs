@@ -9,15 +9,15 @@ use hearth_api::machine::{MachineInterface, MachineSettings, PowerAction, PowerR
 use hearth_backends::Backends;
 use hearth_backends::interfaces::Interface;
 use hearth_engine::Key;
-use hearth_engine::store::{EventKind, NewEvent};
-use hearth_kinds::{Machine, NetworkChange};
+use hearth_kinds::NetworkChange;
 use hearth_wire::ApiError;
 
 use super::state::{Authorized, ServerAccess};
 use crate::auth::limits::Peer;
 use crate::backups::api_error;
+use crate::machine_updates::record_event;
 
-fn backends(access: &ServerAccess) -> Result<&Backends, ApiError> {
+pub(super) fn backends(access: &ServerAccess) -> Result<&Backends, ApiError> {
     access.state().machine.as_ref().map(|machine| &machine.backends).ok_or_else(ApiError::path_not_found)
 }
 
@@ -44,18 +44,10 @@ pub(super) async fn shut_down(Authorized(access): Authorized, body: Bytes) -> Re
         Json::from_bytes(&body).map_err(|error| ApiError::bad_request(error.body_text()))?;
     let restarts = action == PowerAction::Restart;
     backends(&access)?.system.shut_down(restarts).await.map_err(api_error)?;
-    let key = Key::of::<Machine>("", hearth_kinds::machine::NAME);
     let (reason, verb) =
         if restarts { ("RestartRequested", "restart") } else { ("SwitchOffRequested", "switch off") };
-    let event = NewEvent {
-        about: key.reference(),
-        uid: access.store().get(&key).map(|it| it.uid().to_owned()).unwrap_or_default(),
-        kind: EventKind::Normal,
-        reason: reason.into(),
-        message: format!("{} asked the machine to {verb}", access.caller().audit_name()),
-        reporter: "api".into(),
-    };
-    access.store().record_event(event).await;
+    let message = format!("{} asked the machine to {verb}", access.caller().audit_name());
+    record_event(access.store(), "api", reason, message).await;
     Ok(StatusCode::NO_CONTENT)
 }
 

@@ -197,12 +197,16 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/tokens", post(new_token::create))
 }
 
-/// What the machine has is read on request, since no object need declare it. The two actions are no desired state.
+/// What the machine has is read on request, since no object need declare it. The actions are no desired state.
 fn machine_endpoints() -> Router<ServerAuthorizer> {
     Router::new()
         .route(hearth_api::machine::PATH, get(super::machine::show))
         .route("/hearth/v1/machine/power", post(super::machine::shut_down))
         .route("/hearth/v1/machine/network-changes/{name}/confirm", post(super::machine::confirm))
+        .route(hearth_api::machine::UPDATES_PATH, get(super::machine_updates::show))
+        .route("/hearth/v1/machine/updates/check", post(super::machine_updates::check))
+        .route("/hearth/v1/machine/updates/hearth", post(super::machine_updates::install))
+        .route("/hearth/v1/machine/updates/security", post(super::machine_updates::install_security_updates))
 }
 
 /// The ways in, for visitors without a session. Passwords and codes are secret, and no objects that others could read.

@@ -1,6 +1,7 @@
-//! The tasks that only watch: they record usage, find health issues, and tell people about those.
+//! The tasks that watch the machine: they record usage, find health issues, tell people about those, and start its updates.
 
 use hearth_engine::Store;
+use k8s_openapi::jiff::tz::TimeZone;
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
@@ -9,6 +10,7 @@ use crate::app_settings::load_time_zone;
 use crate::config::Config;
 use crate::health::{Issues, Monitor};
 use crate::machine::MachineAccess;
+use crate::machine_updates::MachineUpdater;
 use crate::notifications::Notifier;
 use crate::usage::{Sampler, UsageHistory};
 
@@ -17,6 +19,7 @@ pub(super) struct Observers {
     pub(super) usage: UsageHistory,
     pub(super) notifier: Notifier,
     machine: MachineAccess,
+    time_zone: TimeZone,
     stop: CancellationToken,
     running: JoinSet<()>,
 }
@@ -24,10 +27,10 @@ pub(super) struct Observers {
 impl Observers {
     /// Starts nothing.
     pub(super) fn new(store: &Store, machine: MachineAccess, config: &Config) -> Self {
-        let issues = Issues::load(store);
-        let notifier = Notifier::new(store.clone(), issues.clone(), machine.clone(), load_time_zone(config));
+        let (issues, time_zone) = (Issues::load(store), load_time_zone(config));
+        let notifier = Notifier::new(store.clone(), issues.clone(), machine.clone(), time_zone.clone());
         let (usage, stop, running) = Default::default();
-        Self { issues, usage, notifier, machine, stop, running }
+        Self { issues, usage, notifier, machine, time_zone, stop, running }
     }
 
     pub(super) fn start(&mut self, store: &Store, controllers: &Controllers) {
@@ -40,6 +43,13 @@ impl Observers {
             issues: self.issues.clone(),
         };
         let sampler = Sampler::new(store.clone(), self.machine.backends.clone(), self.usage.clone());
+        let updater = MachineUpdater {
+            store: store.clone(),
+            backends: self.machine.backends.clone(),
+            time_zone: self.time_zone.clone(),
+            request: self.machine.update_request.clone(),
+        };
+        self.running.spawn(updater.run(self.stop.clone()));
         self.running.spawn(sampler.run(self.stop.clone()));
         self.running.spawn(monitor.run(self.stop.clone()));
         self.running.spawn(self.notifier.clone().run(self.stop.clone()));

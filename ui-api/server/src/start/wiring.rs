@@ -55,6 +55,7 @@ impl Controllers {
             naming: Naming::new(&config.name_prefix),
             http_port: config.edge_http_port,
             https_port: config.edge_https_port,
+            update_request: Arc::default(),
         }
     }
 

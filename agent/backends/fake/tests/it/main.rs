@@ -14,6 +14,7 @@ mod originals;
 mod receivers;
 #[cfg(test)]
 mod grants;
+mod releases;
 #[cfg(test)]
 mod host_config;
 #[cfg(test)]

@@ -66,7 +66,7 @@ fn has_journal() -> io::Result<bool> {
     Ok(entries.iter().any(|entry| entry.file_name().as_encoded_bytes().iter().all(u8::is_ascii_digit)))
 }
 
-fn is_busy() -> Result<bool, BackendError> {
+pub(crate) fn is_busy() -> Result<bool, BackendError> {
     let holder =
         match File::open(LOCK).and_then(|lock| Ok(fcntl_getlk(lock, &Flock::from(FlockType::ReadLock))?)) {
             Err(error) if error.kind() == io::ErrorKind::NotFound => None,

@@ -24,3 +24,4 @@ mod real_disks;
 mod real_tunnel;
 #[cfg(test)]
 mod tailnet;
+mod releases;

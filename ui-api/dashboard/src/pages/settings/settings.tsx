@@ -12,6 +12,7 @@ import { NameAndZone } from './name-and-zone';
 import { Network } from './network';
 import { Power } from './power';
 import { Televisions } from './televisions';
+import { Updates } from './updates';
 import './settings.css';
 
 const texts = t.settings;
@@ -28,6 +29,7 @@ export default function SettingsPage() {
       {isLoading && <Loading lines={4} />}
       {error && !machine && <Failure title={t.machine.loadFailed} error={error} onRetry={refetch} />}
       {machine && !isHosted() && <Network interfaces={machine.interfaces} />}
+      {machine && <Updates />}
       {machine && <NameAndZone machine={machine} />}
       <section className="settings-section">
         <h2>{t.languages.title}</h2>

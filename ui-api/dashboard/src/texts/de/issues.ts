@@ -24,6 +24,11 @@ export const issues: Translation['issues'] = {
   blocks: (requests) => `Bis das gelöst ist, geht dort Folgendes nicht: ${requests}.`,
   blocked: { Apps: 'Apps installieren und aktualisieren', Writes: 'Ordner erstellen', Users: 'Personen hinzufügen' },
   checks: {
+    'new-version': 'Lies in den Einstellungen unter Updates, was neu ist, und installiere sie dort.',
+    'own-update': 'Versuche es in den Einstellungen unter Updates erneut, oder warte auf die nächste Version.',
+    'security-updates': 'Installiere sie in den Einstellungen unter Updates, oder lass Hearth das nachts tun.',
+    'update-source': 'Prüfe die Internetverbindung und suche in den Einstellungen nach Updates.',
+    restart: 'Starte ihn in den Einstellungen neu, wenn ihn niemand braucht.',
     'data-disk': 'Lösche dort Dateien, die niemand braucht, oder verschiebe sie auf eine größere Festplatte.',
     'disk-forecast': 'Sieh unter „Auslastung“ nach, welche App so viel schreibt, oder besorge eine größere Festplatte.',
     drive: 'Sorge dafür, dass alles gesichert ist, und ersetze dann das Laufwerk.',

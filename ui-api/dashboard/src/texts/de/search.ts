@@ -63,7 +63,8 @@ export const search: Translation['search'] = {
     '/usage': 'prozessor arbeitsspeicher langsam',
     '/updates': 'aktualisieren',
     '/names': 'zertifikat',
-    '/settings': 'neustart neu starten ausschalten herunterfahren zeitzone sprache netzwerk feste adresse fernseher',
+    '/settings':
+      'aktualisieren neustart neu starten ausschalten herunterfahren zeitzone sprache netzwerk feste adresse fernseher',
     '/advanced': 'rechner',
   }),
   appTasks: 'neustart neu starten stoppen protokoll entfernen deinstallieren',

@@ -32,6 +32,11 @@ export const issues = {
   blocked: { Apps: 'installing and updating apps', Writes: 'new folders', Users: 'adding people' },
   /** What a person can do, by the name of the check that has found the issue. */
   checks: {
+    'new-version': 'Read what is new under Updates in the settings, and install it there.',
+    'own-update': 'Try again under Updates in the settings, or wait for the next version.',
+    'security-updates': 'Install them under Updates in the settings, or let Hearth do that at night.',
+    'update-source': 'Check the internet connection, and look for updates in the settings.',
+    restart: 'Restart it in the settings when nobody needs it.',
     'data-disk': 'Delete files there that nobody needs, or move them to a larger disk.',
     'disk-forecast': 'See under Usage which app writes so much, or get a larger disk.',
     drive: 'Make sure that everything is backed up, then replace the drive.',

@@ -66,7 +66,8 @@ export const search = {
     '/usage': 'cpu processor memory ram load slow',
     '/updates': 'upgrade version',
     '/names': 'domain certificate https ip',
-    '/settings': 'restart reboot switch off shut down name time zone language network fixed ip dhcp television tv dlna',
+    '/settings':
+      'updates version restart reboot switch off shut down name time zone language network fixed ip dhcp television tv dlna',
     '/advanced': 'machine',
   } as Record<string, string>,
   /** What is done on the page of an installed app. */

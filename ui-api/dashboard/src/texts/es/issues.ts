@@ -24,6 +24,11 @@ export const issues: Translation['issues'] = {
   blocks: (requests) => `Hasta que se resuelva, allí no se permite: ${requests}.`,
   blocked: { Apps: 'instalar y actualizar apps', Writes: 'crear carpetas', Users: 'añadir personas' },
   checks: {
+    'new-version': 'Lee las novedades en los ajustes, en Actualizaciones, e instálala allí.',
+    'own-update': 'Vuelve a intentarlo en los ajustes, en Actualizaciones, o espera a la siguiente versión.',
+    'security-updates': 'Instálalas en los ajustes, en Actualizaciones, o deja que Hearth lo haga por la noche.',
+    'update-source': 'Comprueba la conexión a internet y busca actualizaciones en los ajustes.',
+    restart: 'Reinícialo en los ajustes cuando nadie lo necesite.',
     'data-disk': 'Elimina de allí los archivos que nadie necesite, o muévelos a un disco más grande.',
     'disk-forecast': 'Mira en Uso qué app escribe tanto, o consigue un disco más grande.',
     drive: 'Asegúrate de que hay copia de seguridad de todo y luego reemplaza la unidad.',

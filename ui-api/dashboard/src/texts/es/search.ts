@@ -63,7 +63,8 @@ export const search: Translation['search'] = {
     '/usage': 'procesador memoria lento',
     '/updates': 'actualizar versión',
     '/names': 'dominio certificado',
-    '/settings': 'configuración reiniciar apagar nombre zona horaria idioma red dirección fija televisor televisión',
+    '/settings':
+      'actualizaciones configuración reiniciar apagar nombre zona horaria idioma red dirección fija televisor televisión',
     '/advanced': 'máquina',
   }),
   appTasks: 'reiniciar detener registros quitar desinstalar',

@@ -32,6 +32,11 @@ export const issues: Translation['issues'] = {
     Users: 'l’ajout de personnes',
   },
   checks: {
+    'new-version': 'Lisez les nouveautés dans les réglages, sous Mises à jour, et installez-la.',
+    'own-update': 'Réessayez dans les réglages, sous Mises à jour, ou attendez la version suivante.',
+    'security-updates': 'Installez-les dans les réglages, sous Mises à jour, ou laissez Hearth le faire la nuit.',
+    'update-source': 'Vérifiez la connexion à Internet, puis recherchez des mises à jour dans les réglages.',
+    restart: 'Redémarrez-le dans les réglages quand personne n’en a besoin.',
     'data-disk': 'Supprimez-y les fichiers dont personne n’a besoin, ou déplacez-les vers un disque plus grand.',
     'disk-forecast': 'Regardez dans Utilisation quelle appli écrit autant, ou prenez un disque plus grand.',
     drive: 'Vérifiez que tout est sauvegardé, puis remplacez le disque physique.',

@@ -63,7 +63,8 @@ export const search: Translation['search'] = {
     '/usage': 'processeur mémoire lent',
     '/updates': 'mise jour',
     '/names': 'domaine certificat',
-    '/settings': 'paramètres redémarrer éteindre nom fuseau horaire langue réseau adresse fixe téléviseur télévision',
+    '/settings':
+      'mises à jour paramètres redémarrer éteindre nom fuseau horaire langue réseau adresse fixe téléviseur télévision',
     '/advanced': 'ordinateur',
   }),
   appTasks: 'redémarrer arrêter journaux retirer désinstaller',

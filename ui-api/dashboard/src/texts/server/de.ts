@@ -163,6 +163,10 @@ export const de: Sentences = {
   'Hearth waits for a decision': 'Hearth wartet auf eine Entscheidung',
   'The machine cannot be checked': 'Der Server lässt sich nicht prüfen',
   'The firewall keeps other devices out': 'Die Firewall sperrt andere Geräte aus',
+  'Hearth could not update itself': 'Hearth konnte sich nicht aktualisieren',
+  'Hearth cannot look for updates': 'Hearth kann nicht nach Updates suchen',
+  'A new version of Hearth is available': 'Eine neue Version von Hearth ist verfügbar',
+  'Security updates are available': 'Sicherheitsupdates sind verfügbar',
   'The machine needs a restart': 'Der Server braucht einen Neustart',
   // The most common titles of solved issues.
   '{name} has too little memory': '{name} hat zu wenig Arbeitsspeicher',

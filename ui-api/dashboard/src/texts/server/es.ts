@@ -164,6 +164,10 @@ export const es: Sentences = {
   'Hearth waits for a decision': 'Hearth espera una decisión',
   'The machine cannot be checked': 'No se puede comprobar el servidor',
   'The firewall keeps other devices out': 'El cortafuegos bloquea a los demás dispositivos',
+  'Hearth could not update itself': 'Hearth no ha podido actualizarse',
+  'Hearth cannot look for updates': 'Hearth no puede buscar actualizaciones',
+  'A new version of Hearth is available': 'Hay una versión nueva de Hearth',
+  'Security updates are available': 'Hay actualizaciones de seguridad',
   'The machine needs a restart': 'Hay que reiniciar el servidor',
   // The most common titles of solved issues.
   '{name} has too little memory': '{name} tiene poca memoria',

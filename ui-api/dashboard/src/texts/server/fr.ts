@@ -167,6 +167,10 @@ export const fr: Sentences = {
   'Hearth waits for a decision': 'Hearth attend une décision',
   'The machine cannot be checked': 'Le serveur ne peut pas être vérifié',
   'The firewall keeps other devices out': 'Le pare-feu bloque les autres appareils',
+  'Hearth could not update itself': 'Hearth n’a pas pu se mettre à jour',
+  'Hearth cannot look for updates': 'Hearth ne peut pas chercher de mises à jour',
+  'A new version of Hearth is available': 'Une nouvelle version de Hearth est disponible',
+  'Security updates are available': 'Des mises à jour de sécurité sont disponibles',
   'The machine needs a restart': 'Le serveur doit redémarrer',
   // The most common titles of solved issues.
   '{name} has too little memory': '{name} manque de mémoire',

@@ -74,7 +74,7 @@ pub(super) fn is_due(app: &App, now: &Zoned) -> bool {
 }
 
 /// The day on which the window opened; `None` if it is closed at that time.
-fn opening_day(window: &UpdateWindow, time: &Zoned) -> Option<Date> {
+pub(crate) fn opening_day(window: &UpdateWindow, time: &Zoned) -> Option<Date> {
     let (start, end) = window.minutes()?;
     let minute = i64::from(time.hour()) * 60 + i64::from(time.minute());
     let since_start = |minute: i64| (minute - i64::from(start)).rem_euclid(MINUTES_PER_DAY);
@@ -83,7 +83,7 @@ fn opening_day(window: &UpdateWindow, time: &Zoned) -> Option<Date> {
 }
 
 /// Whether other apps have to wait for an update of this one.
-pub(super) fn is_busy(app: &App, now: Timestamp) -> bool {
+pub(crate) fn is_busy(app: &App, now: Timestamp) -> bool {
     let is_within = |patience, since| now.duration_since(since).abs() < patience;
     if let Some(update) = last_update(app).filter(|update| !update.phase.is_finished()) {
         let patience = if update.phase == UpdatePhase::Pulling { PULL_PATIENCE } else { UPDATE_PATIENCE };

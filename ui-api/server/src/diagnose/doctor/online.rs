@@ -53,12 +53,13 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
     checks.push(disk_space::check_disk("disk", data_dir));
     if let Some(MachineAccess { backends, .. }) = machine {
         let sensors = &*backends.sensors;
-        let (disks, drives, vitals) = tokio::join!(
+        let (disks, drives, vitals, updates) = tokio::join!(
             disks::check_disks(store, backends, parts.usage),
             disks::check_drives(sensors),
-            vitals::check_vitals(store, sensors)
+            vitals::check_vitals(store, sensors),
+            super::updates::check_updates(store, &*backends.releases)
         );
-        checks.extend([disks, drives, vitals].concat());
+        checks.extend([disks, drives, vitals, updates].concat());
     }
     checks.extend(objects::check_admins(store));
     checks.push(clock::check_server_clock(store, &parts.started));

@@ -20,6 +20,9 @@ async fn only_an_admin_at_the_new_address_keeps_it() {
         (changes, &change),
         (confirm, &json!({})),
         ("/hearth/v1/machine/power", &json!({ "action": "Restart" })),
+        ("/hearth/v1/machine/updates/check", &json!({})),
+        ("/hearth/v1/machine/updates/hearth", &json!({ "version": "2.0.0" })),
+        ("/hearth/v1/machine/updates/security", &json!({})),
     ] {
         assert_eq!(anna.post(path, body).await.code, 403, "{path}");
     }

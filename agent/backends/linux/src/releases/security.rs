@@ -1,0 +1,62 @@
+//! The packages for which apt knows a security update.
+
+use std::collections::BTreeMap;
+
+use hearth_backends::BackendError;
+
+use crate::program::{run, run_long, run_step};
+use crate::transient::Unit;
+
+const LISTS: Unit = Unit { name: "package-lists", properties: &["ProtectHome=read-only", "Nice=10"] };
+
+/// The installed version of each package that has an update.
+pub(super) type Pending = BTreeMap<String, String>;
+
+pub(super) fn refresh_lists() -> Result<(), String> {
+    let command = ["timeout", "300", "apt-get", "update", "--quiet", "--error-on=any"];
+    run_long(&LISTS, &command, "").map_err(|error| {
+        let cause = error.message().split("E: ").nth(1).unwrap_or("it has no answer");
+        format!("`apt-get update` has failed: {}", cause.trim_end_matches([';', ' ']))
+    })
+}
+
+pub(super) fn find_pending() -> Result<Pending, String> {
+    run_step(&["timeout", "300", "apt-get", "--simulate", "--with-new-pkgs", "upgrade"]).map(|it| parse(&it))
+}
+
+/// Those that nobody has updated or removed since they were found.
+pub(super) fn list_remaining(pending: &Pending) -> Result<Vec<String>, BackendError> {
+    if pending.is_empty() {
+        return Ok(Vec::new());
+    }
+    let format = "--showformat=${db:Status-Status} ${Package} ${Version}\n";
+    let listing = run(&["dpkg-query", "--show", format], "")?;
+    let remaining = pending.iter().filter(|(name, version)| {
+        let package = name.split(':').next().unwrap_or_default();
+        listing.contains(&format!("installed {package} {version}\n"))
+    });
+    Ok(remaining.map(|(name, _)| name.clone()).collect())
+}
+
+fn parse(simulation: &str) -> Pending {
+    let parse_line = |line: &str| {
+        let (package, origins) = line.strip_prefix("Inst ")?.split_once(" (")?;
+        // A new dependency has no installed version.
+        let (name, version) = package.strip_suffix(']')?.split_once(" [")?;
+        origins.split(')').next()?.contains("-security").then(|| (name.to_owned(), version.to_owned()))
+    };
+    simulation.lines().filter_map(parse_line).collect()
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn finds_only_upgrades_from_a_security_suite() {
+        let simulation = "Reading package lists...\n\
+            Inst base-files [12.4+deb12u11] (12.4+deb12u12 Debian:12.12/oldstable [amd64])\n\
+            Inst libssl3 [3.0.16-1~deb12u1] (3.0.17-1~deb12u3 Debian-Security:12/oldstable-security [amd64]) []\n\
+            Inst linux-image-6.1.0-40-amd64 (6.1.153-1 Debian-Security:12/oldstable-security [amd64])\n\
+            Conf libssl3 (3.0.17-1~deb12u3 Debian-Security:12/oldstable-security [amd64])\n";
+        assert_eq!(Vec::from_iter(super::parse(simulation)), [("libssl3".into(), "3.0.16-1~deb12u1".into())]);
+    }
+}

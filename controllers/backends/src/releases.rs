@@ -1,0 +1,80 @@
+//! New versions of Hearth, and the security updates of the system.
+//!
+//! The caller only says when. Source, keys and files are the machine's own, so a compromised server can neither supply a
+//! package nor choose an older one. All work continues in the background, and [`Releases::inspect`] reports it.
+
+use hearth_backend_macros::backend;
+use hearth_kinds::machine::updates::{AttemptPhase, UpdateReport};
+
+use crate::BackendError;
+use crate::layer::Observation;
+
+#[backend(Disk)]
+pub trait Releases: Send + Sync {
+    /// Asks nobody on the network.
+    #[read(InspectUpdates, remote = UpdateReport)]
+    async fn inspect(&self) -> Result<UpdateReport, BackendError>;
+
+    /// Begins to ask the sources, unless that is under way. It changes nothing but the report.
+    #[read(CheckForUpdates, remote = CheckForUpdates)]
+    async fn check(&self) -> Result<UpdateReport, BackendError>;
+
+    /// Begins an attempt with the available version. A person's request takes over an automatic attempt.
+    #[write(DownloadRelease, remote = DownloadRelease)]
+    async fn download(&self, version: &str, is_automatic: bool) -> Result<(), BackendError>;
+
+    /// Begins to install what was downloaded.
+    #[write(InstallRelease, remote = InstallRelease)]
+    async fn install(&self, version: &str) -> Result<(), BackendError>;
+
+    #[write(InstallSecurityUpdates, remote = InstallSecurityUpdates)]
+    async fn install_security_updates(&self, is_automatic: bool) -> Result<(), BackendError>;
+}
+
+impl Observation for UpdateReport {}
+
+/// Whether [`Releases::download`] begins a new attempt.
+pub fn needs_download(report: &UpdateReport, version: &str) -> Result<bool, BackendError> {
+    if report.phase_of(version).is_some() {
+        return Ok(false);
+    }
+    check_idle(report)?;
+    let is_downloading = report.attempt.as_ref().is_some_and(|it| it.phase == AttemptPhase::Downloading);
+    match &report.available {
+        _ if is_downloading => Err(busy()),
+        Some(release) if release.version == version => Ok(true),
+        Some(release) => {
+            Err(BackendError::Rejected(format!("only Hearth {} can be installed", release.version)))
+        }
+        None => Err(BackendError::Rejected(format!("no version after {} is offered", report.version))),
+    }
+}
+
+/// Whether [`Releases::install`] has anything to do.
+pub fn needs_installation(report: &UpdateReport, version: &str) -> Result<bool, BackendError> {
+    match report.phase_of(version) {
+        Some(AttemptPhase::Downloaded) => check_idle(report).map(|()| true),
+        None if report.version == version => Ok(false),
+        None | Some(AttemptPhase::Downloading) => {
+            Err(BackendError::Rejected("that version is not downloaded".into()))
+        }
+        Some(_) => Ok(false),
+    }
+}
+
+/// Whether [`Releases::install_security_updates`] has anything to do.
+pub fn needs_security_updates(report: &UpdateReport) -> Result<bool, BackendError> {
+    match &report.security {
+        None => Err(BackendError::Rejected("Hearth does not manage the packages of this machine".into())),
+        Some(security) if security.attempt.as_ref().is_some_and(|it| !it.is_finished()) => Ok(false),
+        Some(_) => check_idle(report).map(|()| !report.pending_packages().is_empty()),
+    }
+}
+
+fn check_idle(report: &UpdateReport) -> Result<(), BackendError> {
+    if report.is_changing() { Err(busy()) } else { Ok(()) }
+}
+
+fn busy() -> BackendError {
+    BackendError::Conflict("another update is under way; try again when it has ended".into())
+}

@@ -1,0 +1,116 @@
+/** The package finds, verifies and installs its own releases, and Debian's security updates. */
+import { readFileSync, writeFileSync } from 'node:fs';
+import { join } from 'node:path';
+import { expect, test } from '../../ui-api/dashboard/e2e/browser';
+import { DASHBOARD, eventually } from '../../ui-api/dashboard/e2e/household';
+import { HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
+import { applyApp, expectStatus, type Home, installHome, withBoxes } from './home';
+import { ARCHITECTURE, Releases } from './releases';
+import { changeVersion, working } from './versions';
+
+const PATIENCE = { timeout: 10 * 60_000 };
+const PROXY_IMAGE = `docker inspect --format '{{.Image}}' $(docker ps --quiet --filter name=caddy)`;
+
+test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
+test.describe.configure({ timeout: 30 * 60_000 });
+
+const packageOf = ({ out }: Releases, version: string) => join(out, version, `hearth_${version}_${ARCHITECTURE}.deb`);
+const update = ({ server }: Home) => server.run('hearth machine update --yes 2>&1 || echo "exit $?"');
+
+function save({ directory }: Home, name: string, bytes: Buffer | string): string {
+  writeFileSync(join(directory, name), bytes, { mode: 0o755 });
+  return join(directory, name);
+}
+
+test('Hearth updates itself, and only with what was signed', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>
+  withBoxes(launchOptions, [], async (boxes) => {
+    const releases = new Releases(boxes.directory);
+    await releases.add('1.0.0');
+    const home = await installHome({ ...boxes, deb: packageOf(releases, '1.0.0') });
+    await applyApp(home.server, 'notes');
+    await expectStatus(home.server, 'app/notes', 'Ready');
+    await test.step('security updates', () => installSecurityUpdate(home));
+    expect(await update(home)).toMatch(/cannot download releases.json.*exit 3/s);
+    await releases.serve(home.server, async () => {
+      await test.step('a broken version', () => tryBrokenVersion(home, releases));
+      await test.step('a good version', () => installGoodVersion(home, releases));
+    });
+  }),
+);
+
+async function installSecurityUpdate({ server }: Home): Promise<void> {
+  await server.run(`mkdir -p /srv/apt/p/DEBIAN; cd /srv/apt; chmod -R 755 .
+    for version in 1 2; do
+      printf 'Package: libsample\\nVersion: %s\\nArchitecture: all\\nMaintainer: none\\nDescription: sample\\n' $version >p/DEBIAN/control
+      dpkg-deb --build p $version.deb
+    done
+    dpkg --install 1.deb
+    sum() { sha256sum $1 | cut -c -64; }
+    { cat p/DEBIAN/control; echo "Filename: ./2.deb\nSize: $(wc -c <2.deb)\nSHA256: $(sum 2.deb)"; } >Packages
+    echo "Suite: stable-security\nDate: $(date -Ru)\nSHA256:\n $(sum Packages) $(wc -c <Packages) Packages" >Release
+    rm -f /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/srv/apt ./' >/etc/apt/sources.list`);
+  expect(await server.run('hearth machine updates --check')).toMatch(/Security: +libsample;/);
+  await eventually(() => server.run('hearth machine update --security --yes'));
+  expect(await server.run('dpkg-query --show libsample; hearth machine updates')).toMatch(
+    /libsample\t2.*no updates\nRestart: +needed/s,
+  );
+}
+
+/** Serves other contents of files while `use` runs. */
+async function withReplaced(files: Record<string, Buffer>, use: () => Promise<void>): Promise<void> {
+  const originals = Object.keys(files).map((path) => [path, readFileSync(path)] as const);
+  for (const [path, bytes] of Object.entries(files)) writeFileSync(path, bytes);
+  await use();
+  for (const [path, bytes] of originals) writeFileSync(path, bytes);
+}
+
+async function tryBrokenVersion(home: Home, releases: Releases): Promise<void> {
+  const manifest = join(releases.out, 'releases.json');
+  const signature = `${manifest}.sig`;
+  const older = { [manifest]: readFileSync(manifest), [signature]: readFileSync(signature) };
+  await releases.add('1.1.0', save(home, 'hearth', '#!/bin/sh\n[ "$1" != agent ]\n'));
+  await withReplaced({ [signature]: Buffer.alloc(64, 1) }, async () =>
+    expect(await update(home)).toMatch(/not signed by a key.*exit 3/s),
+  );
+  const deb = packageOf(releases, '1.1.0');
+  await withReplaced({ [deb]: readFileSync(deb).fill(7, 1e6, 1e6 + 8) }, async () =>
+    expect(await update(home)).toMatch(/not the file that was signed.*exit 8/s),
+  );
+  await withReplaced(older, async () =>
+    expect(await home.server.run('hearth machine updates --check')).toMatch(/Newer: +1.1.0.*is older than/s),
+  );
+  await changeVersion(home, 'a broken release', async () =>
+    expect(await update(home)).toMatch(/Hearth 1.1.0: its agent stopped 3 times.*exit 8/s),
+  );
+  const hearth = (words: string) => home.server.run(`/usr/lib/hearth/launcher run machine ${words} 2>&1 || true`);
+  expect(await hearth('update --yes')).toMatch(/Installing Hearth 1.1.0.*its agent stopped 3 times/s);
+  await releases.withdraw('1.1.0');
+  expect(await hearth('updates --check')).toMatch(/Version: +1.0.0\nNewer: +none.*\nHeld: +1.1.0/);
+}
+
+async function installGoodVersion(home: Home, releases: Releases): Promise<void> {
+  const { server, laptop, anna } = home;
+  const caddy = Buffer.concat([readFileSync(process.env.HEARTH_TEST_CADDY ?? ''), Buffer.from('2')]);
+  await releases.add('2.0.0', save(home, 'hearth', working('2')), '--caddy', save(home, 'caddy', caddy));
+  const proxy = await server.run(PROXY_IMAGE);
+  // A visitor waits for an answer, as a browser does, and notes each request that gets none.
+  const visitor = laptop.run(`address=$(getent ahostsv4 hearth.local | cut -d ' ' -f 1 | head -n 1)
+    while [ ! -e /tmp/done ]; do
+      curl -fs --max-time 30 --header Host:notes.local $address >/dev/null && echo answered || echo missed; sleep 0.5
+    done`);
+  visitor.catch(() => {});
+  await changeVersion(home, 'a release with another Caddy', async () => {
+    await anna.goto(`${DASHBOARD}/settings`);
+    const updates = anna.getByRole('region', { name: 'Updates' });
+    await expect(updates).toContainText('Hearth 1.1.0 did not work');
+    await updates.getByRole('button', { name: 'Look for updates' }).click();
+    await expect(updates).toContainText('News of 2.0.0', PATIENCE);
+    await updates.getByRole('button', { name: 'Install Hearth 2.0.0' }).click();
+    await expect(updates).toContainText(/This is Hearth 2.0.0.*No newer version/, PATIENCE);
+    await eventually(async () => expect(await server.run(PROXY_IMAGE)).not.toBe(proxy));
+  });
+  await laptop.run('touch /tmp/done');
+  const visits = await visitor;
+  console.log(`    ${visits.match(/missed/g)?.length ?? 0} of ${visits.split('\n').length} requests got no answer`);
+  expect(`${visits}\n`, 'only the change of the proxy interrupts').toMatch(/^(answered\n)+(missed\n)*(answered\n)+$/);
+}

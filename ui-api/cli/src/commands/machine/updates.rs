@@ -1,0 +1,221 @@
+//! `hearth machine updates` and `hearth machine update`: new versions of Hearth, and the system's security updates.
+
+use std::time::Duration;
+
+use clap::Args;
+use hearth_api::machine::{MachineUpdates, UPDATES_PATH};
+use hearth_kinds::machine::updates::{Attempt, AttemptPhase, Installation, UpdateReport};
+use http::Method;
+use serde_json::{Value, json};
+
+use super::ANSWER_TIMEOUT;
+use crate::client::{Client, JSON, parse_answer};
+use crate::exit::{Exit, Failure};
+use crate::output::{Output, prompt};
+
+const POLL_INTERVAL: Duration = Duration::from_secs(1);
+/// Enough for a version whose server never answers, and the return from it.
+const SILENCE_LIMIT: Duration = Duration::from_mins(20);
+
+/// Show the version of Hearth, a newer one, and the system's security updates.
+#[derive(Debug, Args)]
+pub(super) struct Updates {
+    /// Ask the sources first.
+    #[arg(long)]
+    check: bool,
+}
+
+/// Install the newest version of Hearth. The present one returns if that does not work.
+#[derive(Debug, Args)]
+pub(super) struct Update {
+    /// Install the system's security updates instead.
+    #[arg(long)]
+    security: bool,
+    /// Do not ask for confirmation.
+    #[arg(short, long)]
+    yes: bool,
+    /// Return once it has begun.
+    #[arg(long)]
+    no_wait: bool,
+}
+
+async fn load(client: &Client) -> Result<MachineUpdates, Failure> {
+    parse_answer(&client.get(UPDATES_PATH).await?)
+}
+
+async fn post(action: &str, body: &Value, client: &Client) -> Result<MachineUpdates, Failure> {
+    parse_answer(&client.send(Method::POST, &format!("{UPDATES_PATH}/{action}"), JSON, body).await?)
+}
+
+async fn check(client: &Client) -> Result<MachineUpdates, Failure> {
+    let mut updates = post("check", &json!({}), client).await?;
+    while updates.report.is_checking {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        updates = load(client).await?;
+    }
+    Ok(updates)
+}
+
+pub(super) async fn show(args: &Updates, client: &Client, out: &Output) -> Result<(), Failure> {
+    let updates = if args.check { check(client).await? } else { load(client).await? };
+    let report = &updates.report;
+    let newer = match (&report.available, find_obstacle(report), &report.checked_at) {
+        (Some(new), ..) => format!("{}; install it with `hearth machine update`", new.version),
+        (None, Some(obstacle), _) => format!("not known: {obstacle}"),
+        (None, None, Some(time)) => format!("none, as of {}", time.0),
+        (None, None, None) => "not known; add --check".into(),
+    };
+    let security = report.security.as_ref().map(|it| match (it.packages.as_deref(), &it.check_failure) {
+        (Some(packages @ [_, ..]), _) => {
+            format!("{}; install them with `hearth machine update --security`", packages.join(", "))
+        }
+        (_, Some(failure)) => format!("not known: {}", failure.message),
+        (Some([]), None) => "no updates".into(),
+        (None, None) => "not known; add --check".into(),
+    });
+    let withdrawn = if report.is_withdrawn { ", which its publisher has withdrawn" } else { "" };
+    let lines = [
+        ("Version:", Some(format!("{}{withdrawn}", report.version))),
+        ("Newer:", Some(newer)),
+        ("Source:", report.available.as_ref().and(find_obstacle(report))),
+        ("Held:", report.held.as_ref().map(|it| format!("{}, because {}", it.version, it.reason))),
+        ("Update:", report.attempt.as_ref().map(|it| describe(it, &updates))),
+        ("Security:", security),
+        ("Restart:", report.needs_restart.then(|| "needed; run `hearth machine restart`".into())),
+    ];
+    for (label, text) in lines {
+        text.inspect(|text| out.line(&format!("{label:<11}{text}")));
+    }
+    print_notes(report, out);
+    out.answer(json!(updates));
+    Ok(())
+}
+
+fn print_notes(report: &UpdateReport, out: &Output) {
+    if let Some(release) = &report.available {
+        format!("\n{}\n\n", release.notes).lines().for_each(|line| out.line(line));
+    }
+}
+
+/// Why new versions are not found.
+fn find_obstacle(report: &UpdateReport) -> Option<String> {
+    match (&report.check_failure, &report.source) {
+        _ if report.installation == Installation::Executable => {
+            Some("only the package, the tarball and the appliance update themselves".into())
+        }
+        (Some(failure), _) => Some(failure.message.clone()),
+        (None, None) => {
+            Some("this build has no source of releases; name one in /etc/hearth/release-source.json".into())
+        }
+        (None, Some(_)) => None,
+    }
+}
+
+fn describe(attempt: &Attempt, updates: &MachineUpdates) -> String {
+    use AttemptPhase::{Downloaded, Downloading, Failed, Installing, OnTrial, RestartPending, Succeeded};
+    let subject = attempt.version.as_ref().map_or("the security updates".into(), |it| format!("Hearth {it}"));
+    match (attempt.phase, &updates.waits_for) {
+        (Downloading, _) => format!("Downloading {subject}"),
+        (Downloaded | RestartPending, Some(object)) => format!("Waiting for {object} to finish"),
+        (Downloaded | RestartPending, None) if attempt.is_automatic => {
+            format!("{subject} waits for the night")
+        }
+        (Downloaded | Installing, _) => format!("Installing {subject}"),
+        (RestartPending, None) => "Restarting the machine".into(),
+        (OnTrial, _) => format!("Checking that {subject} works"),
+        (Succeeded, _) => format!("Installed {subject}"),
+        (Failed, _) => {
+            format!("Could not install {subject}: {}", attempt.message.as_deref().unwrap_or_default())
+        }
+    }
+}
+
+pub(super) async fn install(args: &Update, client: &Client, out: &Output) -> Result<(), Failure> {
+    let mut updates = check(client).await?;
+    let report = &updates.report;
+    let Some((action, body, effect)) = plan(args, report)? else {
+        out.line("There is nothing to install");
+        out.answer(json!(updates));
+        return Ok(());
+    };
+    if !args.security {
+        print_notes(report, out);
+    }
+    if !args.yes {
+        prompt::confirm(&effect, "add --yes", out).await?;
+    }
+    updates = post(action, &body, client).await?;
+    updates = follow(args, updates, client, out).await?;
+    if args.security && updates.report.needs_restart {
+        out.note("they take effect after `hearth machine restart`");
+    }
+    out.answer(json!(updates));
+    Ok(())
+}
+
+/// The last part of the request's path, its body, and what a person agrees to.
+fn plan(args: &Update, report: &UpdateReport) -> Result<Option<(&'static str, Value, String)>, Failure> {
+    let obstacle = match (args.security, &report.available, &report.security) {
+        (false, Some(new), _) => {
+            let effect = match report.installation {
+                Installation::Appliance => "restarts the machine",
+                _ => "interrupts the dashboard; apps keep running",
+            };
+            let effect = format!("installing Hearth {} {effect}", new.version);
+            return Ok(Some(("hearth", json!({ "version": new.version }), effect)));
+        }
+        (true, ..) if !report.pending_packages().is_empty() => {
+            let effect = format!(
+                "this updates {}, and may restart their services",
+                report.pending_packages().join(", ")
+            );
+            return Ok(Some(("security", json!({}), effect)));
+        }
+        (false, None, _) => find_obstacle(report),
+        (true, _, Some(security)) => security.check_failure.clone().map(|it| it.message),
+        (true, _, None) => Some("Hearth does not manage the packages of this machine".into()),
+    };
+    obstacle.map_or(Ok(None), |message| Err(Failure::new(Exit::Rejected, message)))
+}
+
+/// Prints each phase until the attempt has ended. The server is away while it is replaced.
+async fn follow(
+    args: &Update,
+    mut updates: MachineUpdates,
+    client: &Client,
+    out: &Output,
+) -> Result<MachineUpdates, Failure> {
+    let mut printed = String::new();
+    loop {
+        let attempt = match args.security {
+            true => updates.report.security.as_ref().and_then(|it| it.attempt.as_ref()),
+            false => updates.report.attempt.as_ref(),
+        };
+        let withdrawn = || Failure::new(Exit::Conflict, "the update is no longer offered");
+        let attempt = attempt.ok_or_else(withdrawn)?;
+        let line = describe(attempt, &updates);
+        if attempt.phase == AttemptPhase::Failed {
+            return Err(Failure::new(Exit::Unhealthy, line));
+        }
+        if line != printed {
+            out.line(&line);
+            printed = line;
+        }
+        if attempt.is_finished() || args.no_wait {
+            return Ok(updates);
+        }
+        updates = match tokio::time::timeout(SILENCE_LIMIT, load_when_back(client)).await {
+            Ok(updates) => updates,
+            Err(_) => load(client).await?,
+        };
+    }
+}
+
+async fn load_when_back(client: &Client) -> MachineUpdates {
+    loop {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        if let Ok(Ok(updates)) = tokio::time::timeout(ANSWER_TIMEOUT, load(client)).await {
+            return updates;
+        }
+    }
+}

@@ -1,0 +1,50 @@
+import type { MachineUpdates } from '../../../api/machine-updates';
+import { saveMachine, useMachine } from '../../../api/settings';
+import { useAction } from '../../../components/use-action';
+import { DEFAULT_WINDOW } from '../../../kinds/app/updates/status';
+import { t } from '../../../texts/texts';
+import { Field, Tick } from '../../../ui/field';
+import { Failure } from '../../../ui/states';
+
+const texts = t.machineUpdates.atNight;
+
+export function AtNight({ updates }: { updates: MachineUpdates }) {
+  const policy = useMachine()?.spec.updates;
+  const save = useAction((change: object) => saveMachine({ updates: change }));
+  const times = policy?.window ?? DEFAULT_WINDOW;
+  const choices = (['hearth', 'security', 'restart'] as const).filter(
+    (choice) => policy?.[choice] || (choice === 'hearth' ? updates.source : updates.security),
+  );
+  return (
+    <>
+      {choices.map((choice) => (
+        <Tick
+          key={choice}
+          label={texts[choice]}
+          hint={choice === 'hearth' && updates.installation === 'Appliance' && t.machineUpdates.restarts}
+          checked={policy?.[choice] ?? false}
+          onChange={(isOn) => save.run({ [choice]: isOn })}
+        />
+      ))}
+      {choices.some((choice) => policy?.[choice]) && (
+        <>
+          <div className="update-window">
+            {(['start', 'end'] as const).map((limit) => (
+              <Field
+                key={`${limit} ${times[limit]}`}
+                type="time"
+                label={t.update.policy.limits[limit]}
+                defaultValue={times[limit]}
+                onBlur={({ target: { value } }) =>
+                  value !== times[limit] && save.run({ window: { ...times, [limit]: value } })
+                }
+              />
+            ))}
+          </div>
+          <p className="small soft">{texts.hint}</p>
+        </>
+      )}
+      {save.error && <Failure title={t.settings.notSaved} error={save.error} />}
+    </>
+  );
+}

@@ -1,0 +1,12 @@
+import { capitalise } from '../../../lib/field-name';
+import { plainMessage } from '../../../lib/plain-message';
+import { Mark } from '../../../ui/mark';
+
+export function Obstacle({ title, message }: { title: string; message: string }) {
+  return (
+    <div>
+      <Mark name="flaw">{title}</Mark>
+      <p className="small soft">{capitalise(plainMessage(message))}</p>
+    </div>
+  );
+}

@@ -1,0 +1,47 @@
+import type { Translation } from '../translation';
+
+export const machineUpdates: Translation['machineUpdates'] = {
+  title: 'Mises à jour',
+  running: (version) => `Vous utilisez Hearth ${version}.`,
+  byHand: 'Il ne cherche pas de nouvelles versions. Installez-les comme celle-ci.',
+  withdrawn: 'Cette version a été retirée. Installez la suivante dès sa parution.',
+  newest: 'Aucune version plus récente n’a été trouvée.',
+  available: (version) => `Hearth ${version} est disponible.`,
+  notes: 'Nouveautés',
+  size: (size) => `Le téléchargement fait ${size}.`,
+  interrupts:
+    'Les applications continuent de fonctionner, mais les pages et la connexion peuvent s’interrompre un instant.',
+  restarts: 'La machine redémarre, et tout est indisponible quelques minutes.',
+  returns: 'Si la nouvelle version ne démarre pas, celle-ci revient.',
+  install: (version) => `Installer Hearth ${version}`,
+  retry: (version) => `Réessayer Hearth ${version}`,
+  held: (version) => `Hearth ${version} n’a pas fonctionné, et la version précédente est active.`,
+  failed: 'La mise à jour n’a pas été installée.',
+  waitsForNight: 'La mise à jour est prête et attend la nuit.',
+  waitsForWork: 'Une sauvegarde ou une autre tâche doit d’abord se terminer.',
+  check: 'Rechercher des mises à jour',
+  checking: 'Recherche de mises à jour',
+  checked: 'Dernière vérification :',
+  checkFailed: 'Hearth n’a pas pu chercher de nouvelle version.',
+  needsRestart: 'Certaines mises à jour ne prennent effet qu’après un redémarrage.',
+  phases: {
+    Downloading: 'Téléchargement de la nouvelle version',
+    Installing: 'Installation de la nouvelle version',
+    RestartPending: 'Redémarrage de la machine',
+    OnTrial: 'Vérification de la nouvelle version',
+  },
+  security: {
+    none: 'Aucune mise à jour de sécurité du système n’est en attente.',
+    pending: (count) => `Mises à jour de sécurité du système : ${count}`,
+    effect: 'Les applications et les dossiers partagés peuvent s’interrompre un instant.',
+    install: 'Installer les mises à jour de sécurité',
+    installing: 'Installation des mises à jour de sécurité',
+    checkFailed: 'Hearth n’a pas pu chercher toutes les mises à jour de sécurité.',
+  },
+  atNight: {
+    hearth: 'Installer les nouvelles versions de Hearth la nuit',
+    security: 'Installer les mises à jour de sécurité la nuit',
+    restart: 'Redémarrer la nuit si une mise à jour l’exige',
+    hint: 'Rien ne commence pendant une sauvegarde ou la mise à jour d’une application.',
+  },
+};

@@ -1,0 +1,57 @@
+//! The pure decision what to do next: Hearth first, then the system, then the restart, each at most once a night.
+
+use hearth_kinds::machine::updates::{Attempt, AttemptPhase, AutomaticUpdates, UpdateReport};
+use hearth_meta::Time;
+use k8s_openapi::jiff::Zoned;
+
+use crate::apps::updates::opening_day;
+
+#[derive(Debug, PartialEq)]
+pub(super) enum Action {
+    Download(String),
+    Install(String),
+    InstallSecurityUpdates,
+    Restart,
+}
+
+impl Action {
+    pub(super) fn event(&self) -> (&'static str, String) {
+        match self {
+            Self::Download(version) => ("UpdateRequested", format!("Began to download Hearth {version}")),
+            Self::Install(version) => ("UpdateStarted", format!("Began to install Hearth {version}")),
+            Self::InstallSecurityUpdates => ("UpdateStarted", "Began to install security updates".into()),
+            Self::Restart => ("RestartRequested", "Asked the machine to restart for an update".into()),
+        }
+    }
+}
+
+pub(super) fn next_action(report: &UpdateReport, policy: &AutomaticUpdates, now: &Zoned) -> Option<Action> {
+    if report.is_changing() {
+        return None;
+    }
+    let window = policy.window.clone().unwrap_or_default();
+    let tonight = opening_day(&window, now);
+    if let Some(attempt) = &report.attempt {
+        let may_continue = !attempt.is_automatic || policy.hearth && tonight.is_some();
+        match attempt.phase {
+            // A restart would waste the download.
+            AttemptPhase::Downloading => return None,
+            AttemptPhase::Downloaded if may_continue => return attempt.version.clone().map(Action::Install),
+            AttemptPhase::RestartPending if may_continue => return Some(Action::Restart),
+            _ => {}
+        }
+    }
+    tonight?;
+    let was_tonight =
+        |time: &Time| opening_day(&window, &time.0.to_zoned(now.time_zone().clone())) == tonight;
+    let is_tried = |attempt: &Option<Attempt>| attempt.as_ref().is_some_and(|it| was_tonight(&it.started_at));
+    if let Some(release) = report.untried_release().filter(|_| policy.hearth && !is_tried(&report.attempt)) {
+        return Some(Action::Download(release.version.clone()));
+    }
+    let is_security_tried = report.security.as_ref().is_some_and(|it| is_tried(&it.attempt));
+    if policy.security && !report.pending_packages().is_empty() && !is_security_tried {
+        return Some(Action::InstallSecurityUpdates);
+    }
+    let has_restarted = report.booted_at.as_ref().is_some_and(was_tonight);
+    (policy.restart && report.needs_restart && !has_restarted).then_some(Action::Restart)
+}

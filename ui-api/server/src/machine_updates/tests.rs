@@ -1,0 +1,129 @@
+//! The nights of a fake machine, with faults, backups and a version that fails.
+
+use hearth_backends::{Op, Releases};
+use hearth_engine::store::OpenOptions;
+use hearth_engine::{Clock, ManualClock, WriteOptions};
+use hearth_kinds::machine::updates::UpdateReport;
+use serde_json::{Value, json};
+
+use super::*;
+
+/// A fake machine at noon, for which Hearth 2.0.0 and a security update are published.
+struct Home {
+    updater: MachineUpdater,
+    machine: hearth_fake::Machine,
+    clock: ManualClock,
+    _directory: tempfile::TempDir,
+}
+
+impl Home {
+    async fn new(policy: Value) -> Self {
+        let (clock, directory) =
+            (ManualClock::new("2026-03-01T12:00:00Z".parse().unwrap()), tempfile::tempdir().unwrap());
+        let machine = hearth_fake::Machine::new(Arc::new(clock.clone()));
+        machine.publish_release("2.0.0");
+        machine.change_releases(|it| it.vulnerable_packages = vec!["libssl3".into()]);
+        let kinds = hearth_kinds::all(&hearth_kinds::Settings::default());
+        let options =
+            OpenOptions { data_dir: directory.path().into(), kinds, clock: Arc::new(clock.clone()) };
+        let updater = MachineUpdater {
+            store: Store::open(options).await.unwrap(),
+            backends: Backends::of(machine.clone()),
+            time_zone: TimeZone::UTC,
+            request: Arc::default(),
+        };
+        let home = Self { updater, machine, clock, _directory: directory };
+        home.create("Machine", json!({ "updates": policy })).await;
+        home
+    }
+
+    async fn create(&self, kind: &str, spec: Value) {
+        let object = json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": { "name": "main" }, "spec": spec });
+        let object = serde_json::from_value(object).unwrap();
+        self.updater.store.create(object, &WriteOptions::controller("test")).await.unwrap();
+    }
+
+    async fn set_backup(&self, phase: &str) {
+        let (store, key) = (&self.updater.store, Key::of::<Backup>("", "main"));
+        if store.get(&key).is_none() {
+            self.create("Backup", json!({ "target": "usb" })).await;
+        }
+        store.update_status(&key, store.get(&key).unwrap().uid(), json!({ "phase": phase })).await.unwrap();
+    }
+
+    /// Takes steps the next time that the clock shows this hour.
+    async fn at(&self, hour: i64, steps: usize) -> UpdateReport {
+        let wait = (hour * 3600 - self.clock.now().as_second() - 1).rem_euclid(86_400) + 1;
+        self.clock.advance(Duration::from_secs(wait.unsigned_abs()));
+        Releases::check(&self.machine).await.unwrap();
+        for _ in 0..steps {
+            let _ = self.updater.take_step().await;
+        }
+        Releases::inspect(&self.machine).await.unwrap()
+    }
+}
+
+fn everything() -> Value {
+    json!({ "hearth": true, "security": true, "restart": true })
+}
+
+#[tokio::test]
+async fn nothing_is_installed_unasked() {
+    let home = Home::new(Value::Null).await;
+    assert!(home.at(3, 9).await.available.is_some());
+    assert_eq!(home.machine.write_count(), 0);
+}
+
+#[tokio::test]
+async fn each_step_happens_once_at_night_despite_faults() {
+    let home = Home::new(everything()).await;
+    assert_eq!(home.at(2, 9).await.attempt, None);
+    for op in [
+        Op::InspectUpdates,
+        Op::DownloadRelease,
+        Op::InstallRelease,
+        Op::InstallSecurityUpdates,
+        Op::ShutDown,
+    ] {
+        home.machine.fail_next(op, BackendError::Unavailable("the agent is away".into()));
+        home.machine.lose_next_response(op);
+    }
+    let report = home.at(3, 20).await;
+    assert_eq!(
+        (report.version.as_str(), report.pending_packages().len(), report.needs_restart),
+        ("2.0.0", 0, false)
+    );
+    assert_eq!(Vec::from_iter(home.machine.writes().into_values()), [1; 4]);
+    home.machine.publish_release("2.1.0");
+    assert_eq!([home.at(4, 9).await.version, home.at(3, 9).await.version], ["2.0.0", "2.1.0"]);
+}
+
+#[tokio::test]
+async fn appliance_restarts_neither_in_a_backup_nor_by_day() {
+    let home = Home::new(json!({ "hearth": true })).await;
+    home.machine.change_releases(|it| it.is_appliance = true);
+    let pending = Some(AttemptPhase::RestartPending);
+    assert_eq!(home.at(3, 2).await.phase_of("2.0.0"), pending);
+    home.set_backup("Running").await;
+    assert_eq!(home.at(4, 9).await.phase_of("2.0.0"), pending);
+    home.set_backup("Succeeded").await;
+    assert_eq!(home.at(5, 9).await.phase_of("2.0.0"), pending);
+    assert_eq!(home.at(3, 9).await.version, "2.0.0");
+}
+
+#[tokio::test]
+async fn failed_version_is_held_until_a_person_asks() {
+    for is_appliance in [false, true] {
+        let home = Home::new(everything()).await;
+        home.machine.change_releases(|it| (it.is_broken, it.is_appliance) = (true, is_appliance));
+        let failed = home.at(3, 9).await;
+        assert_eq!(failed.held.unwrap().version, "2.0.0");
+        home.machine.change_releases(|it| it.is_broken = false);
+        assert_eq!(home.at(3, 9).await.attempt, failed.attempt);
+        Releases::download(&home.machine, "2.0.0", false).await.unwrap();
+        home.set_backup("Running").await;
+        assert_eq!(home.at(11, 9).await.phase_of("2.0.0"), Some(AttemptPhase::Downloaded));
+        home.set_backup("Failed").await;
+        assert_eq!(home.at(12, 9).await.version, "2.0.0");
+    }
+}
