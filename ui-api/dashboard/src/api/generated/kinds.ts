@@ -4774,6 +4774,31 @@ export interface components {
                 hostName?: string | null;
                 /** @description The time zone of schedules and apps, such as `Europe/Berlin`. */
                 timeZone?: string | null;
+                /** @description What is updated at night. Without it, Hearth only reports updates. */
+                updates?: {
+                    /**
+                     * @description Whether new versions of Hearth are installed. On the appliance, that includes the system and a restart.
+                     * @default false
+                     */
+                    hearth?: boolean;
+                    /**
+                     * @description Whether the machine restarts when an update needs that.
+                     * @default false
+                     */
+                    restart?: boolean;
+                    /**
+                     * @description Whether Debian's security updates are installed.
+                     * @default false
+                     */
+                    security?: boolean;
+                    /** @description When they may start. Defaults to 03:00 until 05:00. */
+                    window?: {
+                        /** @description End of the period, such as `05:00`. */
+                        end: string;
+                        /** @description Start of the period, such as `03:00`. */
+                        start: string;
+                    } | null;
+                } | null;
             };
             /** @description Observed state of a Machine. */
             status?: {

@@ -243,6 +243,11 @@ export interface components {
         PowerRequest: {
             action: components["schemas"]["PowerAction"];
         };
+        /** @description The body of `POST /hearth/v1/machine/updates/hearth`. */
+        ReleaseRequest: {
+            /** @description The version whose notes the person has seen. It must be the available one. */
+            version: string;
+        };
         RollbackOptions: {
             /**
              * @description The digest of the plan that a person has approved. The request fails if it would now restore something else.

@@ -49,6 +49,24 @@ export interface components {
             name: string;
             namespace: string;
         };
+        /** @description One attempt to install something. */
+        Attempt: {
+            /** @description Whether it continues only during the window. */
+            isAutomatic: boolean;
+            /** @description Why it has failed. */
+            message: string | null;
+            /** @description How far it is. */
+            phase: components["schemas"]["AttemptPhase"];
+            /**
+             * Format: date-time
+             * @description When it was requested.
+             */
+            startedAt: string;
+            /** @description Absent for security updates. */
+            version: string | null;
+        };
+        /** @description How far an attempt is. */
+        AttemptPhase: "Downloading" | "Downloaded" | "Installing" | "RestartPending" | "OnTrial" | "Succeeded" | "Failed";
         /** @description An item of `GET /hearth/v1/disks`: a file system that can hold backups. */
         BackupDisk: {
             /** Format: uint64 */
@@ -138,6 +156,16 @@ export interface components {
             status: components["schemas"]["CheckStatus"];
             /** @description Which disk, drive or pool was checked, if there can be several. */
             subject?: string;
+        };
+        /** @description Checks that have failed in a row. */
+        CheckFailure: {
+            /** @description The cause of the last one. */
+            message: string;
+            /**
+             * Format: date-time
+             * @description The time of the first one.
+             */
+            since: string;
         };
         CheckStatus: ("Ok" | "Failure") | "Warning";
         /** @description A possible answer. */
@@ -430,6 +458,13 @@ export interface components {
             /** @description What it allows, in Hearth's words. */
             sentence: string;
         };
+        /** @description A version that was installed and did not work. */
+        HeldRelease: {
+            /** @description Such as `its server did not become ready`. */
+            reason: string;
+            /** @description Such as `1.4.0`. */
+            version: string;
+        };
         /** @description Averages over equal steps of time, the oldest first. The last step is the present one. */
         History: {
             /** @description A step in which nothing was measured is null. What was never measured is absent. */
@@ -513,6 +548,8 @@ export interface components {
              */
             warnings: string[];
         };
+        /** @description How Hearth was installed, which decides how it is updated. */
+        Installation: "Package" | "Tarball" | "Appliance" | "Executable";
         /** @description `POST /hearth/v1/users/NAME/invite`. It holds the only copy of the link, so it is never logged. */
         InviteLink: {
             /** Format: date-time */
@@ -642,6 +679,45 @@ export interface components {
             timeZone: string;
             /** @description The zones that the machine knows. */
             timeZones: string[];
+        };
+        /** @description `GET /hearth/v1/machine/updates`, and the response of the requests below that path. */
+        MachineUpdates: {
+            /** @description The last attempt to install a version of Hearth. */
+            attempt: components["schemas"]["Attempt"] | null;
+            /** @description The only version that can be installed. */
+            available: components["schemas"]["Release"] | null;
+            /**
+             * Format: date-time
+             * @description When the machine started.
+             */
+            bootedAt: string | null;
+            /** @description Why it gave none at the last check. */
+            checkFailure: components["schemas"]["CheckFailure"] | null;
+            /**
+             * Format: date-time
+             * @description When the source last gave a valid answer.
+             */
+            checkedAt: string | null;
+            /** @description A version that has failed its trial. Only a person tries it again. */
+            held: components["schemas"]["HeldRelease"] | null;
+            /** @description How it was installed. */
+            installation: components["schemas"]["Installation"];
+            /** @description Whether the machine is looking for updates. */
+            isChecking: boolean;
+            /** @description Whether the earlier version may still return. */
+            isOnTrial: boolean;
+            /** @description Whether its publisher has withdrawn the version that runs. */
+            isWithdrawn: boolean;
+            /** @description Whether installed updates take effect only after a restart. */
+            needsRestart: boolean;
+            /** @description Absent on the appliance, and without apt. */
+            security: components["schemas"]["SecurityUpdates"] | null;
+            /** @description The address of the releases. Without one, no new version is found. */
+            source: string | null;
+            /** @description The version of Hearth that runs. */
+            version: string;
+            /** @description A backup or another object at work. Nothing is installed and nothing restarts until it has finished. */
+            waitsFor: components["schemas"]["ObjectRef"] | null;
         };
         /** @description `GET /hearth/v1/usage/machine?period=PERIOD` */
         MachineUsage: {
@@ -940,6 +1016,18 @@ export interface components {
             item: string;
             reason: string;
         };
+        /** @description A version of Hearth that is newer than the one that runs. */
+        Release: {
+            /**
+             * Format: uint64
+             * @description The size of the download.
+             */
+            bytes: number;
+            /** @description What changes with it and with the versions that are skipped, in Markdown. */
+            notes: string;
+            /** @description Such as `1.4.0`. */
+            version: string;
+        };
         Report: {
             checks: components["schemas"]["Check"][];
             /** @description Whether no check has failed. Warnings do not count. */
@@ -1029,6 +1117,15 @@ export interface components {
             secret: string;
             /** @description The same for a QR code. */
             url: string;
+        };
+        /** @description The security updates of Debian. */
+        SecurityUpdates: {
+            /** @description The last attempt to install them. */
+            attempt: components["schemas"]["Attempt"] | null;
+            /** @description Why that list may be incomplete. */
+            checkFailure: components["schemas"]["CheckFailure"] | null;
+            /** @description The packages that have one; absent before the first check. */
+            packages: string[] | null;
         };
         /** @description The state of the whole home. */
         Sentence: {
