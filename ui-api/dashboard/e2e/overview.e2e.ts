@@ -39,7 +39,8 @@ test('every reason is one click from Home, with its fix', async ({ page }) => {
     const place = issue ? page.getByLabel('What you can do') : main;
     await expect(place, reason).toContainText(words.advice);
     const fixes = place.locator('a, button').filter({ hasNotText: 'Get help' });
-    if (issue) await expect(fixes, reason).toHaveCount(issue.fixes.length);
+    const linksToSettings = reason === 'UpgradeFailed' ? 1 : 0;
+    if (issue) await expect(fixes, reason).toHaveCount(issue.fixes.length + linksToSettings);
     await (issue?.isMachineWide ? page.keyboard.press('Escape') : page.goBack());
   }
 });

@@ -63,6 +63,15 @@ pub fn connect_backends(config: &Config, clock: &Arc<dyn Clock>) -> anyhow::Resu
     if let Some(socket) = &config.agent {
         return Ok(backends_of_agent(config, Client::new(socket), docker, caddy));
     }
+    backends_of_host(config, docker, caddy)
+}
+
+/// The backends of a server that runs as root, without an agent.
+fn backends_of_host(
+    config: &Config,
+    docker: hearth_docker::Docker,
+    caddy: hearth_caddy::Caddy,
+) -> anyhow::Result<Backends> {
     let host = Arc::new(hearth_linux::LinuxHost { lan_addresses: hearth_avahi::lan_addresses });
     let folders = hearth_linux::LinuxFolders::new(config.data_dir.clone(), folder_mounts(config));
     let volumes = hearth_linux::LinuxVolumes::new(instances(&config.data_dir))?.with_mounts_of(&folders);
