@@ -155,6 +155,10 @@ fn former_settings_select_the_fake_machine() {
     let by_file = Server::start(folder.path().join("file"), &["--config", &file], &[]);
     let by_variable = Server::start(folder.path().join("variable"), &[], &[("HEARTH_PRETEND", "true")]);
     for server in [by_file, by_variable] {
+        // The server declares the proxy's container only after it has begun to serve, and `wait` needs the object.
+        while !run(&mut server.hearth(&["get", "containers", "-n", "system"])).contains("caddy") {
+            std::thread::sleep(std::time::Duration::from_millis(100));
+        }
         run(&mut server.hearth(&[
             "wait",
             "container/caddy",

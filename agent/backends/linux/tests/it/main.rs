@@ -24,4 +24,5 @@ mod real_disks;
 mod real_tunnel;
 #[cfg(test)]
 mod tailnet;
+#[cfg(test)]
 mod releases;
