@@ -21,6 +21,7 @@ impl Home {
         let (clock, directory) =
             (ManualClock::new("2026-03-01T12:00:00Z".parse().unwrap()), tempfile::tempdir().unwrap());
         let machine = hearth_fake::Machine::new(Arc::new(clock.clone()));
+        machine.set_latency(hearth_fake::Latency::NONE);
         machine.publish_release("2.0.0");
         machine.change_releases(|it| it.vulnerable_packages = vec!["libssl3".into()]);
         let kinds = hearth_kinds::all(&hearth_kinds::Settings::default());

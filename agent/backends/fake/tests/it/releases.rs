@@ -5,7 +5,7 @@ use std::sync::Arc;
 use hearth_backends::Releases;
 use hearth_backends::contract::releases::{ReleasesFixture, run_tests};
 use hearth_engine::ManualClock;
-use hearth_fake::Machine;
+use hearth_fake::{Latency, Machine};
 use hearth_meta::Timestamp;
 
 struct Fixture(Machine);
@@ -26,5 +26,7 @@ impl ReleasesFixture for Fixture {
 
 #[tokio::test]
 async fn releases_keep_their_contract() {
-    run_tests(&Fixture(Machine::new(Arc::new(ManualClock::new(Timestamp::UNIX_EPOCH))))).await;
+    let machine = Machine::new(Arc::new(ManualClock::new(Timestamp::UNIX_EPOCH)));
+    machine.set_latency(Latency::NONE);
+    run_tests(&Fixture(machine)).await;
 }
