@@ -56,7 +56,7 @@ def make_parser() -> ArgumentParser:
     add.add_argument("--notes", metavar="TEXT", help="instead of the version's section of the changelog")
     image = add.add_mutually_exclusive_group()
     image.add_argument("--no-image", action="store_true", help="leaves the appliance out")
-    image.add_argument("--appliance", type=absolute_path, metavar="DIR", help="ready output of agent/appliance/build")
+    image.add_argument("--appliance", type=absolute_path, metavar="DIR", help="for tests: a ready appliance")
     tests = add.add_argument_group("for tests")
     tests.add_argument(
         "--binary",
@@ -122,6 +122,9 @@ def make_recipe(arguments: Namespace, url: str) -> Recipe:
         raise ReleaseError(f"the appliance needs {APPLIANCE_ARCHITECTURE}; add that architecture, or --no-image")
     if not arguments.no_image and not arguments.appliance and os.geteuid() != 0:
         raise ReleaseError("building the appliance needs root; run this with sudo, or add --no-image")
+    is_for_tests = bool(arguments.allow_stand_ins or arguments.binary or arguments.caddy)
+    if arguments.appliance and not is_for_tests:
+        raise ReleaseError("a ready appliance lacks this release's package and its source of updates; omit --appliance")
     return Recipe(
         version=version,
         notes=load_notes(arguments, version),
@@ -130,7 +133,7 @@ def make_recipe(arguments: Namespace, url: str) -> Recipe:
         caddy=arguments.caddy,
         has_image=not arguments.no_image,
         ready_appliance=arguments.appliance,
-        allows_stand_ins=bool(arguments.allow_stand_ins or arguments.binary or arguments.caddy),
+        allows_stand_ins=is_for_tests,
     )
 
 
