@@ -14,15 +14,18 @@ const SCENARIOS = join(import.meta.dirname, '../scenarios');
 const QEMU = 'qemu-aarch64-static';
 /** The kernel of a Raspberry Pi 5 has pages of this size, and cannot load a program that is aligned to less. */
 const PAGE_BYTES = 16_384;
+const TIMEOUT = 30 * 60_000;
 
 let directory: string;
 const unpacked = (path: string) => join(directory, 'root/usr', path);
 const emulated = (path: string, ...words: string[]) => ['-cpu', 'cortex-a72', unpacked(path), ...words];
 
 test.skip(!ARM64_BINARY, 'needs the executable that `testbed/test --long` builds');
-test.describe.configure({ timeout: 30 * 60_000 });
+test.describe.configure({ timeout: TIMEOUT });
 
 test.beforeAll(async () => {
+  // This hook does not get the limit of the tests.
+  test.setTimeout(TIMEOUT);
   directory = mkdtempSync(join(tmpdir(), 'hearth-arm64-'));
   const releases = new Releases(directory);
   const contents = ['--architecture', 'arm64', '--binary', ARM64_BINARY, '--no-image'];
