@@ -22,6 +22,7 @@ mod home;
 mod procedure;
 mod restore;
 mod target;
+mod waits;
 
 pub use home::request_reconcile;
 use procedure::ProcedureController;

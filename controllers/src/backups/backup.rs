@@ -25,7 +25,8 @@ use hearth_meta::labels::RESTORE_TEST;
 use hearth_meta::{CommonStatus, Reason};
 
 use super::description::Description;
-use super::procedure::{Halt, Phase, Procedure, is_stopped, not_stopped, wait_for_stop, wait_for_target};
+use super::procedure::{Halt, Phase, Procedure};
+use super::waits::{is_stopped, not_stopped, wait_for_stop, wait_for_target};
 use super::{Home, find_target, home};
 use crate::app::databases::find_unsaved;
 use crate::folder::{find_problem, folder_ref};

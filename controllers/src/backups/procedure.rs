@@ -4,7 +4,7 @@
 //! status, and only from there does the next phase begin. After a crash in between, the work is done again.
 
 use std::collections::BTreeMap;
-use std::sync::{Arc, Mutex, PoisonError};
+use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
@@ -16,22 +16,17 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
 use hearth_kinds::backup::{ItemPhase, ItemStatus, Run, RunPhase};
-use hearth_kinds::{App, BackupTarget, Container};
-use hearth_meta::{
-    CommonStatus, ObjectRef, Progress, Reason, Resource, SignedDuration, Time, Timestamp, Unit,
-};
+use hearth_kinds::{App, BackupTarget};
+use hearth_meta::{CommonStatus, Progress, Reason, Resource, SignedDuration, Time, Timestamp, Unit};
 use kube::core::object::HasStatus;
 
 use super::Home;
-use crate::app::databases::is_save;
-use crate::app::hold;
+use super::waits::wait_for_installation;
 use crate::errors::step_error;
 use crate::ready::ready_condition;
 
 /// Reading the index of a large repository reports no progress.
 const STEP_TIMEOUT: Duration = Duration::from_mins(30);
-/// How long an app may take to stop, including an update or a job that it completes first.
-const STOP_DEADLINE: SignedDuration = SignedDuration::from_mins(30);
 /// How long a phase is repeated while a backend is unavailable. A dead disk must not keep the other items from their turn.
 const RETRY_DEADLINE: SignedDuration = SignedDuration::from_mins(15);
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -148,43 +143,6 @@ impl Phase<'_> {
         };
         clock.timeout(limit, found).await
     }
-}
-
-/// Whether the App of an item has answered this holder. An App that does not exist has nothing to stop.
-pub(super) fn is_stopped(store: &Store, item: &ItemStatus, holder: &ObjectRef) -> bool {
-    let app = item.instance.as_deref().and_then(|uid| store.by_uid(uid));
-    // After a crash, the status may still have the answer to an earlier request.
-    let should_run = |child: &Arc<Object>| {
-        child.is::<Container>()
-            && child.spec()["power"] != "Stopped"
-            && !child.typed().is_ok_and(|it| is_save(&it))
-    };
-    app.is_none_or(|app| {
-        app.status()["stoppedFor"] == hold::name_of(holder)
-            && !store.dependents(app.uid()).iter().any(should_run)
-    })
-}
-
-/// `None` also after the deadline, when the phase fails.
-pub(super) fn wait_for_stop(store: &Store, run: &Run, holder: &ObjectRef, now: Timestamp) -> Option<Wait> {
-    let (_, item) =
-        run.current().filter(|(_, item)| item.phase.stops_app() && !is_stopped(store, item, holder))?;
-    let deadline =
-        item.since.as_ref()?.0.checked_add(STOP_DEADLINE).ok().filter(|deadline| now < *deadline)?;
-    Some(Wait::new(Reason::Applying, format!("Waiting for {} to stop", item.item)).until(deadline))
-}
-
-/// A target that was declared together with the run is tested first.
-pub(super) fn wait_for_target(store: &Store, name: &str) -> Option<Wait> {
-    let target = store.get(&Key::of::<BackupTarget>("", name))?;
-    let (status, message) = (target.status(), format!("Waiting for the test of {}", target.key()));
-    let has_failed = ["NeedsYou", "Failed", "Paused"].iter().any(|summary| status["summary"] == *summary);
-    let is_new = status["repositoryId"].is_null() && !has_failed;
-    is_new.then(|| Wait::new(Reason::DependencyNotReady, message))
-}
-
-pub(super) fn not_stopped() -> Halt {
-    Halt::Failed("The app did not stop within 30 minutes; it may be paused, or in an update or a job".into())
 }
 
 pub(super) struct ProcedureController<P> {
@@ -374,13 +332,14 @@ impl<P: Procedure> Controller for ProcedureController<P> {
 
     async fn observe(&self, desired: &Desired<P::Kind>) -> Result<RunObservation, Unavailable> {
         let run = P::run_of(&desired.object);
+        let mut wait = (!run.is_finished()).then(|| self.procedure.wait(desired, &run)).flatten();
+        if wait.is_none() && run.phase == RunPhase::Pending {
+            wait = wait_for_installation(self.procedure.home(), desired).await;
+        }
         let results = self.results.lock().unwrap_or_else(PoisonError::into_inner);
         let next =
             results.get(desired.uid()).filter(|(before, _)| *before == run).map(|(_, next)| next.clone());
-        Ok(RunObservation {
-            wait: (!run.is_finished()).then(|| self.procedure.wait(desired, &run)).flatten(),
-            next,
-        })
+        Ok(RunObservation { wait, next })
     }
 
     fn diff(&self, desired: &Desired<P::Kind>, _: &RunObservation) -> Comparison {

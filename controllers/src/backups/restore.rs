@@ -20,7 +20,8 @@ use hearth_meta::{CommonStatus, Reason};
 
 use super::backup::{has_begun, unfinished};
 use super::description::Description;
-use super::procedure::{Halt, Phase, Procedure, wait_for_stop, wait_for_target};
+use super::procedure::{Halt, Phase, Procedure};
+use super::waits::{wait_for_stop, wait_for_target};
 use super::{Home, find_target, home};
 use crate::errors::step_error;
 use crate::typed::ResourceExt;

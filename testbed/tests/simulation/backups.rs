@@ -197,6 +197,22 @@ fn kill_during_backup(seed: u64, stride: u64) {
 }
 
 #[test]
+fn runs_wait_for_trial_of_hearth_but_not_for_ever() {
+    let mut simulation = home(Simulation::new(1));
+    for (run, trial_ends) in
+        [(backup("first"), true), (restore("first", json!({ "item": "app/ledger" })), false)]
+    {
+        simulation.machine.change_releases(|it| it.is_on_trial = true);
+        simulation.apply(&run);
+        Running::wait(&mut simulation, Duration::from_mins(if trial_ends { 2 } else { 59 })).unwrap();
+        let waiting = status(&simulation, run["kind"].as_str().unwrap(), "/first");
+        assert_eq!(waiting["message"], "Waiting for the update of the machine to end", "{waiting:#}");
+        simulation.machine.change_releases(|it| it.is_on_trial = !trial_ends);
+        succeed(&mut simulation, &run);
+    }
+}
+
+#[test]
 fn restored_app_has_its_version_and_can_be_undone() {
     let mut simulation = changed_home(41);
     watch(&mut simulation);

@@ -21,6 +21,8 @@ pub struct ReleasesState {
     pub is_broken: bool,
     pub is_unreachable: bool,
     pub is_appliance: bool,
+    /// A trial that lasts until a test ends it.
+    pub is_on_trial: bool,
     pub vulnerable_packages: Vec<String>,
     installed: Option<String>,
     security: SecurityUpdates,
@@ -34,6 +36,7 @@ impl ReleasesState {
             installation: if self.is_appliance { Installation::Appliance } else { Installation::Package },
             source: Some("https://releases.hearth.invalid/".into()),
             security: (!self.is_appliance).then(|| self.security.clone()),
+            is_on_trial: self.is_on_trial,
             ..self.known.clone()
         }
     }

@@ -25,7 +25,8 @@ use super::{copy, files, secrets, storage};
 use crate::app::{data_folders, owner, restored};
 use crate::backups::Home;
 use crate::backups::description::{Description, SavedDirectory, portable};
-use crate::backups::procedure::{Halt, Phase, is_stopped, not_stopped, write_options};
+use crate::backups::procedure::{Halt, Phase, write_options};
+use crate::backups::waits::{is_stopped, not_stopped};
 use crate::naming::{child_name, dns_label};
 use crate::typed::ResourceExt;
 
