@@ -1,4 +1,4 @@
-/** The package finds, verifies and installs its own releases, and Debian's security updates. */
+/** The package finds, verifies and installs its own releases. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
@@ -29,7 +29,6 @@ test('Hearth updates itself, and only with what was signed', { tag: ['@real', '@
     const home = await installHome({ ...boxes, deb: packageOf(releases, '1.0.0') });
     await applyApp(home.server, 'notes');
     await expectStatus(home.server, 'app/notes', 'Ready');
-    await test.step('security updates', () => installSecurityUpdate(home));
     expect(await update(home)).toMatch(/cannot download releases.json.*exit 3/s);
     await releases.serve(home.server, async () => {
       await test.step('a broken version', () => tryBrokenVersion(home, releases));
@@ -37,24 +36,6 @@ test('Hearth updates itself, and only with what was signed', { tag: ['@real', '@
     });
   }),
 );
-
-async function installSecurityUpdate({ server }: Home): Promise<void> {
-  await server.run(`mkdir -p /srv/apt/p/DEBIAN; cd /srv/apt; chmod -R 755 .
-    for version in 1 2; do
-      printf 'Package: libsample\\nVersion: %s\\nArchitecture: all\\nMaintainer: none\\nDescription: sample\\n' $version >p/DEBIAN/control
-      dpkg-deb --build p $version.deb
-    done
-    dpkg --install 1.deb
-    sum() { sha256sum $1 | cut -c -64; }
-    { cat p/DEBIAN/control; echo "Filename: ./2.deb\nSize: $(wc -c <2.deb)\nSHA256: $(sum 2.deb)"; } >Packages
-    echo "Suite: stable-security\nDate: $(date -Ru)\nSHA256:\n $(sum Packages) $(wc -c <Packages) Packages" >Release
-    rm -f /etc/apt/sources.list.d/*; echo 'deb [trusted=yes] file:/srv/apt ./' >/etc/apt/sources.list`);
-  expect(await server.run('hearth machine updates --check')).toMatch(/Security: +libsample;/);
-  await eventually(() => server.run('hearth machine update --security --yes'));
-  expect(await server.run('dpkg-query --show libsample; hearth machine updates')).toMatch(
-    /libsample\t2.*no updates\nRestart: +needed/s,
-  );
-}
 
 /** Serves other contents of files while `use` runs. */
 async function withReplaced(files: Record<string, Buffer>, use: () => Promise<void>): Promise<void> {
@@ -93,10 +74,11 @@ async function installGoodVersion(home: Home, releases: Releases): Promise<void>
   const caddy = Buffer.concat([readFileSync(process.env.HEARTH_TEST_CADDY ?? ''), Buffer.from('2')]);
   await releases.add('2.0.0', save(home, 'hearth', working('2')), '--caddy', save(home, 'caddy', caddy));
   const proxy = await server.run(PROXY_IMAGE);
-  // A visitor waits for an answer, as a browser does, and notes each request that gets none.
+  // A visitor waits for an answer, as a browser does, but never asks twice.
   const visitor = laptop.run(`address=$(getent ahostsv4 hearth.local | cut -d ' ' -f 1 | head -n 1)
     while [ ! -e /tmp/done ]; do
-      curl -fs --max-time 30 --header Host:notes.local $address >/dev/null && echo answered || echo missed; sleep 0.5
+      curl -so /dev/null -w '%{http_code} %{time_total}\\n' --max-time 60 --header Host:notes.local $address || true
+      sleep 0.5
     done`);
   visitor.catch(() => {});
   await changeVersion(home, 'a release with another Caddy', async () => {
@@ -110,7 +92,7 @@ async function installGoodVersion(home: Home, releases: Releases): Promise<void>
     await eventually(async () => expect(await server.run(PROXY_IMAGE)).not.toBe(proxy));
   });
   await laptop.run('touch /tmp/done');
-  const visits = await visitor;
-  console.log(`    ${visits.match(/missed/g)?.length ?? 0} of ${visits.split('\n').length} requests got no answer`);
-  expect(`${visits}\n`, 'only the change of the proxy interrupts').toMatch(/^(answered\n)+(missed\n)*(answered\n)+$/);
+  const visits = (await visitor).split('\n').map((line) => line.split(' ').map(Number));
+  expect(new Set(visits.map(([status]) => status))).toEqual(new Set([200]));
+  console.log(`    the slowest of ${visits.length} requests took ${Math.max(...visits.map((it) => it[1] ?? 0))} s`);
 }

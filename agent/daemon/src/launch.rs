@@ -10,8 +10,11 @@ use std::time::Duration;
 use anyhow::{Context, ensure};
 use futures::StreamExt;
 use hearth_backends::{BackendError, BackendEvent, Containers, Events};
+use hearth_controllers::Naming;
+use hearth_controllers::route::PROXY;
 use hearth_docker::Docker;
 use hearth_docker::system::{ServerContainer, ServerState};
+use hearth_kinds::SYSTEM;
 
 use crate::{Config, probe};
 
@@ -30,6 +33,8 @@ const POLL_INTERVAL: Duration = Duration::from_millis(500);
 const RETRY_INTERVAL: Duration = Duration::from_secs(5);
 /// For events that were lost.
 const RESYNC_INTERVAL: Duration = Duration::from_secs(60);
+/// Longer than a new version may take to start its server and its proxy.
+const HANDOVER_TIME: Duration = Duration::from_mins(5);
 pub(crate) const STOP_GRACE: Duration = Duration::from_secs(15);
 
 #[derive(Default)]
@@ -90,6 +95,12 @@ impl Launcher {
         directories::ensure(config).context("preparing the server's directories")?;
         crate::disk::make_room_for_proxy(config);
         let ids = images::ensure(docker, config, self.images()).await?;
+        // Before the gate knows the new image.
+        if self.caddy_image().as_ref() != Some(&ids.caddy)
+            && let Err(error) = prepare_handover(docker, config, &ids).await
+        {
+            tracing::warn!(%error, "visitors are refused while the proxy is replaced");
+        }
         *self.images.lock().unwrap_or_else(PoisonError::into_inner) = Some(ids.clone());
         if ensure_server(docker, config, &container::desired(config, &ids)).await? != ServerState::Running {
             return Ok(RESYNC_INTERVAL);
@@ -110,6 +121,17 @@ fn is_relevant(event: &Result<BackendEvent, BackendError>, server: &str) -> bool
         Ok(BackendEvent::Network { .. }) => false,
         Ok(BackendEvent::Subscribed) | Err(_) => true,
     }
+}
+
+/// The server replaces a proxy that runs another image.
+async fn prepare_handover(docker: &Docker, config: &Config, ids: &ImageIds) -> Result<(), BackendError> {
+    let proxy = docker.inspect(&Naming::new(&config.name_prefix).backend_name(SYSTEM, PROXY)).await?;
+    if proxy.is_none_or(|proxy| proxy.image_id == ids.caddy) {
+        return Ok(());
+    }
+    let (http, https) = (config.edge_http_port, config.edge_https_port);
+    let ports = [http..=http, https..=https, config.route_ports.clone()];
+    hearth_linux::handover::suspend_refusals(&config.name_prefix, &ports, HANDOVER_TIME).await
 }
 
 async fn ensure_server(

@@ -21,6 +21,7 @@
 //! - [`host_config`]: drop-ins under `/etc`, systemd units and Debian packages.
 //! - [`name_lookup`]: host names in a static executable.
 //! - [`perimeter`]: the networks of the machine, and the packet filter for ports that answer only at home.
+//! - [`handover`]: visitors wait while the proxy is replaced.
 //! - [`ports`]: which program listens on a port.
 //! - [`transient`]: systemd units for programs that need more than the agent may do.
 //!
@@ -38,9 +39,11 @@ pub mod files;
 pub mod interfaces;
 pub mod system;
 pub mod folders;
+pub mod handover;
 pub mod host;
 pub mod host_config;
 mod installed_caddy;
+mod iptables;
 mod lanes;
 pub mod moves;
 pub mod name_lookup;

@@ -4,7 +4,6 @@
 //! their address, so it covers published ports, Docker's own proxy for IPv6, and programs on the network of the host.
 //! `DOCKER-USER` sees only the first of these. The chain never accepts a packet, so a firewall still applies after it.
 
-use std::path::Path;
 use std::{fs, io};
 
 use async_trait::async_trait;
@@ -13,31 +12,22 @@ use hearth_backends::{BackendError, Perimeter};
 use hearth_kinds::permissions::HostPort;
 
 use crate::file_systems::run_blocking;
-use crate::program;
+use crate::iptables::{Chain, IPV4, IPV6, tools};
 
-const IPV4: &str = "iptables";
-const IPV6: &str = "ip6tables";
 /// The metadata services of providers, with the tool for each. Some also answer DNS there.
 const METADATA: [(&str, &str); 3] =
     [(IPV4, "169.254.169.254/32"), (IPV6, "fd00:ec2::254/128"), (IPV6, "fd20:ce::254/128")];
-/// The name of a chain has at most 28 characters.
-const MAX_PREFIX_LENGTH: usize = 23;
 
 #[derive(Clone, Debug)]
 pub struct LinuxPerimeter {
-    chain: String,
+    chain: Chain,
     addresses: fn() -> io::Result<Vec<InterfaceAddress>>,
 }
 
 impl LinuxPerimeter {
     /// `name_prefix` keeps the rules of several servers on one machine apart.
     pub fn new(name_prefix: &str, addresses: fn() -> io::Result<Vec<InterfaceAddress>>) -> Self {
-        let prefix: String = name_prefix.chars().take(MAX_PREFIX_LENGTH).collect();
-        Self { chain: format!("{prefix}-home"), addresses }
-    }
-
-    fn jump(&self) -> String {
-        format!("-A PREROUTING -j {}", self.chain)
+        Self { chain: Chain::new(name_prefix, "home"), addresses }
     }
 
     /// The rules as iptables prints them.
@@ -55,34 +45,17 @@ impl LinuxPerimeter {
         let metadata = METADATA.iter().filter(|(own, _)| filter.blocks_metadata && *own == tool);
         let metadata = metadata
             .map(|(_, address)| format!("-A {} -d {address} -p tcp -m tcp ! --dport 53 -j DROP", self.chain));
-        [self.jump()].into_iter().chain(metadata).chain(passed).chain(dropped).collect()
+        [self.chain.jump()].into_iter().chain(metadata).chain(passed).chain(dropped).collect()
     }
 
     fn drop_rule(&self, HostPort { port, protocol }: HostPort) -> String {
         format!("-A {} -p {protocol} -m {protocol} --dport {port} -j DROP", self.chain)
     }
 
-    /// Hearth's rules, each with whether a packet has matched it.
-    fn load(&self, tool: &str) -> Result<Vec<(String, bool)>, BackendError> {
-        let listing = program::run(&[tool, "-w", "-t", "mangle", "-S", "-v"], "")?;
-        let parse = |line: &str| {
-            let mut words: Vec<&str> = line.split_whitespace().collect();
-            let counters = words.iter().position(|word| *word == "-c").filter(|at| at + 3 <= words.len())?;
-            let has_matched = words.drain(counters..counters + 3).nth(1) != Some("0");
-            Some((words.join(" "), has_matched))
-        };
-        let (jump, start) = (self.jump(), format!("-A {} ", self.chain));
-        Ok(listing
-            .lines()
-            .filter_map(parse)
-            .filter(|(rule, _)| *rule == jump || rule.starts_with(&start))
-            .collect())
-    }
-
     fn inspect(&self, filter: &PortFilter) -> Result<FilterState, BackendError> {
         let mut state = FilterState { is_in_effect: true, ..FilterState::default() };
         for tool in tools() {
-            let observed = match self.load(tool) {
+            let observed = match self.chain.load(tool) {
                 // A machine that needs no rules needs no iptables either.
                 Err(_) if filter.is_empty() => continue,
                 observed => observed?,
@@ -94,26 +67,9 @@ impl LinuxPerimeter {
         Ok(state)
     }
 
-    /// One transaction for each version of IP, so no packet meets half of the rules.
     fn write(&self, filter: &PortFilter) -> Result<(), BackendError> {
-        for tool in tools() {
-            let jumps = self.load(tool)?.into_iter().filter(|(rule, _)| *rule == self.jump());
-            // Declaring the chain creates or empties it.
-            let mut lines = vec!["*mangle".to_owned(), format!(":{} - [0:0]", self.chain)];
-            lines.extend(jumps.map(|(rule, _)| rule.replacen("-A", "-D", 1)));
-            match self.rules(tool, filter).split_first() {
-                Some((jump, rules)) => lines.extend([&[jump.replacen("-A", "-I", 1)], rules].concat()),
-                None => lines.push(format!("-X {}", self.chain)),
-            }
-            let input = format!("{}\nCOMMIT\n", lines.join("\n"));
-            program::run(&[&format!("{tool}-restore"), "-w", "--noflush"], &input)?;
-        }
-        Ok(())
+        tools().try_for_each(|tool| self.chain.replace(tool, &self.rules(tool, filter)))
     }
-}
-
-fn tools() -> impl Iterator<Item = &'static str> {
-    [IPV4].into_iter().chain(Path::new("/proc/net/if_inet6").exists().then_some(IPV6))
 }
 
 fn search_domains() -> io::Result<Vec<String>> {

@@ -165,6 +165,28 @@ impl LinuxReleases {
         Ok(())
     }
 
+    /// Whether `install.sh` has left dpkg halfway. Each agent tries once, so that a repair that fails blocks no update.
+    fn needs_repair(&self, jobs: &Jobs) -> bool {
+        !jobs.0.contains_key(&Job::Security) && self.state_dir.join("dpkg-running").exists()
+    }
+
+    /// Runs `install.sh` as an attempt at security updates.
+    fn start_apt(
+        &self,
+        jobs: &mut Jobs,
+        mut record: Record,
+        is_automatic: bool,
+        arguments: Vec<String>,
+    ) -> Result<(), BackendError> {
+        let installer = self.installer(Job::Security);
+        installer.reset()?;
+        record.security_attempt = Some(Attempt::begin(None, now(), is_automatic));
+        record.save(&self.record_path())?;
+        self.start(jobs, Job::Security, move |releases| {
+            installer.run(&releases.root, &Vec::from_iter(arguments.iter().map(String::as_str)))
+        })
+    }
+
     /// A source that gives no valid answer changes nothing but the note of that.
     fn check_source(&self, running: &str) -> Result<(), String> {
         let loaded = Source::find(&self.root)
@@ -211,11 +233,16 @@ impl Releases for LinuxReleases {
     }
 
     async fn check(&self) -> Result<UpdateReport, BackendError> {
-        self.decide(|releases, report, _, jobs| {
+        self.decide(|releases, report, record, jobs| {
             if report.is_checking || report.installation == Installation::Executable {
                 return Ok(report);
             }
-            let (running, asks_apt) = (report.version.clone(), releases.has_apt() && !report.is_changing());
+            let (running, mut asks_apt) =
+                (report.version.clone(), releases.has_apt() && !report.is_changing());
+            if asks_apt && releases.needs_repair(jobs) {
+                asks_apt = false;
+                releases.start_apt(jobs, record, true, vec!["Repair".into()])?;
+            }
             releases.start(jobs, Job::Check, move |releases| {
                 releases.check_source(&running)?;
                 if asks_apt { releases.check_security() } else { Ok(()) }
@@ -265,18 +292,17 @@ impl Releases for LinuxReleases {
     }
 
     async fn install_security_updates(&self, is_automatic: bool) -> Result<(), BackendError> {
-        self.decide(move |releases, report, mut record, jobs| {
+        self.decide(move |releases, report, record, jobs| {
             if !needs_security_updates(&report)? {
                 return Ok(());
             }
-            let installer = releases.installer(Job::Security);
-            installer.reset()?;
-            record.security_attempt = Some(Attempt::begin(None, now(), is_automatic));
-            record.save(&releases.record_path())?;
-            releases.start(jobs, Job::Security, move |releases| {
-                let packages = report.pending_packages().iter().map(String::as_str);
-                installer.run(&releases.root, &Vec::from_iter(["Security"].into_iter().chain(packages)))
-            })
+            let packages = report.pending_packages().iter().cloned();
+            releases.start_apt(
+                jobs,
+                record,
+                is_automatic,
+                ["Security".into()].into_iter().chain(packages).collect(),
+            )
         })
         .await
     }

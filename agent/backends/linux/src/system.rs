@@ -9,7 +9,7 @@ use hearth_kinds::machine::{check_name, check_time_zone};
 
 use crate::file_systems::run_blocking;
 use crate::host::{TIME_ZONES, linked_time_zone};
-use crate::host_config::CONFIGURATION;
+use crate::host_config::{CONFIGURATION, packages};
 use crate::private_files::load;
 use crate::program::{run, run_in};
 
@@ -60,6 +60,12 @@ impl System for LinuxSystem {
     }
 
     async fn shut_down(&self, restarts: bool) -> Result<(), BackendError> {
+        // A machine that is too broken to answer this may need the restart.
+        if run_blocking(packages::is_busy).await == Ok(true) {
+            return Err(BackendError::Conflict(
+                "packages are being installed; try again in some minutes".into(),
+            ));
+        }
         let verb = if restarts { "reboot" } else { "poweroff" };
         let command = [
             "systemd-run",

@@ -3,6 +3,7 @@
 #
 # DIRECTORY ROOT Package|Tarball|Appliance VERSION new|held
 # DIRECTORY ROOT Security PACKAGE...
+# DIRECTORY ROOT Repair
 directory=$1 root=${2%/} what=$3
 shift 3
 cd "$directory" || exit 1
@@ -16,17 +17,23 @@ apt_install() {
         -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold "$@"
 }
 
+is_dpkg_clean() { [ -z "$(dpkg --audit; ls "$root/var/lib/dpkg/updates")" ]; }
+
 # Only a dpkg that was interrupted here is repaired, and not one of a person.
+repair_packages() {
+    [ -e ../dpkg-running ] || return 0
+    dpkg --force-confdef --force-confold --configure --pending
+    apt_install --fix-broken && rm ../dpkg-running
+}
+
 install_packages() {
-    if [ -e ../dpkg-running ]; then
-        dpkg --force-confdef --force-confold --configure --pending
-        apt_install --fix-broken
-    fi
-    touch ../dpkg-running && sync ..
+    repair_packages
+    is_dpkg_clean && touch ../dpkg-running && sync ..
     # The lists of packages may be too old for a new dependency.
     apt_install "$@" || { apt-get update; apt_install "$@"; }
     code=$?
-    rm -f ../dpkg-running
+    # dpkg gives up halfway on a full disk.
+    is_dpkg_clean && rm -f ../dpkg-running
     return $code
 }
 
@@ -49,6 +56,7 @@ Package) install_packages --allow-downgrades --reinstall ./files/*.deb && end_ho
 Tarball) tar -xf files/*.tar* -C files && sh files/*/install && end_hold "$2" ;;
 Appliance) "$root/usr/lib/hearth/slots" install "$directory/files" "$1" ;;
 Security) install_packages --only-upgrade -- "$@" && request_restart "$@" ;;
+Repair) repair_packages ;;
 *) false ;;
 esac
 code=$?
