@@ -20,10 +20,11 @@ export async function withBackupDisk(
   options: LaunchOptions,
   platform: string,
   use: (boxes: BoxesWithDisk) => Promise<void>,
+  moreFlags: string[] = [],
 ): Promise<void> {
   const directory = mkdtempSync(join(tmpdir(), 'hearth-disk-'));
   const disk = join(directory, 'disk');
-  const flags = ['--platform', platform, '--disk', disk];
+  const flags = ['--platform', platform, '--disk', disk, ...moreFlags];
   try {
     await run('mkfs.ext4', ['-q', '-L', 'Backups', '-U', DISK_UUID, disk, '1G']);
     await withBoxes(options, flags, (boxes) => {

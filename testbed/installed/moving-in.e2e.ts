@@ -1,6 +1,7 @@
 /** Real Gitea with PostgreSQL runs under Docker Compose, moves into Hearth despite kills, and leaves again. */
 import { realpathSync } from 'node:fs';
-import { expect, test } from '../../ui-api/dashboard/e2e/playwright';
+import { expect, test } from '../../ui-api/dashboard/e2e/browser';
+import { DASHBOARD, open, passwordOf, press, signIn } from '../../ui-api/dashboard/e2e/household';
 import type { Box } from './box';
 import { AGENT_PID, timed, withBoxes } from './home';
 import { addressOf, curl, eventually, type Home, provideImage, quote, setUpHome } from './real-apps/home';
@@ -161,10 +162,17 @@ test('apps behind a VPN and from CasaOS move in', { tag: ['@real', '@box', '@lon
       await server.run('echo second >/srv/films/film; docker restart hearth_household_loader-vpn');
       await eventually(async () => expect(await page('loader', 'film')).toBe('second'));
     });
-    await timed('an app comes from the disk of a CasaOS', async () => {
+    await timed('an app comes from the disk of a CasaOS, in the browser', async () => {
       await server.run(`mkdir -p /mnt/old; cd /mnt/old; mkdir -p var/lib/casaos/apps/notes DATA/AppData/notes
         echo kept >DATA/AppData/notes/note; printf '%s\\n' ${quote(OF_CASAOS)} >var/lib/casaos/apps/notes/docker-compose.yml`);
-      await moveIn('notes');
+      const anna = await open(home, `${DASHBOARD}/store`);
+      await signIn(anna, 'anna');
+      await press(anna, 'Move in notes');
+      await anna.locator('#bring').getByRole('button', { name: 'Approve' }).click();
+      await anna.getByLabel('Admin password').fill(passwordOf('anna'));
+      await anna.keyboard.press('Enter');
+      await press(anna, 'Stop the original and move in');
+      await expect(anna.getByText('It has moved in.')).toBeVisible({ timeout: 150_000 });
       await eventually(async () => expect(await page('notes', 'note')).toBe('kept'));
     });
   }),

@@ -10,7 +10,7 @@ APP_RELEASES=([1]=trixie [2]=forky)
 APP_PACKAGES=(
     [1]='miniflux qbittorrent-nox python3-minimal bash curl s6 git dumb-init postgresql-17 postgresql-client-17
         libc-bin coreutils mariadb-server mariadb-server-core mariadb-client mariadb-client-core valkey-server valkey-tools'
-    [2]='miniflux qbittorrent-nox python3-minimal bash curl s6'
+    [2]='miniflux qbittorrent-nox python3-minimal bash curl s6 libc-bin ~n^postgresql-[0-9]+$ ~n^postgresql-client-[0-9]+$'
 )
 APP_CONDA_PACKAGES=([1]='gitea=1.25.4 syncthing=2.0.8' [2]='gitea=1.25.5 syncthing=2.0.15')
 
@@ -23,7 +23,7 @@ ensure_real_app_images() {
     fi
     export HEARTH_TEST_REAL_APPS=1
     APP_INPUTS=$({ pack "$TESTBED/images/apps" && cat "$TESTBED/machine/real-apps.sh"; } | sha256sum | cut -c 1-16)
-    [ "$(docker image ls --quiet --filter "label=hearth.testbed.inputs=$APP_INPUTS" 'hearth/app-*' | wc -l)" != 11 ] ||
+    [ "$(docker image ls --quiet --filter "label=hearth.testbed.inputs=$APP_INPUTS" 'hearth/app-*' | wc -l)" != 12 ] ||
         return 0
     folder=$(mktemp -d)
     chmod 755 "$folder" # apt drops to its own user for downloads
@@ -35,6 +35,7 @@ ensure_real_app_images() {
         for name in gitea syncthing qbittorrent miniflux; do make_app "$folder" "$name" "$version"; done
     done
     for name in postgres mariadb valkey; do make_app "$folder" "$name" 1; done
+    make_app "$folder" postgres 2
     rm -r "$folder"
 }
 
@@ -151,16 +152,17 @@ make_app_miniflux() {
 }
 
 make_app_postgres() {
-    local lib=usr/lib/postgresql/17
-    add_programs $lib/bin/{createdb,initdb,pg_ctl,pg_dump,pg_isready,postgres,psql} \
-        $lib/lib/{dict_snowball,hstore,plpgsql}.so usr/lib/locale/C.utf8 \
-        usr/share/postgresql/17/{'*.*',extension,timezonesets,tsearch_data} usr/bin/s6-applyuidgid
+    local majors=("$UNPACKED"/usr/lib/postgresql/*)
+    local major=${majors[-1]##*/} lib=${majors[-1]#"$UNPACKED"/}
+    add_programs "$lib"/bin/{createdb,initdb,pg_ctl,pg_dump,pg_isready,postgres,psql} \
+        "$lib"/lib/{dict_snowball,hstore,plpgsql}.so usr/lib/locale/C.utf8 \
+        "usr/share/postgresql/$major"/{'*.*',extension,timezonesets,tsearch_data} usr/bin/s6-applyuidgid
     install -D -m 644 /usr/share/zoneinfo/UTC "$ROOT/usr/share/zoneinfo/UTC"
     add_account postgres 999 /var/lib/postgresql /var/lib/postgresql/data /var/run/postgresql
     # initdb asks it for the locales of the system.
     printf '#!/bin/sh\necho C\n' | install /dev/stdin "$ROOT/bin/locale"
     import_app 'VOLUME /var/lib/postgresql/data' 'EXPOSE 5432' \
-        "ENV PATH=/usr/local/bin:/usr/bin:/bin:/$lib/bin PG_MAJOR=17 PGDATA=/var/lib/postgresql/data" \
+        "ENV PATH=/usr/local/bin:/usr/bin:/bin:/$lib/bin PG_MAJOR=$major PGDATA=/var/lib/postgresql/data" \
         'ENTRYPOINT ["docker-entrypoint.sh"]' 'CMD ["postgres"]'
     # Docker 20 cannot import this setting.
     printf 'FROM %s\nSTOPSIGNAL SIGINT\n' "$APP_IMAGE" | quietly build-app build_image "$APP_IMAGE"

@@ -43,7 +43,7 @@ export function startBrowser(
 }
 
 /** Opens the address in a browser profile of its own. */
-async function open({ browser }: Client, url: string): Promise<Page> {
+export async function open({ browser }: Client, url: string): Promise<Page> {
   const page = await (await newDevice(browser, url)).newPage();
   await page.goto(url);
   return page;
