@@ -125,7 +125,9 @@ async function compareUploads(home: Home, film: string, link: string): Promise<C
     ([name, seconds]) => `${name} ${(((seconds - (timesBefore[name] ?? 0)) * 1e9) / BYTES).toFixed(1)}`,
   );
   const sum = (text: string) => text.split(' ')[0];
-  expect(sum(await server.run(`sha256sum ${FOLDER}/film.bin`))).toBe(sum(await run('sha256sum', [film])));
+  const hash = 'openssl dgst -sha256 -r';
+  const sums = await Promise.all([server.run(`${hash} ${FOLDER}/film.bin`), run('sh', ['-c', `${hash} ${film}`])]);
+  expect(sum(sums[0])).toBe(sum(sums[1]));
   await server.run(`rm ${FOLDER}/film.bin; sync`);
   const added = (Number(await peak) - before) / 1024;
   console.log(`${link}: ${describeSpeeds(own, samba)}; ${added.toFixed(1)} MiB more`);
