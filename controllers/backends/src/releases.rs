@@ -15,7 +15,7 @@ pub trait Releases: Send + Sync {
     #[read(InspectUpdates, remote = UpdateReport)]
     async fn inspect(&self) -> Result<UpdateReport, BackendError>;
 
-    /// Begins to ask the sources, unless that is under way. It changes nothing but the report.
+    /// Begins to ask the sources, unless that is under way. It also completes an interrupted installation of packages.
     #[read(CheckForUpdates, remote = CheckForUpdates)]
     async fn check(&self) -> Result<UpdateReport, BackendError>;
 
