@@ -11,6 +11,7 @@ use hearth_charts::admit::AdmittedApp;
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_engine::garbage_collector::ORPHAN_FINALIZER;
 use hearth_engine::{Object, Query, Store};
+use hearth_kinds::core::Secret;
 use hearth_kinds::registry::{Entry, app_parts};
 use hearth_kinds::{App, AppSpec, Container};
 use hearth_meta::{ObjectRef, Problem, labels};
@@ -337,6 +338,8 @@ pub(super) fn last_admitted(desired: &Desired<App>, saved: &Files, settings: &Ap
 pub(super) fn list_children(store: &Store, desired: &Desired<App>) -> Vec<Arc<Object>> {
     let uid = desired.uid();
     let mut children = store.dependents(uid);
+    // A restored copy owns its Secrets only to take them along when it is deleted. They never report that they are ready.
+    children.retain(|child| !child.is::<Secret>());
     let labelled = |query: Query| store.list(&query.with_label(labels::OWNER_UID, uid)).items;
     let of_kind = |(kind, _): (&Entry, _)| match kind.is_namespaced() {
         true => labelled(Query::of_kind(kind.name()).in_namespace(desired.namespace())),
