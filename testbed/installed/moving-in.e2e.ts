@@ -146,7 +146,7 @@ test('apps behind a VPN and from CasaOS move in', { tag: ['@real', '@box', '@lon
       server.run(`hearth import --running ${name} --yes || hearth agent approve import/${name} --yes
         hearth import --running ${name} ${options} --yes & move=$!
         while kill -0 $move 2>/dev/null; do
-          for object in app/${name} $(hearth get folders -o name | sed 's/.hearth.dev//'); do
+          for object in $({ hearth get folders -o name; hearth get containers -o name; } | sed 's/.hearth.dev//'); do
             hearth agent approve $object --yes >/dev/null 2>&1 || true
           done
           sleep 2
