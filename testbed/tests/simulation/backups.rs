@@ -213,6 +213,21 @@ fn runs_wait_for_trial_of_hearth_but_not_for_ever() {
 }
 
 #[test]
+fn restored_copy_of_app_with_secret_becomes_ready() {
+    let (mut simulation, mut app) = (home(Simulation::new(1)), ledger::manifest(OLD));
+    let metadata = json!({ "name": "word", "namespace": "household" });
+    simulation.apply(&json!({ "apiVersion": "v1", "kind": "Secret", "metadata": metadata, "stringData": { "word": "sesame" } }));
+    app["spec"]["values"] =
+        json!([{ "name": "WORD", "valueFrom": { "secretKeyRef": { "name": "word", "key": "word" } } }]);
+    simulation.apply(&app);
+    simulation.settle_for(PAUSE).unwrap();
+    succeed(&mut simulation, &backup("first"));
+    succeed(&mut simulation, &restore("copy", json!({ "item": "app/ledger", "as": "copy" })));
+    wait_until_ready(&mut simulation, "copy");
+    assert!(simulation.store().get(&key("Secret", "copy-word")).is_some());
+}
+
+#[test]
 fn restored_app_has_its_version_and_can_be_undone() {
     let mut simulation = changed_home(41);
     watch(&mut simulation);
