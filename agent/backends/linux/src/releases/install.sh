@@ -17,7 +17,7 @@ apt_install() {
         -o DPkg::Options::=--force-confdef -o DPkg::Options::=--force-confold "$@"
 }
 
-is_dpkg_clean() { [ -z "$(dpkg --audit; ls "$root/var/lib/dpkg/updates")" ]; }
+is_dpkg_clean() { findings=$(dpkg --audit && ls "$root/var/lib/dpkg/updates") && [ -z "$findings" ]; }
 
 # Only a dpkg that was interrupted here is repaired, and not one of a person.
 repair_packages() {
