@@ -219,7 +219,7 @@ fn convert(conversion: &mut Conversion<'_>, root: &mut Node) -> Option<ImportedP
     }
     let requires_https = address::fill_in(conversion, &mut services);
     literals::replace(conversion, &mut services);
-    review::run(conversion, &mut services);
+    review::run(conversion, root, &mut services);
     let mut sections = conversion.mounted_files.sections.clone();
     if !conversion.offline.is_empty() {
         let internal = render::map([("internal", Node::bool(true, Default::default()))]);

@@ -102,6 +102,14 @@ pub(super) fn has_standard_entrypoint(service: &Node) -> bool {
     matches!(repository, "postgres" | "mysql" | "mariadb" | "mongo" | "redis" | "valkey/valkey")
 }
 
+/// Whether the service has the official image of this database, in this version or a newer one.
+pub(super) fn is_official_since(service: &Node, database: &str, since: [u32; 2]) -> bool {
+    let mut numbers = repository_and_tag(service).1.split(['.', '-']).map(|part| part.parse::<u32>().ok());
+    // A tag without a number means the newest version.
+    let version = [(); 2].map(|()| numbers.next().flatten().unwrap_or(u32::MAX));
+    has_standard_entrypoint(service) && name(service) == database && version >= since
+}
+
 /// Whether the pages encrypt in the browser or use passkeys, which browsers only allow with https.
 pub(super) fn needs_secure_context(service: &Node) -> bool {
     const NAMES: &str = "vaultwarden bitwarden passbolt privatebin cryptpad cryptgeon actualbudget pocket-id \

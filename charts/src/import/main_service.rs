@@ -73,7 +73,7 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
     if let Some(port) = port {
         report.change("mainPort", describe_page(name, node, port, declared.is_none()));
         if declared.is_none() && !uses_host_network && !has_own_tls && may_serve_others(node, port) {
-            report.change("mainPort", format!("only HTTP reaches port {port}; grant it for other protocols"));
+            report.change("mainPort", only_http_reaches(port));
         }
     }
     let through_tunnel = closed_tunnel.map(|_| "the file opens the page only through its VPN".to_owned());
@@ -123,6 +123,10 @@ fn may_serve_others(node: &Node, port: u16) -> bool {
     !is_web
         && (published.len() > 1 || is_checked_otherwise)
         && published.iter().any(|entry| port_of(entry, "target") == Some(port))
+}
+
+pub(super) fn only_http_reaches(port: u16) -> String {
+    format!("only HTTP reaches port {port}; grant it for other protocols")
 }
 
 fn is_other_protocol(port: u16) -> bool {

@@ -7,11 +7,16 @@ use super::{Conversion, entries_of};
 use crate::node::{Map, Node};
 
 mod addresses;
+mod databases;
 mod files;
+mod leftovers;
+mod options;
+mod paths;
+mod ports;
 mod repairs;
 mod settings;
 
-pub(super) fn run(conversion: &mut Conversion<'_>, services: &mut Map) {
+pub(super) fn run(conversion: &mut Conversion<'_>, root: &Node, services: &mut Map) {
     // The app has run with these settings, and one that moves in gets its variables and mounts later.
     if conversion.keeps_literals {
         return;
@@ -20,6 +25,11 @@ pub(super) fn run(conversion: &mut Conversion<'_>, services: &mut Map) {
     addresses::review(conversion, services);
     settings::review(conversion, services);
     files::review(conversion, services);
+    let services = options::collect(conversion, services);
+    ports::review(conversion, root, &services);
+    paths::review(conversion, &services);
+    databases::review(conversion, &services);
+    leftovers::review(conversion, &services);
 }
 
 /// The names and values in the `environment` of a service.

@@ -143,6 +143,14 @@ impl DataFolders {
         self.filled.insert(source.to_owned());
     }
 
+    /// The data folders that get no files from the import or from another service.
+    pub(super) fn unfilled(&self) -> BTreeSet<&str> {
+        let is_shared = |source: &str| self.users.get(source).is_some_and(|users| users.len() > 1);
+        let own =
+            self.by_source.iter().filter(|(source, _)| !self.filled.contains(*source) && !is_shared(source));
+        own.map(|(_, folder)| folder.as_str()).collect()
+    }
+
     /// Names the volumes and folders in which the project has its data if it ran before.
     pub(super) fn report_empty(&self, report: &mut ImportReport) {
         let is_named =

@@ -1,7 +1,7 @@
 //! Recognises the values that authors write for people to replace.
 
 /// Whether a value is nothing but a request, such as `<your name>` or `YOUR_ID`.
-pub(super) fn is_blank(value: &str) -> bool {
+pub(in crate::import) fn is_blank(value: &str) -> bool {
     let lower = value.to_lowercase();
     let inner = lower.strip_prefix('<').and_then(|rest| rest.strip_suffix('>'));
     let first = lower.trim_start_matches('[').split(['_', '-', ' ']).next().unwrap_or_default();

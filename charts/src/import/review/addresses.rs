@@ -42,10 +42,9 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
                          its address and account"
                     )
                 }
-                _ if !is_loopback && is_local_name(host) && !known.contains(&host.to_lowercase()) => format!(
-                    "it names `{host}`, which is not a service of this app; if the app needs that server, write \
-                     its address"
-                ),
+                _ if !is_loopback && is_local_name(host) && !known.contains(&host.to_lowercase()) => {
+                    unknown_server(host)
+                }
                 _ => continue,
             };
             if reported.insert(reason.clone()) {
@@ -53,6 +52,12 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
             }
         }
     }
+}
+
+pub(super) fn unknown_server(host: &str) -> String {
+    format!(
+        "it names `{host}`, which is not a service of this app; if the app needs that server, write its address"
+    )
 }
 
 /// The host and port in a URL, or in a setting such as `DB_HOST`.
@@ -72,7 +77,7 @@ fn endpoint<'a>(name: &str, value: &'a str) -> Option<(&'a str, Option<u16>)> {
 }
 
 /// Whether only Docker can resolve a name.
-fn is_local_name(host: &str) -> bool {
+pub(super) fn is_local_name(host: &str) -> bool {
     let is_label = host.starts_with(|c: char| c.is_ascii_alphabetic())
         && host.chars().all(|c| c.is_ascii_alphanumeric() || matches!(c, '-' | '_'));
     let is_switch =
@@ -81,7 +86,7 @@ fn is_local_name(host: &str) -> bool {
 }
 
 /// The names that a service adds to the app's network, in lower case.
-fn names_of(service: &str, node: &Node) -> Vec<String> {
+pub(super) fn names_of(service: &str, node: &Node) -> Vec<String> {
     let aliases = entries_of(node, "networks").filter_map(|(_, network)| network.get("aliases"));
     let lists = aliases.chain(["links", "extra_hosts"].into_iter().filter_map(|key| node.get(key)));
     let entries: Vec<String> = lists.flat_map(render::texts_of).collect();

@@ -10,7 +10,7 @@ use crate::import::{Conversion, items_of, render, text_of, volumes};
 use crate::node::{Map, Node};
 
 /// Each variable is compared with these mounts of its service.
-const MAX_MOUNTS: usize = 50;
+pub(super) const MAX_MOUNTS: usize = 50;
 
 /// The folders whose files web servers show.
 const WEB_ROOTS: [&str; 3] = ["/usr/share/nginx/html", "/usr/local/apache2/htdocs", "/usr/share/caddy"];
@@ -44,8 +44,7 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
                 format!("`{option}` only fits a browser on the machine; write `${{HEARTH_APP_URL}}`");
             report.change(format!("services.{service}.command"), reason);
         }
-        let mounts = items_of(node, "volumes").iter().take(MAX_MOUNTS);
-        let targets: Vec<&str> = mounts.filter_map(|mount| mount.as_text()?.split(':').nth(1)).collect();
+        let targets = mount_targets(node);
         for target in &targets {
             let reason = if volumes::is_written_file(target) || target.ends_with(".sock") {
                 format!("`{target}` becomes a folder; if the app expects a file, mount the folder around it")
@@ -59,12 +58,19 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
         let is_kept = |path: &str| targets.iter().any(|target| volumes::is_under(path, target));
         for (name, value) in variables(node) {
             if let Some(path) = data_path(name, value).filter(|path| !is_kept(path)) {
-                let reason =
-                    format!("the file does not mount `{path}`, so updates may lose that data; add a volume");
-                report.change(field_of(service, name), reason);
+                report.change(field_of(service, name), unmounted_data(path));
             }
         }
     }
+}
+
+pub(super) fn mount_targets(service: &Node) -> Vec<&str> {
+    let mounts = items_of(service, "volumes").iter().take(MAX_MOUNTS);
+    mounts.filter_map(|mount| mount.as_text()?.split(':').nth(1)).collect()
+}
+
+pub(super) fn unmounted_data(path: &str) -> String {
+    format!("the file does not mount `{path}`, so updates may lose that data; add a volume")
 }
 
 fn is_example(text: &str) -> bool {
@@ -95,7 +101,7 @@ fn finding(line: &str) -> Option<String> {
 }
 
 /// The absolute path at which a setting has the app keep its database or uploads.
-fn data_path<'a>(name: &str, value: &'a str) -> Option<&'a str> {
+pub(super) fn data_path<'a>(name: &str, value: &'a str) -> Option<&'a str> {
     let path = value.trim_start_matches("file:").trim_start_matches("sqlite:///");
     let is_folder = has_word(name, "DATA STORAGE UPLOAD UPLOADS")
         && ends_with_word(name, "DIR DIRECTORY FOLDER PATH")

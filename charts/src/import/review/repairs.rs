@@ -13,7 +13,7 @@ const COMPLEX_PASSWORDS: [&str; 3] =
 pub(super) fn apply(conversion: &mut Conversion<'_>, services: &mut Map) {
     for (service, node) in services.iter_mut() {
         ask_for_complex_passwords(conversion, service, node);
-        let is_new_mysql = is_mysql_since_8_4(node);
+        let is_new_mysql = images::is_official_since(node, "mysql", [8, 4]);
         let Some(fields) = node.as_map_mut() else { continue };
         if is_new_mysql && remove_option(fields, "--default-authentication-plugin=") {
             let reason = "MySQL 8.4 and newer do not start with `--default-authentication-plugin`; if the app \
@@ -49,14 +49,6 @@ fn ask_for_complex_passwords(conversion: &mut Conversion<'_>, service: &str, nod
                 .change(field_of(service, key), "the app refuses a generated one, so it is asked");
         }
     }
-}
-
-fn is_mysql_since_8_4(service: &Node) -> bool {
-    let tag = images::repository_and_tag(service).1;
-    let mut numbers = tag.split(['.', '-']).map(|part| part.parse::<u32>().ok());
-    // A tag without a number means the newest version.
-    let version = [(); 2].map(|()| numbers.next().flatten().unwrap_or(u32::MAX));
-    images::has_standard_entrypoint(service) && images::name(service) == "mysql" && version >= [8, 4]
 }
 
 /// Removes an option from the command, and returns whether it was there.

@@ -5,7 +5,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use super::{field_of, variables};
 use crate::compose::secret::{self, Part};
 use crate::import::variables::names::{self, ends_with_word, has_word};
-use crate::import::{Conversion, images, render, text_of};
+use crate::import::{Conversion, images, main_service, render, text_of};
 use crate::node::{Map, Node};
 
 /// A note is one line of the plan.
@@ -33,6 +33,13 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
                 format!("without {names}, {effect}; give a value as an answer or in the file"),
             );
         }
+        if let Some((name, _)) = variables(node).find(|(name, value)| has_stray_quotes(name, value)) {
+            report
+                .change(&field, format!("the quotes are part of values such as that of {name}; remove them"));
+        }
+        if let Some(reason) = missing_privilege(node) {
+            report.change(format!("services.{service}"), reason);
+        }
         if let Some(name) = missing_database_password(node, is_empty) {
             report.warn(&field, format!("the database does not start without a password; set `{name}`"));
         }
@@ -41,6 +48,29 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
     let Conversion { report, main, .. } = conversion;
     if let Some(advice) = services.get(&main.service).and_then(|node| first_start(node, main.port)) {
         report.change(format!("services.{}", main.service), advice);
+    }
+}
+
+/// In a list, `NAME="value"` keeps its quotes, with which no address or path works.
+fn has_stray_quotes(name: &str, value: &str) -> bool {
+    let is_quoted =
+        value.len() > 2 && ['"', '\''].iter().any(|it| value.starts_with(*it) && value.ends_with(*it));
+    is_quoted && ends_with_word(name, "HOST PORT URL URI PATH DIR TZ")
+}
+
+/// What Docker allows by default and Hearth does not, so that no file asks for it.
+fn missing_privilege(service: &Node) -> Option<&'static str> {
+    let ports = main_service::ports_of(service);
+    if variables(service)
+        .any(|(name, value)| has_word(name, "SUDO") && !matches!(value, "" | "false" | "no" | "0"))
+    {
+        Some("sudo does not work, since the processes of an app cannot gain privileges")
+    } else if [21, 25, 143, 993].iter().any(|port| ports.contains(port)) && !ports.contains(&22) {
+        Some(
+            "mail and FTP servers often confine their sessions; if they fail, grant the capability SYS_CHROOT",
+        )
+    } else {
+        None
     }
 }
 
@@ -90,7 +120,7 @@ fn effect_of_empty(service: &Node, name: &str, is_asked: bool) -> Option<&'stati
         None
     } else if images::is_vpn(service) && names::is_secret(name) {
         Some("the VPN may not connect, and services that wait for it do not start")
-    } else if is_asked && is_token && is_for_own_service {
+    } else if is_token && is_for_own_service {
         Some("the app may lack access to the service that it is made for")
     } else if (is_asked || is_of_admin) && names::is_own_secret(name) && !is_for_client {
         Some("the app may be unprotected or refuse to start")
@@ -129,6 +159,10 @@ fn first_start(service: &Node, port: Option<u16>) -> Option<&'static str> {
         "homepage" if lacks("HOMEPAGE_ALLOWED_HOSTS") => {
             "it refuses unknown host names; set HOMEPAGE_ALLOWED_HOSTS to `${HEARTH_APP_HOST}`"
         }
+        "wg-easy" if lacks("INSECURE") && lacks("WG_HOST") => {
+            "it refuses to sign in over http; open it with https"
+        }
+        "outline" if lacks("FORCE_HTTPS") => "it redirects to https; open it so, or set FORCE_HTTPS to false",
         _ => return None,
     })
 }

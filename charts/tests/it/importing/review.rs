@@ -48,6 +48,63 @@ fn notes_name_what_people_have_to_supply() {
 }
 
 #[test]
+fn names_a_fault_only_until_it_is_corrected() {
+    // The fields, what stands for their `@@` with and without the fault, and the note.
+    for (fields, wrong, right, note) in [
+        ("environment: ['A_PIN=@@']", "4711", "${PIN}", "stays readable"),
+        ("command: --feed https://@@a.test", "me:tulip@", "", "stays readable"),
+        ("command: --auth @@", "me:secret", "basic", "stays readable"),
+        ("command: --email @@", "your@a.test", "anna@a.test", "only an example"),
+        ("command: --store-addr=@@:9000", "b", "a", "not a service"),
+        ("environment: [A_SERVER=@@]", "mariadb", "apache", "not a service"),
+        ("environment: [RANGE=192.168.@@]", "7.0/24", "0.0/16", "author's network"),
+        ("environment: ['A_DOMAIN=@@']", "localhost", "${HEARTH_APP_HOST}", "only fits a browser"),
+        ("environment: [DB_HOST=@@]", "localhost", "a", "the container itself"),
+        ("command: --advertise-addr @@:81", "localhost", "a", "sends clients"),
+        ("environment: [A_HOST=@@]", "'a'", "a", "quotes are part"),
+        ("environment: [SUDO_ACCESS=@@]", "true", "false", "sudo does not work"),
+        ("expose: [@@]", "143", "80", "SYS_CHROOT"),
+        ("expose: [80], command: --port @@", "81", "80", "a setting names port"),
+        ("expose: [80], command: --host @@", "127.0.0.1", "0.0.0.0", "nobody reaches it"),
+        ("expose: [81], environment: [HTTPS_PORT=@@]", "81", "82", "may speak https"),
+        ("ports: ['@@:@@']", "3128", "8989", "only HTTP reaches"),
+        ("expose: [81], ports: ['81:81/@@']", "udp", "tcp", "only for UDP"),
+        ("expose: [80], healthcheck: {test: 'curl http://localhost@@/'}", ":81", "", "it asks port"),
+        ("healthcheck: {test: '@@ --spider a'}", "curl", "wget", "option of wget"),
+        ("image: 'mariadb:@@', healthcheck: {test: mysqladmin ping}", "11", "10.11", "mariadb-admin"),
+        ("command: -c /@@/a.yml, volumes: ['./a:/a']", "a", "app", "does not come with"),
+        ("command: --data-dir /@@, volumes: ['./a:/a']", "b", "a", "does not mount"),
+        ("volumes: ['./a:/app/@@']", "consume", "data", "only the app can put"),
+    ] {
+        for value in [wrong, right] {
+            let report = imported(&one_service(&fields.replace("@@", value)), &[]).report;
+            assert_eq!(report.rejected, [], "{fields}");
+            let is_named = report.notable.iter().chain(&report.warnings).any(|it| it.reason.contains(note));
+            assert_eq!(is_named, value == wrong, "{fields} with {value}: {report:#?}");
+        }
+    }
+}
+
+#[test]
+fn compares_url_with_its_database() {
+    for (url, part) in [
+        ("me:tulip@db:5432/shop", None),
+        ("me:tulip@db:5433/shop", Some("port")),
+        ("you:tulip@db/shop", Some("user")),
+        ("me:rose@db/shop", Some("password")),
+        ("me:tulip@db/orders", Some("database")),
+    ] {
+        let db =
+            "{image: postgres, environment: [POSTGRES_USER=me, POSTGRES_PASSWORD=tulip, POSTGRES_DB=shop]}";
+        let compose = format!("services: {{db: {db}, a: {{image: a, environment: ['A=postgres://{url}']}}}}");
+        let notes = notes(&compose, &[]);
+        let found = notes.split_once(" is not the one").and_then(|(start, _)| start.rsplit(' ').next());
+        assert_eq!(found, part, "{url}: {notes}");
+        assert!(!notes.contains("tulip") && !notes.contains("rose"), "{notes}");
+    }
+}
+
+#[test]
 fn complete_file_gets_no_advice() {
     let compose = r#"
 services:
@@ -70,6 +127,9 @@ fn names_keys_and_examples_in_mounted_files() {
     for (content, note) in [
         ("jwt:\n  secret: tulip7", Some("`a.yml` has a value for `secret`")),
         ("url = https://a.example.com", Some("only an example for `url`")),
+        ("proxy_pass http://b:81;", Some("a.yml: it names `b`")),
+        ("password_file /users", Some("`/users` does not come with the app")),
+        ("anna:$2y$10$abc", Some("a.yml: it has a password")),
         ("# secret: tulip7\nsecret: ${SECRET}", None),
     ] {
         let notes = notes(&compose, &[("a.yml", content)]);

@@ -1,0 +1,51 @@
+//! Files that a service expects, and that neither the app nor a new data directory has.
+
+use super::files::{MAX_MOUNTS, data_path, mount_targets, unmounted_data};
+use super::options::{Origin, Service, Setting};
+use crate::import::variables::names::has_word;
+use crate::import::volumes::{self, is_under};
+use crate::import::{Conversion, items_of, text_of};
+
+/// Names of folders in which apps wait for people's files.
+const INBOXES: &str = "consume watch import inbox input ingest roms";
+
+pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) {
+    let Conversion { report, folders, .. } = conversion;
+    let unfilled = folders.unfilled();
+    for Service { name, node, settings } in services {
+        let mounts = items_of(node, "volumes").iter().take(MAX_MOUNTS).filter_map(|mount| {
+            let mut parts = mount.as_text()?.strip_prefix("./")?.split(':');
+            unfilled.contains(parts.next()?).then_some(parts.next()?)
+        });
+        let (empty, targets): (Vec<&str>, _) = (mounts.collect(), mount_targets(node));
+        let files = || items_of(node, "configs").iter().take(MAX_MOUNTS).map(|it| text_of(it, "target"));
+        let is_mounted = |path: &str| targets.iter().any(|target| is_under(path, target));
+        let is_missing = |Setting { name, value, .. }: &&Setting| {
+            // An image may bring settings, but no keys.
+            let is_private = has_word(name, "KEY KEYFILE PASSWORD SECRET CREDENTIALS");
+            let is_file = volumes::is_file(value) && !volumes::is_written_file(value);
+            value.starts_with('/')
+                && (is_file || is_private && name.ends_with("FILE"))
+                && !has_word(name, "LOG OUTPUT STORAGE STATE DB DATABASE CACHE")
+                && !files().any(|file| file == value)
+                && (empty.iter().any(|folder| is_under(value, folder)) || is_private && !is_mounted(value))
+        };
+        // The files of a copy job are those of another service.
+        let is_copy_job = files().any(|file| is_under(file, "/defaults"));
+        if let Some(Setting { field, value, .. }) = settings.iter().find(is_missing).filter(|_| !is_copy_job)
+        {
+            let advice = "unless the app creates it, put it next to the compose file and mount it";
+            report.change(field, format!("`{value}` does not come with the app; {advice}"));
+        }
+        for Setting { field, name, value, .. } in settings.iter().filter(|it| it.origin == Origin::Command) {
+            if let Some(path) = data_path(name, value).filter(|path| !is_mounted(path)) {
+                report.change(field, unmounted_data(path));
+            }
+        }
+        for target in empty.iter().filter(|target| has_word(volumes::file_name(target), INBOXES)) {
+            let reason =
+                format!("only the app can put files into `{target}`; to bring yours, grant a Folder instead");
+            report.change(format!("services.{name}.volumes"), reason);
+        }
+    }
+}
