@@ -120,10 +120,17 @@ fn replace_example(name: &str, value: &str, own_ports: &[u16], outer_port: Optio
         || (host.starts_with('[') && host.ends_with(']'))
         || names::is_blank_to_fill_in(host);
     let port = port.parse().ok()?;
+    // The settings for another server have the app's address only as the way back.
+    let is_of_other = (names::is_external(name) || path.starts_with("/.well-known/openid"))
+        && !names::has_word(name, "REDIRECT CALLBACK");
     let is_own = match host {
         // Servers listen at it.
         "0.0.0.0" => names::is_public_address(name),
-        _ => host.starts_with(['<', '[']) || names::is_own_url(name) || names::is_public_address(name),
+        _ => {
+            (host.starts_with(['<', '[']) && !is_of_other)
+                || names::is_own_url(name)
+                || names::is_public_address(name)
+        }
     };
     let is_outer = Some(port) == outer_port && !matches!(port, 80 | 443) && !names::is_external(name);
     (is_example && own_ports.contains(&port) && (is_own || is_outer) && !path.contains(','))

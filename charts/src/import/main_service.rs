@@ -57,6 +57,7 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
         report.reject("services", "no service runs; remove a profile");
         return MainService::default();
     };
+    let is_guess = publishing.or(named).is_none();
     let (name, stack_owner, node) = behind_stack_owner(root, name, node, &report.name);
     let uses_host_network = text_of(node, "network_mode") == "host";
     let declared = catalogue
@@ -64,23 +65,37 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
         .or_else(|| target(node))
         .or(catalogue.published_port.filter(|_| uses_host_network));
     let closed_tunnel = find_closed_tunnel(root, stack_owner.as_deref());
-    let port = declared.or_else(|| pages::forwarded_port(root, closed_tunnel?)).or_else(|| guess_port(node));
+    let forwarded = closed_tunnel.and_then(|tunnel| pages::forwarded_port(root, tunnel));
+    let port = declared.or(forwarded).or_else(|| guess_port(node));
     let port = port.filter(|port| *port > 0 && !catalogue.has_no_pages && !is_other_protocol(*port));
     let speaks_https = port.and_then(|port| pages::speaks_https(node, port));
     let has_own_tls = port.is_some_and(|port| catalogue.has_own_tls || speaks_https.unwrap_or(port == 443));
     let has_sign = |port| is_usual_for_https(port) || pages::has_https_switch(node);
     let may_have_tls = !has_own_tls && speaks_https.is_none() && port.is_some_and(has_sign);
     if let Some(port) = port {
-        report.change("mainPort", describe_page(name, node, port, declared.is_none()));
-        if declared.is_none() && !uses_host_network && !has_own_tls && may_serve_others(node, port) {
-            report.change("mainPort", only_http_reaches(port));
+        let mut note = describe_page(name, node, port, declared.is_none());
+        // CasaOS wants a published port also of an app without pages.
+        let is_routed = catalogue.main_port.is_some() || forwarded.is_some();
+        if !(is_routed || has_own_tls || may_have_tls || shows_http(node, port)) {
+            let advice = if uses_host_network { "use" } else { "grant and use" };
+            note = format!(
+                "{note}; only HTTP passes, so if it speaks https or another protocol, {advice} port {port} itself"
+            );
         }
+        report.change("mainPort", note);
+    }
+    if let Some(others) = other_pages(root, name, node).filter(|_| is_guess) {
+        report.change(
+            "mainService",
+            format!("`{name}` is a guess; if the page is at {others}, grant that port and open it"),
+        );
     }
     let through_tunnel = closed_tunnel.map(|_| "the file opens the page only through its VPN".to_owned());
     let protection = pages::find_protection(node, port).or(through_tunnel);
     if let Some(protection) = &protection {
         catalogue.access = Access::Household;
-        report.change("access", format!("{protection}, so Hearth's sign-in protects it by default"));
+        let has_page = port.is_some() && !has_own_tls;
+        report.change("access", describe_access(protection, closed_tunnel.unwrap_or(node), has_page));
     }
     if has_own_tls {
         report.warn(
@@ -111,22 +126,43 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
     }
 }
 
-/// Whether the port is one of several on the machine or is checked without HTTP, and nothing shows that only browsers use it.
-fn may_serve_others(node: &Node, port: u16) -> bool {
-    let published: Vec<_> =
-        items_of(node, "ports").iter().filter(|it| it.get("published").is_some()).collect();
-    let is_usual = WEB_PORTS.contains(&port) && checked_port(node).is_none_or(|checked| checked == port);
-    let is_web = is_usual || labelled_port(node) == Some(port);
-    let test = node.get("healthcheck").and_then(|check| check.get("test")).map(render::texts_of);
-    let test = test.unwrap_or_default().join(" ");
-    let is_checked_otherwise = ["nc ", "/dev/tcp", "-cli"].iter().any(|tool| test.contains(tool));
-    !is_web
-        && (published.len() > 1 || is_checked_otherwise)
-        && published.iter().any(|entry| port_of(entry, "target") == Some(port))
+/// Whether the file shows that a port speaks HTTP: by its number, a proxy, a health check or a URL.
+fn shows_http(node: &Node, port: u16) -> bool {
+    let mut entries = tcp_ports(node).filter(|entry| port_of(entry, "target") == Some(port));
+    let published = entries.find_map(|entry| port_of(entry, "published"));
+    let urls =
+        entries_of(node, "environment").filter_map(|(_, value)| value.as_text()?.strip_prefix("http://"));
+    let mut in_urls = urls.filter_map(|url| url.split('/').next()?.rsplit_once(':')?.1.parse().ok());
+    checked_port(node).map_or(matches!(port, 80 | 8080), |checked| checked == port)
+        || pages::labelled_ports(node).contains(&port)
+        || in_urls.any(|other: u16| other == port || Some(other) == published)
 }
 
-pub(super) fn only_http_reaches(port: u16) -> String {
-    format!("only HTTP reaches port {port}; grant it for other protocols")
+/// The ports of other services that may have the app's pages.
+fn other_pages(root: &Node, main: &str, main_node: &Node) -> Option<String> {
+    let is_rival = |node: &Node| is_open(node) || !is_open(main_node);
+    let others = entries_of(root, "services").take(50).filter(|(name, node)| {
+        *name != main
+            && !std::ptr::eq(*node, main_node)
+            && !is_tunnel(node)
+            && !images::is_backing_service(node)
+            && is_rival(node)
+    });
+    let pages: Vec<String> = others
+        .filter_map(|(name, node)| Some(format!("port {} of `{name}`", guess_port(node)?)))
+        .take(6)
+        .collect();
+    (!pages.is_empty()).then(|| pages.join(" or "))
+}
+
+/// The sign-in is at the proxy, so it does nothing for an app that people reach only at its ports.
+fn describe_access(protection: &str, node: &Node, has_page: bool) -> String {
+    match items_of(node, "ports").iter().find_map(|port| port_of(port, "target")).filter(|_| !has_page) {
+        Some(port) => format!(
+            "only the app's address asks for Hearth's sign-in; a granted port, such as {port}, does not"
+        ),
+        None => format!("{protection}, so Hearth's sign-in protects it by default"),
+    }
 }
 
 fn is_other_protocol(port: u16) -> bool {

@@ -1,5 +1,6 @@
 //! The report of an import, which is also written as `report.json`.
 
+use std::collections::BTreeSet;
 use std::fmt;
 
 use serde::Serialize;
@@ -43,6 +44,11 @@ impl ImportReport {
         let paths = self.replaced_paths.iter().map(|entry| format!("It does not see the files in {entry}"));
         let dropped = self.dropped.iter().map(|entry| format!("Left out {entry}"));
         paths.chain(self.notable.iter().map(ToString::to_string)).chain(dropped).collect()
+    }
+
+    /// The fields that have a note or a warning.
+    pub(super) fn named_fields(&self) -> BTreeSet<String> {
+        self.notable.iter().chain(&self.warnings).map(|entry| entry.field.clone()).collect()
     }
 
     /// Records a guess or another behaviour, which the plan shows.

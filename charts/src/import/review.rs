@@ -13,6 +13,7 @@ mod leftovers;
 mod options;
 mod paths;
 mod ports;
+mod remains;
 mod repairs;
 mod settings;
 
@@ -30,6 +31,7 @@ pub(super) fn run(conversion: &mut Conversion<'_>, root: &Node, services: &mut M
     paths::review(conversion, &services);
     databases::review(conversion, &services);
     leftovers::review(conversion, &services);
+    remains::review(conversion, &services);
 }
 
 /// The names and values in the `environment` of a service.

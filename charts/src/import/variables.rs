@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::catalogue::MAX_ENTRIES;
-use super::{Conversion, entries_of, services_mut, siblings, text_of, values};
+use super::{Conversion, entries_of, literals, services_mut, siblings, text_of, values};
 use crate::compose::{interpolate, secret, template};
 use crate::errors::ValidationErrors;
 use crate::node::{Node, Value};
@@ -228,10 +228,12 @@ impl Resolver<'_, '_> {
         if self.bytes > siblings::MAX_BYTES
             || request.count(default) > request.count(&format!("{name}:-{default}"))
         {
-            self.conversion.report.change(
-                name,
-                "it keeps its published default, which the file repeats elsewhere; change it everywhere",
-            );
+            // `literals` decides about the whole value of a variable, and reports what becomes of it.
+            if !usage.keys.iter().any(|key| literals::is_credential(key, default)) {
+                let reason =
+                    "it keeps its published default, which the file repeats elsewhere; change it everywhere";
+                self.conversion.report.change(name, reason);
+            }
             return None;
         }
         self.conversion.report.change(name, "a generated secret replaces the published default");

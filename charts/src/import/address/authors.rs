@@ -3,7 +3,6 @@
 //! Settings that keep such a name make the app redirect people to that server, or refuse their requests.
 
 use std::collections::BTreeSet;
-use std::net::Ipv4Addr;
 
 use crate::import::literals::examples;
 use crate::import::variables::names::{self, has_word};
@@ -32,11 +31,6 @@ pub(in crate::import) fn replace(conversion: &mut Conversion<'_>, root: &mut Nod
             {
                 let reason = "which does not lead to this app; if it should, write `${HEARTH_APP_HOST}`";
                 report.change(field, format!("it names `{host}`, {reason}"));
-            } else if let Some(address) = private_address(name, text) {
-                report.change(
-                    field,
-                    format!("it names `{address}`, which may be another device in your network; write your own, with its account"),
-                );
             }
         }
     }
@@ -83,13 +77,6 @@ fn find_hosts(conversion: &Conversion<'_>, root: &Node) -> BTreeSet<String> {
         })
     };
     hosts.into_iter().take(MAX_HOSTS).filter(|host| !is_alias(host)).collect()
-}
-
-/// The address of a device in the author's network.
-fn private_address(name: &str, value: &str) -> Option<Ipv4Addr> {
-    let host = value.split_once("://").map_or(value, |(_, rest)| rest).split([':', '/']).next()?;
-    let is_of_device = names::ends_with_word(name, "IP HOST HOSTNAME URL ADDR ADDRESS SERVER");
-    host.parse().ok().filter(|address: &Ipv4Addr| is_of_device && address.is_private())
 }
 
 fn is_of_host(c: char) -> bool {

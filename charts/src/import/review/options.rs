@@ -7,10 +7,10 @@ use crate::import::{Conversion, items_of, render, text_of, volumes};
 use crate::node::{Map, Node};
 
 /// Bounds the work for a hostile file.
-const MAX_PER_SERVICE: usize = 500;
-const MAX_LENGTH: usize = 500;
+const MAX_PER_SERVICE: usize = 2_000;
+const MAX_LENGTH: usize = 2_000;
 
-#[derive(Clone, Copy, PartialEq)]
+#[derive(Clone, Copy, PartialEq, Eq, PartialOrd, Ord)]
 pub(super) enum Origin {
     Variable,
     Command,
@@ -24,6 +24,29 @@ pub(super) struct Setting {
     /// In the form of a variable: `--web.listen-address` is `WEB_LISTEN_ADDRESS`. A plain argument has no name.
     pub name: String,
     pub value: String,
+}
+
+impl Setting {
+    /// The words of the value, each with the name of its setting. A value can hold further ones, as `--user=a` does.
+    pub(super) fn words(&self) -> impl Iterator<Item = (String, &str)> {
+        options(&self.value).flat_map(move |(option, text)| {
+            // The password in a URL can have any character.
+            let is_whole = text.contains("://") && text.contains('@') || text.contains(['$', '{']);
+            text.split(move |c| !is_whole && matches!(c, ',' | '&' | '?' | '|' | '`')).map(move |word| {
+                let pair =
+                    word.split_once('=').filter(|(name, value)| !name.contains(':') && value.len() > 1);
+                let (name, word) = pair.unwrap_or((option, word));
+                (
+                    as_variable(if name.is_empty() { &self.name } else { name }),
+                    word.trim_matches(['"', '\'', '[', ']', '(', ')', ';']),
+                )
+            })
+        })
+    }
+}
+
+fn as_variable(name: &str) -> String {
+    format!("{name:.100}").trim_matches(['-', '"', '\'']).replace(['-', '.'], "_").to_uppercase()
 }
 
 pub(super) struct Service<'a> {
@@ -41,7 +64,7 @@ pub(super) fn collect<'a>(conversion: &Conversion<'_>, services: &'a Map) -> Vec
         let mut settings = Vec::new();
         let mut add = |origin, field, name: &str, value: &str| {
             if settings.len() < MAX_PER_SERVICE && name.len() + value.len() <= MAX_LENGTH {
-                let name = name.trim_matches(['-', '"', '\'']).replace(['-', '.'], "_").to_uppercase();
+                let name = as_variable(name);
                 let value = value.trim_matches([' ', '"', '\'', ',', ';']).to_owned();
                 settings.push(Setting { origin, field, name, value });
             }
@@ -49,17 +72,18 @@ pub(super) fn collect<'a>(conversion: &Conversion<'_>, services: &'a Map) -> Vec
         for (name, value) in variables(node) {
             add(Origin::Variable, field_of(service, name), name, value);
         }
-        for key in ["entrypoint", "command"] {
+        for key in ["entrypoint", "command", "extra_hosts"] {
             for (name, value) in options(&node.get(key).map(render::texts_of).unwrap_or_default().join(" ")) {
                 add(Origin::Command, format!("services.{service}.{key}"), name, value);
             }
         }
         for mount in items_of(node, "configs") {
             let file = volumes::file_name(text_of(mount, "target"));
-            let Some(config) = unread.remove(text_of(mount, "source")).filter(|_| !is_code(file)) else {
+            let Some(config) = unread.remove(text_of(mount, "source")) else {
                 continue;
             };
-            for (name, value) in text_of(config, "content").lines().filter_map(assignment) {
+            let lines = text_of(config, "content").lines().filter_map(assignment);
+            for (name, value) in lines.filter(|(name, value)| is_setting(file, name, value)) {
                 add(Origin::File, format!("{file:.100}"), name, value);
             }
         }
@@ -68,8 +92,17 @@ pub(super) fn collect<'a>(conversion: &Conversion<'_>, services: &'a Map) -> Vec
     services.iter().map(read).collect()
 }
 
-fn is_code(file: &str) -> bool {
-    matches!(file.rsplit('.').next(), Some("css" | "html" | "js" | "lua" | "md" | "py" | "sh" | "sql" | "ts"))
+/// Programs have their settings in constants.
+fn is_setting(file: &str, name: &str, value: &str) -> bool {
+    match file.rsplit('.').next() {
+        Some("css" | "html" | "md" | "svg") => false,
+        Some("js" | "lua" | "py" | "sh" | "sql" | "ts") => {
+            name != "echo"
+                && (value.starts_with(['"', '\''])
+                    || !name.contains(char::is_lowercase) && !value.contains([' ', '(']))
+        }
+        _ => true,
+    }
 }
 
 /// The names and values in `--name=value` and `--name value`, and the other arguments.
@@ -84,10 +117,12 @@ fn options(line: &str) -> impl Iterator<Item = (&str, &str)> {
     })
 }
 
-/// Reads `name: value`, `name = value` and `name value`.
+/// Reads `name: value`, `name = value`, `name value` and `<name>value</name>`.
 fn assignment(line: &str) -> Option<(&str, &str)> {
-    let line = line.split(" #").next()?.trim().trim_start_matches(['-', ' ', '"']);
-    let (name, value) = line.split_once([':', '=', ' ', '\t'])?;
+    let line = line.split(" #").next()?.split("</").next()?.trim();
+    let line =
+        Some(line).filter(|line| !line.starts_with("-- "))?.trim_start_matches(['-', ' ', '"', '\'', '<']);
+    let (name, value) = line.split_once([':', '=', ' ', '\t', '>'])?;
     let pair =
         if value.starts_with("//") { ("", line) } else { (name, value.trim_start_matches([' ', '\t', '='])) };
     name.starts_with(char::is_alphabetic).then_some(pair)

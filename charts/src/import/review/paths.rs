@@ -20,10 +20,13 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &[Service<'_>]) 
         let (empty, targets): (Vec<&str>, _) = (mounts.collect(), mount_targets(node));
         let files = || items_of(node, "configs").iter().take(MAX_MOUNTS).map(|it| text_of(it, "target"));
         let is_mounted = |path: &str| targets.iter().any(|target| is_under(path, target));
-        let is_missing = |Setting { name, value, .. }: &&Setting| {
+        let is_missing = |Setting { origin, name, value, .. }: &&Setting| {
             // An image may bring settings, but no keys.
             let is_private = has_word(name, "KEY KEYFILE PASSWORD SECRET CREDENTIALS");
-            let is_file = volumes::is_file(value) && !volumes::is_written_file(value);
+            let is_argument = *origin == Origin::Command
+                && volumes::file_name(value).rfind('.').is_some_and(|dot| dot > 0)
+                && !empty.contains(&value.as_str());
+            let is_file = (is_argument || volumes::is_file(value)) && !volumes::is_written_file(value);
             value.starts_with('/')
                 && (is_file || is_private && name.ends_with("FILE"))
                 && !has_word(name, "LOG OUTPUT STORAGE STATE DB DATABASE CACHE")

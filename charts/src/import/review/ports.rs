@@ -5,14 +5,6 @@ use crate::import::variables::names::has_word;
 use crate::import::{Conversion, images, items_of, main_service, port_of, render, text_of};
 use crate::node::Node;
 
-/// Usual ports of forward proxies and of other protocols. They do not decide the main port, which an update must keep.
-const WITHOUT_PAGES: [u16; 30] = [
-    1080, 1723, 2003, 2049, 2525, 3128, 3310, 3478, 3493, 3690, 4190, 5060, 5201, 5433, 5901, 6380, 6432,
-    6600, 8118, 8554, 9050, 9418, 10051, 11300, 21116, 24224, 25575, 26379, 30033, 61616,
-];
-
-const WITH_HTTPS: [u16; 4] = [943, 8007, 8043, 8843];
-
 pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, services: &[Service<'_>]) {
     let Conversion { report, main, .. } = conversion;
     for service in services {
@@ -45,25 +37,18 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, services: &[S
         let mut ports = items_of(original, "ports").iter();
         ports.any(|it| port_of(it, "target") == Some(port) && (text_of(it, "protocol") == "udp") == as_udp)
     };
-    let only_http = main_service::only_http_reaches(port);
     if is_published(true) && !is_published(false) {
         let reason = format!(
             "the file opens port `{port}` only for UDP; without a page, the app needs a health check"
         );
         report.warn("mainPort", reason);
-    } else if main.has_own_tls || main.may_have_tls {
-        // `main_service::detect` has reported that.
-    } else if WITH_HTTPS.contains(&port)
-        || service.settings.iter().any(|setting| turns_on_https(setting, port))
+    } else if !main.has_own_tls
+        && !main.may_have_tls
+        && service.settings.iter().any(|setting| turns_on_https(setting, port))
     {
         let reason =
             format!("port {port} may speak https; if the page does not open, grant the port and open that");
         report.change("mainPort", reason);
-    } else if (is_published(true) || has_other_protocol(service, port))
-        && !main.uses_host_network
-        && report.notable.iter().all(|entry| entry.reason != only_http)
-    {
-        report.change("mainPort", only_http);
     }
 }
 
@@ -83,15 +68,6 @@ fn turns_on_https(setting: &Setting, port: u16) -> bool {
     (is_switch && matches!(&**value, "1" | "true"))
         || (has_word(name, "HTTPS SSL TLS") && port_in(setting) == Some(port))
         || (name == "LISTEN" && value.starts_with(&format!("{port} ssl")))
-}
-
-fn has_other_protocol(service: &Service<'_>, port: u16) -> bool {
-    const WORDS: &str = "socks socks5 ssh sshd sftp ftp smtp imap ldap mqtt grpc rtsp rtmp irc tcp tunnel";
-    WITHOUT_PAGES.contains(&port)
-        || (port < 1024 && !(80..100).contains(&port))
-        || has_word(images::name(service.node), WORDS)
-        || images::is_vpn(service.node)
-        || service.settings.iter().any(|it| has_word(&it.name, WORDS) && port_in(it) == Some(port))
 }
 
 /// Docker Compose runs a service whose check fails, so authors often do not notice.

@@ -36,11 +36,11 @@ fn notes_name_what_people_have_to_supply() {
         ("image: tools/weather, environment: [WEATHER_API_KEY]", "the service that it is made for"),
         ("image: tailscale/tailscale, environment: [TS_AUTHKEY=]", "the VPN may not connect"),
         ("image: adguard/adguardhome, expose: [80]", "its setup is at port 3000"),
-        ("command: sync https://git.example.com/a", "`https://git.example.com/a` is only an example"),
+        ("command: sync https://git.example.com/a", "`a.command` (git.example.com)"),
         ("environment: [UPLOAD_DIR=/up], volumes: ['./a:/a']", "does not mount `/up`"),
         ("volumes: ['./a:/app/a.sqlite']", "becomes a folder"),
         ("volumes: ['/srv/site:/usr/share/nginx/html']", "none of your pages"),
-        ("ports: ['9401:9401'], healthcheck: {test: nc -z localhost 9401}", "only HTTP reaches port 9401"),
+        ("ports: ['9401:9401'], healthcheck: {test: nc -z localhost 9401}", "grant and use port 9401"),
     ] {
         let notes = notes(&one_service(fields), &[]);
         assert!(notes.contains(note), "{fields}: {notes}");
@@ -51,13 +51,21 @@ fn notes_name_what_people_have_to_supply() {
 fn names_a_fault_only_until_it_is_corrected() {
     // The fields, what stands for their `@@` with and without the fault, and the note.
     for (fields, wrong, right, note) in [
-        ("environment: ['A_PIN=@@']", "4711", "${PIN}", "stays readable"),
-        ("command: --feed https://@@a.test", "me:tulip@", "", "stays readable"),
-        ("command: --auth @@", "me:secret", "basic", "stays readable"),
-        ("command: --email @@", "your@a.test", "anna@a.test", "only an example"),
+        ("environment: ['A_PIN=@@']", "4711", "${PIN}", "may be left"),
+        ("command: --feed https://@@a.test", "me:tulip@", "", "may be left"),
+        ("command: --auth @@", "me:secret", "basic", "may be left"),
+        ("command: --email @@", "anna@a.test", "anna", "stay in `a.command`"),
+        ("environment: ['PEER=@@']", "pi.anna.org", "org.anna.Driver", "stay in `PEER`"),
+        ("environment: ['OPTS=-Xmx1g -Dlink=http://@@/']", "pi.test", "a", "stay in `OPTS`"),
+        ("environment: ['ARGS=--@@ tulip']", "requirepass", "name", "left in `ARGS`"),
+        ("environment: [NODE=@@]", "f97fdba2-603d-4f80-bc77", "first", "left in `NODE`"),
+        ("environment: [@@_USER=anna]", "SMTP", "DB", "may be left"),
+        ("ports: [7000], healthcheck: {test: 'curl http://localhost:@@'}", "1", "7000", "only HTTP"),
+        ("ports: ['81:7000'], environment: ['LINK=http://a:@@']", "1", "81", "only HTTP"),
+        ("command: -m /@@/a.gguf, volumes: ['./a:/a']", "a", "app", "does not come with"),
         ("command: --store-addr=@@:9000", "b", "a", "not a service"),
         ("environment: [A_SERVER=@@]", "mariadb", "apache", "not a service"),
-        ("environment: [RANGE=192.168.@@]", "7.0/24", "0.0/16", "author's network"),
+        ("environment: [RANGE=192.168.@@]", "7.0/24", "0.0/16", "stay in `RANGE`"),
         ("environment: ['A_DOMAIN=@@']", "localhost", "${HEARTH_APP_HOST}", "only fits a browser"),
         ("environment: [DB_HOST=@@]", "localhost", "a", "the container itself"),
         ("command: --advertise-addr @@:81", "localhost", "a", "sends clients"),
@@ -67,7 +75,7 @@ fn names_a_fault_only_until_it_is_corrected() {
         ("expose: [80], command: --port @@", "81", "80", "a setting names port"),
         ("expose: [80], command: --host @@", "127.0.0.1", "0.0.0.0", "nobody reaches it"),
         ("expose: [81], environment: [HTTPS_PORT=@@]", "81", "82", "may speak https"),
-        ("ports: ['@@:@@']", "3128", "8989", "only HTTP reaches"),
+        ("ports: ['@@:@@']", "8989", "80", "only HTTP"),
         ("expose: [81], ports: ['81:81/@@']", "udp", "tcp", "only for UDP"),
         ("expose: [80], healthcheck: {test: 'curl http://localhost@@/'}", ":81", "", "it asks port"),
         ("healthcheck: {test: '@@ --spider a'}", "curl", "wget", "option of wget"),
@@ -118,23 +126,80 @@ services:
   db: {image: postgres, environment: [POSTGRES_PASSWORD]}
   cache: {image: redis, container_name: fast}
 "#;
-    assert!(!notes(compose, &[]).contains("services."), "{}", notes(compose, &[]));
+    let expected = "mainPort: the app's address leads to port 80 of `web`\n\
+        volumes: data that Docker has in `./a` is not taken along";
+    assert_eq!(notes(compose, &[]), expected);
 }
 
 #[test]
 fn names_keys_and_examples_in_mounted_files() {
     let compose = one_service("volumes: ['./a.yml:/a.yml:ro']");
     for (content, note) in [
-        ("jwt:\n  secret: tulip7", Some("`a.yml` has a value for `secret`")),
-        ("url = https://a.example.com", Some("only an example for `url`")),
+        ("jwt:\n  secret: tulip7", Some("left in `a.yml` (secret)")),
+        ("'token': 'tulip',", Some("left in `a.yml` (token)")),
+        ("<password>tulip</password>", Some("left in `a.yml` (password)")),
+        ("url = https://a.example.com", Some("`a.yml` (a.example.com)")),
         ("proxy_pass http://b:81;", Some("a.yml: it names `b`")),
         ("password_file /users", Some("`/users` does not come with the app")),
-        ("anna:$2y$10$abc", Some("a.yml: it has a password")),
+        ("anna:$2y$10$abcdefgh", Some("left in `a.yml`")),
         ("# secret: tulip7\nsecret: ${SECRET}", None),
     ] {
         let notes = notes(&compose, &[("a.yml", content)]);
         assert!(note.map_or(!notes.contains("a.yml"), |note| notes.contains(note)), "{content}: {notes}");
     }
+}
+
+#[test]
+fn lists_quote_no_secret() {
+    for fields in [
+        "environment: ['FEED=https://me:tulip.org,7@a.test/tulip?key=tulip.org']",
+        "environment: ['ARGS=--password tulip.org', A_PSK=tulip.org]",
+        "command: -p tulip.org --login me@tulip.org",
+    ] {
+        let notes = notes(&one_service(fields), &[]);
+        assert!(notes.contains(" in `") && !notes.contains("tulip"), "{notes}");
+    }
+}
+
+#[test]
+fn long_list_keeps_its_advice() {
+    let variables: Vec<String> = (10..99).map(|n| format!("PEER_{n}=pi{n}.anna.org")).collect();
+    let notes = notes(&one_service(&format!("environment: {variables:?}")), &[]);
+    assert!(notes.contains(" more; replace") && notes.ends_with("for this app"), "{notes}");
+}
+
+#[test]
+fn guess_of_the_main_service_names_the_others() {
+    let compose = "services: {shop: {image: a, ports: ['81:81']}, lab: {image: b, ports: ['82:82']}}";
+    assert!(notes(compose, &[]).contains("`shop` is a guess; if the page is at port 82 of `lab`"));
+    assert!(!notes(&format!("{compose}\nx-casaos: {{main: shop}}"), &[]).contains("guess"));
+}
+
+#[test]
+fn claims_no_sign_in_for_a_raw_port() {
+    let behind_vpn = "services: {a: {image: a, network_mode: 'service:b'}, \
+        b: {image: b, cap_add: [NET_ADMIN], ports: ['8388:8388']}}";
+    for compose in [behind_vpn, &one_service("ports: ['127.0.0.1:8388:8388']")] {
+        let notes = notes(compose, &[]);
+        assert!(notes.contains("such as 8388, does not") && !notes.contains("protects"), "{notes}");
+    }
+}
+
+#[test]
+fn says_that_a_default_stays_only_if_it_does() {
+    for (setting, stays) in [("PASSWORD=", false), ("LINK=http://a/", true)] {
+        let compose = one_service(&format!("environment: ['{setting}${{PASSWORD:-admin}}', USER=admin]"));
+        assert_eq!(app(&compose, &[]).0.secrets.is_empty(), stays);
+        assert_eq!(notes(&compose, &[]).contains("keeps its published default"), stays);
+    }
+}
+
+#[test]
+fn identity_provider_does_not_get_the_apps_address() {
+    let compose = one_service("environment: ['OIDC_CALLBACK=https://<HOST>/in', 'OIDC_URL=https://<IDP>/a']");
+    let expected = ["OIDC_CALLBACK=http://shop.local/in", "OIDC_URL=https://<IDP>/a"];
+    assert_eq!(environment(&app(&compose, &[]).1["a"]), expected);
+    assert!(notes(&compose, &[]).contains("OIDC_URL: its value is only an example"));
 }
 
 #[test]
