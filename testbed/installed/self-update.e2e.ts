@@ -4,12 +4,22 @@ import { join } from 'node:path';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually } from '../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
-import { applyApp, expectStatus, type Home, installHome, withBoxes } from './home';
+import { run } from '../../ui-api/dashboard/e2e/server';
+import { AGENT_PID, applyApp, expectStatus, expectWorking, type Home, installHome, withBoxes } from './home';
 import { ARCHITECTURE, Releases } from './releases';
 import { changeVersion, working } from './versions';
 
 const PATIENCE = { timeout: 10 * 60_000 };
 const PROXY_IMAGE = `docker inspect --format '{{.Image}}' $(docker ps --quiet --filter name=caddy)`;
+/** Makes dpkg hang after it has replaced the executable, and before it replaces Caddy. */
+const HANGING_RENAME = `#include <fcntl.h>
+#include <stdio.h>
+#include <string.h>
+#include <unistd.h>
+int rename(const char *from, const char *to) {
+  if (strstr(from, "/caddy.dpkg-new") && unlink("/etc/ld.so.preload") == 0) for (;;) pause();
+  return renameat(AT_FDCWD, from, AT_FDCWD, to);
+}`;
 
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 test.describe.configure({ timeout: 30 * 60_000 });
@@ -34,6 +44,7 @@ test('Hearth updates itself, and only with what was signed', { tag: ['@real', '@
       await test.step('a broken version', () => tryBrokenVersion(home, releases));
       await test.step('a good version', () => installGoodVersion(home, releases));
     });
+    await test.step('a power cut in dpkg', () => cutPowerInDpkg(home, releases));
   }),
 );
 
@@ -95,4 +106,26 @@ async function installGoodVersion(home: Home, releases: Releases): Promise<void>
   const visits = (await visitor).split('\n').map((line) => line.split(' ').map(Number));
   expect(new Set(visits.map(([status]) => status))).toEqual(new Set([200]));
   console.log(`    the slowest of ${visits.length} requests took ${Math.max(...visits.map((it) => it[1] ?? 0))} s`);
+}
+
+async function cutPowerInDpkg(home: Home, releases: Releases): Promise<void> {
+  const { server, directory } = home;
+  const library = join(directory, 'hang.so');
+  await run('cc', ['-shared', '-fPIC', '-o', library, save(home, 'hang.c', HANGING_RENAME)]);
+  await releases.add('3.0.0', save(home, 'hearth', working('3')));
+  await server.copy(library, '/usr/lib/hang.so');
+  await releases.serve(server, async () => {
+    await server.run(`echo /usr/lib/hang.so >/etc/ld.so.preload
+      hearth machine update --yes --no-wait
+      timeout 600 sh -c 'while [ -e /etc/ld.so.preload ]; do sleep 1; done'`);
+  });
+  await server.cut().then(server.boot);
+  await expectWorking(home);
+  expect(await server.run(`cmp --quiet /usr/bin/hearth /proc/${AGENT_PID}/exe || echo $?`), 'the old one runs').toBe(
+    '1',
+  );
+  await releases.serve(server, async () => {
+    await eventually(() => server.run('hearth machine update --yes'));
+    expect(await server.run('hearth machine updates; dpkg --list hearth')).toMatch(/Version: +3.0.0.*\nii +hearth/s);
+  });
 }

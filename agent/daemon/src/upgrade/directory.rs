@@ -102,6 +102,9 @@ impl Directory {
 /// Identifies an installed executable without running it.
 pub(super) fn load_version(installed: &Path) -> Result<Version> {
     let digest = load_digest(installed).with_context(|| format!("reading {}", installed.display()))?;
+    // dpkg puts the executable in place before Caddy, and this file after both.
+    let is_complete = !packaged_file(installed, "version.dpkg-new").exists();
+    ensure!(is_complete, "the package is only partly installed; if apt has ended, install it again");
     let name =
         fs::read_to_string(packaged_file(installed, "version")).unwrap_or_else(|_| digest[..12].to_owned());
     Ok(Version { name: name.trim().to_owned(), digest })

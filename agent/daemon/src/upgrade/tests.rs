@@ -139,6 +139,20 @@ async fn returns_after_power_cut_at_every_step() {
 }
 
 #[tokio::test]
+async fn partly_installed_package_is_not_tried() {
+    let mut fixture = Fixture::new("old").await;
+    for folder in ["bin", "lib/hearth"] {
+        fs::create_dir_all(fixture.path(folder)).unwrap();
+    }
+    fixture.preparation.installed = fixture.path("bin/hearth");
+    fixture.write("bin/hearth", "new");
+    fixture.write("lib/hearth/version.dpkg-new", "2.0.0");
+    fixture.expect_start(Mode::Current, "old").await;
+    fs::rename(fixture.path("lib/hearth/version.dpkg-new"), fixture.path("lib/hearth/version")).unwrap();
+    fixture.expect_start(Mode::Trial, "new").await;
+}
+
+#[tokio::test]
 async fn nothing_starts_on_half_moved_stores() {
     let fixture = Fixture::new("new").await;
     fixture.expect_start(Mode::Trial, "new").await;
