@@ -220,7 +220,9 @@ async fn exchange(
     let (paths, taken_at) =
         (Vec::from_iter(markers.keys().cloned()), phase.item.since.clone().unwrap_or(Time(phase.now())));
     phase.complete(Work::Exchange { id: id.clone(), markers, taken_at: taken_at.clone() }).await?;
-    if let Some(snapshot) = live.as_ref().and_then(|app| replaced_data(app, id, paths, taken_at)) {
+    // A copy exists when this phase is repeated, but has replaced nothing.
+    let replaced = live.as_ref().filter(|_| !copy::is_copy(restore));
+    if let Some(snapshot) = replaced.and_then(|app| replaced_data(app, id, paths, taken_at)) {
         if store.by_uid(&id.uid).is_none() {
             store.restore(Object::from_typed(&snapshot), &write_options()).await?;
         }
@@ -228,7 +230,7 @@ async fn exchange(
             "The State that it replaced is kept for 7 days, as the snapshot {}",
             snapshot.name()
         ));
-    } else if live.is_some() {
+    } else if replaced.is_some() {
         phase.item.message = Some(format!(
             "The State that it replaced is kept for 7 days, in instances/{instance}/snapshots/{}",
             id.uid
