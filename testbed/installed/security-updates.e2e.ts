@@ -45,6 +45,8 @@ test('security updates are completed after a power cut', { tag: ['@real', '@box'
     await server.cut().then(server.boot);
     expect(await server.run(STATUS)).toMatch(/^iF/);
     await eventually(() => server.run('hearth machine updates --check'));
-    await eventually(async () => expect(await server.run(STATUS)).toMatch(/^ii +libsample +3/));
+    await eventually(async () =>
+      expect(await server.run(`${STATUS}; hearth machine updates`)).toMatch(/^ii +libsample +3.*Restart: +needed/s),
+    );
   }),
 );

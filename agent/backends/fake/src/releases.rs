@@ -20,6 +20,7 @@ pub struct ReleasesState {
     /// Whether the published version fails its trial.
     pub is_broken: bool,
     pub is_unreachable: bool,
+    pub download_failure: Option<String>,
     pub is_appliance: bool,
     /// A trial that lasts until a test ends it.
     pub is_on_trial: bool,
@@ -104,8 +105,10 @@ impl Releases for Machine {
     async fn download(&self, version: &str, is_automatic: bool) -> Result<(), BackendError> {
         self.call(Op::DownloadRelease, version, |State { releases, now, .. }| {
             if needs_download(&releases.report(), version)? {
-                let attempt = Attempt::begin(Some(version), now.wall.clone(), is_automatic);
-                releases.known.attempt = Some(Attempt { phase: AttemptPhase::Downloaded, ..attempt });
+                let attempt = releases.known.next_attempt(version, now.wall.clone(), is_automatic);
+                let message = releases.download_failure.clone();
+                let phase = if message.is_some() { AttemptPhase::Failed } else { AttemptPhase::Downloaded };
+                releases.known.attempt = Some(Attempt { phase, message, ..attempt });
             } else if let Some(attempt) = &mut releases.known.attempt {
                 attempt.is_automatic &= is_automatic;
             }

@@ -261,7 +261,7 @@ impl Releases for LinuxReleases {
             }
             let installer = releases.installer(Job::Release);
             installer.reset()?;
-            record.attempt = Some(Attempt::begin(Some(&version), now(), is_automatic));
+            record.attempt = Some(report.next_attempt(&version, now(), is_automatic));
             record.save(&releases.record_path())?;
             releases.start(jobs, Job::Release, move |releases| {
                 let (source, files) = releases.find_files(&report.version, &version)?;

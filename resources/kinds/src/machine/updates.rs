@@ -133,6 +133,9 @@ pub struct Attempt {
     pub phase: AttemptPhase,
     /// Why it has failed.
     pub message: Option<String>,
+    /// How many attempts at the same version have failed before this one.
+    #[serde(default)]
+    pub earlier_failures: u32,
 }
 
 /// How far an attempt is.
@@ -158,7 +161,8 @@ impl Attempt {
     /// A download of this version, or without one an installation of security updates.
     pub fn begin(version: Option<&str>, started_at: Time, is_automatic: bool) -> Self {
         let phase = if version.is_some() { AttemptPhase::Downloading } else { AttemptPhase::Installing };
-        Self { version: version.map(str::to_owned), started_at, is_automatic, phase, message: None }
+        let version = version.map(str::to_owned);
+        Self { version, started_at, is_automatic, phase, message: None, earlier_failures: 0 }
     }
 
     pub fn is_finished(&self) -> bool {
@@ -177,6 +181,19 @@ impl UpdateReport {
     pub fn phase_of(&self, version: &str) -> Option<AttemptPhase> {
         let attempt = self.attempt.as_ref().filter(|it| it.version.as_deref() == Some(version))?;
         (!attempt.is_finished()).then_some(attempt.phase)
+    }
+
+    /// How many attempts at this version have failed. The last one does not count while the source is away.
+    pub fn count_failures(&self, version: &str) -> u32 {
+        self.attempt.as_ref().filter(|it| it.version.as_deref() == Some(version)).map_or(0, |it| {
+            it.earlier_failures + u32::from(it.phase == AttemptPhase::Failed && self.check_failure.is_none())
+        })
+    }
+
+    /// The next attempt at this version.
+    pub fn next_attempt(&self, version: &str, started_at: Time, is_automatic: bool) -> Attempt {
+        let earlier_failures = self.count_failures(version);
+        Attempt { earlier_failures, ..Attempt::begin(Some(version), started_at, is_automatic) }
     }
 
     /// The available version, unless it is held.

@@ -6,6 +6,9 @@ use k8s_openapi::jiff::Zoned;
 
 use crate::apps::updates::opening_day;
 
+/// After so many failed downloads or installations of a version, only a person tries it again.
+const MAX_FAILURES: u32 = 3;
+
 #[derive(Debug, PartialEq)]
 pub(super) enum Action {
     Download(String),
@@ -45,7 +48,9 @@ pub(super) fn next_action(report: &UpdateReport, policy: &AutomaticUpdates, now:
     let was_tonight =
         |time: &Time| opening_day(&window, &time.0.to_zoned(now.time_zone().clone())) == tonight;
     let is_tried = |attempt: &Option<Attempt>| attempt.as_ref().is_some_and(|it| was_tonight(&it.started_at));
-    if let Some(release) = report.untried_release().filter(|_| policy.hearth && !is_tried(&report.attempt)) {
+    if let Some(release) = report.untried_release().filter(|_| policy.hearth && !is_tried(&report.attempt))
+        && report.count_failures(&release.version) < MAX_FAILURES
+    {
         return Some(Action::Download(release.version.clone()));
     }
     let is_security_tried = report.security.as_ref().is_some_and(|it| is_tried(&it.attempt));

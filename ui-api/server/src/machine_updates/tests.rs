@@ -100,6 +100,25 @@ async fn each_step_happens_once_at_night_despite_faults() {
 }
 
 #[tokio::test]
+async fn three_failures_hold_a_version_unless_source_was_away() {
+    for is_unreachable in [false, true] {
+        let home = Home::new(json!({ "hearth": true })).await;
+        home.at(2, 0).await;
+        let failure = Some("cannot download it".to_owned());
+        home.machine
+            .change_releases(|it| (it.download_failure, it.is_unreachable) = (failure, is_unreachable));
+        for _ in 0..5 {
+            home.at(3, 9).await;
+        }
+        assert_eq!(home.machine.write_count(), if is_unreachable { 5 } else { 3 });
+        home.machine.change_releases(|it| (it.download_failure, it.is_unreachable) = (None, false));
+        assert_eq!(home.at(3, 9).await.version == "2.0.0", is_unreachable);
+        home.machine.publish_release("2.1.0");
+        assert_eq!(home.at(3, 9).await.version, "2.1.0");
+    }
+}
+
+#[tokio::test]
 async fn appliance_restarts_neither_in_a_backup_nor_by_day() {
     let home = Home::new(json!({ "hearth": true })).await;
     home.machine.change_releases(|it| it.is_appliance = true);

@@ -167,6 +167,7 @@ async fn changed_file_is_not_installed() {
     fixture.write("site/2.0.0/hearth.tar", "replaced");
     assert!(fixture.downloaded().await.message.unwrap().contains("not the file that was signed"));
     assert!(!fixture.path("state/release/files").exists());
+    assert_eq!(fixture.settled().await.count_failures("2.0.0"), 2);
 }
 
 #[tokio::test]
