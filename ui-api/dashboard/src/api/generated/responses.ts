@@ -51,6 +51,12 @@ export interface components {
         };
         /** @description One attempt to install something. */
         Attempt: {
+            /**
+             * Format: uint32
+             * @description How many attempts at the same version have failed before this one.
+             * @default 0
+             */
+            earlierFailures: number;
             /** @description Whether it continues only during the window. */
             isAutomatic: boolean;
             /** @description Why it has failed. */
