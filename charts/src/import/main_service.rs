@@ -90,8 +90,8 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
             format!("`{name}` is a guess; if the page is at {others}, grant that port and open it"),
         );
     }
-    let through_tunnel = closed_tunnel.map(|_| "the file opens the page only through its VPN".to_owned());
-    let protection = pages::find_protection(node, port).or(through_tunnel);
+    let is_offered = !is_guess || declared.is_some() || uses_host_network || stack_owner.is_some();
+    let protection = pages::find_protection(node, port).or(find_seclusion(node, closed_tunnel, is_offered));
     if let Some(protection) = &protection {
         catalogue.access = Access::Household;
         let has_page = port.is_some() && !has_own_tls;
@@ -108,7 +108,7 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
     } else if port.is_none() {
         report.change(
             "mainPort",
-            "the file names no port for web pages; a port that the image exposes is used",
+            "the file opens no port for web pages; if the image exposes none or another, set mainPort of the App",
         );
     }
     let published = tcp_ports(node).find(|entry| port_of(entry, "target") == port);
@@ -153,6 +153,15 @@ fn other_pages(root: &Node, main: &str, main_node: &Node) -> Option<String> {
         .take(6)
         .collect();
     (!pages.is_empty()).then(|| pages.join(" or "))
+}
+
+/// Why no browser reaches a service under Docker Compose. `expose` counts as a way in, since files for Hearth name their page so.
+fn find_seclusion(node: &Node, closed_tunnel: Option<&Node>, is_offered: bool) -> Option<String> {
+    if closed_tunnel.is_some() {
+        return Some("the file opens the page only through its VPN".to_owned());
+    }
+    (!is_offered && !is_open(node) && ports_of(node).is_empty())
+        .then(|| "the file opens no port for the page".to_owned())
 }
 
 /// The sign-in is at the proxy, so it does nothing for an app that people reach only at its ports.

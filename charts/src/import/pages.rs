@@ -29,7 +29,7 @@ pub(super) fn find_protection(service: &Node, port: Option<u16>) -> Option<Strin
     if let Some(address) = addresses.unwrap_or_default().first() {
         return Some(format!("the file opens the page only at {address}"));
     }
-    has_proxy_guard(service).then(|| "the file has its proxy check who opens the page".to_owned())
+    has_proxy_guard(service).then(|| "the file may have its proxy check who opens the page".to_owned())
 }
 
 /// A middleware is often defined elsewhere, so each one counts unless its name shows another purpose.

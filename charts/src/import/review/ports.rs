@@ -53,8 +53,8 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, services: &[S
 }
 
 fn is_listener(setting: &Setting) -> bool {
-    const NAMES: &str = "PORT HTTP_PORT WEB_PORT WEBUI_PORT LISTEN_PORT HOST BIND BIND_ADDRESS LISTEN LISTEN_ADDR \
-        LISTEN_ADDRESS WEB_LISTEN_ADDRESS HTTP_ADDR";
+    const NAMES: &str = "PORT APP_PORT HTTP_PORT WEB_PORT WEBUI_PORT LISTEN_PORT HOST BIND BIND_ADDRESS LISTEN LISTEN_ADDR \
+        LISTEN_ADDRESS WEB_LISTEN_ADDRESS HTTP HTTP_ADDR";
     setting.origin != Origin::File && NAMES.split(' ').any(|name| name == setting.name)
 }
 

@@ -111,7 +111,8 @@ fn declarations_take_effect_or_are_named_and_stay_closed() {
         let main = |field| project.items(&spec.main_service, field);
         let page = format!(":{0}:{0}", spec.main_port.unwrap_or_default());
         let is_guarded = main("ports").iter().any(|entry| entry.ends_with(&page))
-            || main("labels").concat().contains("login@file");
+            || main("labels").concat().contains("login@file")
+            || (main("ports").is_empty() && main("labels").is_empty());
         assert!(!is_guarded || spec.access == Access::Household, "{context}");
         for service in admitted(&package).services {
             let is_closed = project.items(&service.name, "networks") == ["closed"];
