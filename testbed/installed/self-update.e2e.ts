@@ -5,7 +5,7 @@ import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually } from '../../ui-api/dashboard/e2e/household';
 import { HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../ui-api/dashboard/e2e/server';
-import { AGENT_PID, applyApp, expectStatus, expectWorking, type Home, installHome, withBoxes } from './home';
+import { AGENT_PID, applyApp, type Boxes, expectStatus, type Home, installHome, withBoxes } from './home';
 import { ARCHITECTURE, Releases } from './releases';
 import { changeVersion, working } from './versions';
 
@@ -27,7 +27,7 @@ test.describe.configure({ timeout: 30 * 60_000 });
 const packageOf = ({ out }: Releases, version: string) => join(out, version, `hearth_${version}_${ARCHITECTURE}.deb`);
 const update = ({ server }: Home) => server.run('hearth machine update --yes 2>&1 || echo "exit $?"');
 
-function save({ directory }: Home, name: string, bytes: Buffer | string): string {
+function save({ directory }: Boxes, name: string, bytes: Buffer | string): string {
   writeFileSync(join(directory, name), bytes, { mode: 0o755 });
   return join(directory, name);
 }
@@ -44,7 +44,6 @@ test('Hearth updates itself, and only with what was signed', { tag: ['@real', '@
       await test.step('a broken version', () => tryBrokenVersion(home, releases));
       await test.step('a good version', () => installGoodVersion(home, releases));
     });
-    await test.step('a power cut in dpkg', () => cutPowerInDpkg(home, releases));
   }),
 );
 
@@ -108,24 +107,25 @@ async function installGoodVersion(home: Home, releases: Releases): Promise<void>
   console.log(`    the slowest of ${visits.length} requests took ${Math.max(...visits.map((it) => it[1] ?? 0))} s`);
 }
 
-async function cutPowerInDpkg(home: Home, releases: Releases): Promise<void> {
-  const { server, directory } = home;
-  const library = join(directory, 'hang.so');
-  await run('cc', ['-shared', '-fPIC', '-o', library, save(home, 'hang.c', HANGING_RENAME)]);
-  await releases.add('3.0.0', save(home, 'hearth', working('3')));
-  await server.copy(library, '/usr/lib/hang.so');
-  await releases.serve(server, async () => {
-    await server.run(`echo /usr/lib/hang.so >/etc/ld.so.preload
-      hearth machine update --yes --no-wait
-      timeout 600 sh -c 'while [ -e /etc/ld.so.preload ]; do sleep 1; done'`);
-  });
-  await server.cut().then(server.boot);
-  await expectWorking(home);
-  expect(await server.run(`cmp --quiet /usr/bin/hearth /proc/${AGENT_PID}/exe || echo $?`), 'the old one runs').toBe(
-    '1',
-  );
-  await releases.serve(server, async () => {
-    await eventually(() => server.run('hearth machine update --yes'));
-    expect(await server.run('hearth machine updates; dpkg --list hearth')).toMatch(/Version: +3.0.0.*\nii +hearth/s);
-  });
-}
+test('the old version runs after a power cut in dpkg', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>
+  withBoxes(launchOptions, [], async (boxes) => {
+    const { server, directory } = boxes;
+    const [releases, library] = [new Releases(directory), join(directory, 'hang.so')];
+    await run('cc', ['-shared', '-fPIC', '-o', library, save(boxes, 'hang.c', HANGING_RENAME)]);
+    await server.copy(library, '/usr/lib/hang.so');
+    await releases.add('1.0.0');
+    await server.install(packageOf(releases, '1.0.0'));
+    await releases.add('2.0.0', save(boxes, 'hearth', working('2')));
+    await releases.serve(server, async () => {
+      await server.run(`echo /usr/lib/hang.so >/etc/ld.so.preload
+        hearth machine update --yes --no-wait
+        timeout 600 sh -c 'while [ -e /etc/ld.so.preload ]; do sleep 1; done'`);
+    });
+    await server.cut().then(server.boot);
+    await eventually(() => server.run('hearth machine updates'));
+    await expect(server.run(`cmp /usr/bin/hearth /proc/${AGENT_PID}/exe >&2`)).rejects.toThrow(/EOF|differ/);
+    // The first check begins a repair of dpkg, during which an update is refused.
+    await releases.serve(server, () => expect(() => server.run('hearth machine update --yes')).toPass(PATIENCE));
+    expect(await server.run('hearth machine updates; dpkg --list hearth')).toMatch(/Version: +2.0.0.*\nii +hearth/s);
+  }),
+);
