@@ -14,9 +14,17 @@ export type Question = Responses['Question'];
 export type Grant = Responses['Grant'];
 
 /** What is said about a compose file begins with the path of a field. People know the service and the last word. */
-const FIELD = /^services\.([\w-]+)(?:\S*\.([\w-]+)\S*)?: /;
+const FIELD = /^(Left out )?services\.([\w-]+)(?:\S*\.([\w-]+)\S*)?: /;
+const SECTION = /^(Left out )?(network|volume|config|secret)s\.([\w-]+)\S*: /;
+/** A note about the whole app needs no subject. */
+const OF_APP = /^(?:mainPort|mainService|access|volumes): (.)/;
+
 const inWords = (sentence: string) =>
-  translate(sentence).replace(FIELD, (_, service, field) => (field ? `${service} (${field}): ` : `${service}: `));
+  translate(sentence)
+    .replace(FIELD, (_, start, service, field) => `${start ?? ''}${service}${field ? ` (${field})` : ''}: `)
+    .replace(SECTION, '$1$3 ($2): ')
+    .replace(OF_APP, (_, letter) => letter.toUpperCase())
+    .replace('mainPort of the App', "the app's main port under Advanced");
 
 /** The plan with the server's sentences in the language of this person. */
 export function translatePlan<Plan extends { notes: string[]; warnings?: string[]; grants?: Grant[] }>(

@@ -62,6 +62,9 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
     });
     let warnings = [grants.warnings, source.warnings.clone()].concat();
     let own_notes = notes(source, &spec, observed, kept_data.is_empty());
+    let mut source_notes = source.notes.clone();
+    // An upgrade keeps who may open the app.
+    source_notes.retain(|note| observed.installed.is_none() || !note.starts_with("access: "));
     InstallPlan {
         title: package.title.clone(),
         digest,
@@ -70,7 +73,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         disk_capacity: observed.disk,
         effects: Vec::new(),
         effects_unknown: None,
-        notes: [own_notes, warnings.clone(), grants.notes, values.notes, source.notes.clone()].concat(),
+        notes: [own_notes, warnings.clone(), grants.notes, values.notes, source_notes].concat(),
         warnings,
         app: App {
             metadata: ObjectMeta { annotations: origin, ..metadata(&observed.name) },
