@@ -101,13 +101,20 @@ impl Directory {
 
 /// Identifies an installed executable without running it.
 pub(super) fn load_version(installed: &Path) -> Result<Version> {
+    check_unpacked(installed)?;
     let digest = load_digest(installed).with_context(|| format!("reading {}", installed.display()))?;
-    // dpkg puts the executable in place before Caddy, and this file after both.
-    let is_complete = !packaged_file(installed, "version.dpkg-new").exists();
-    ensure!(is_complete, "the package is only partly installed; if apt has ended, install it again");
+    // dpkg may have begun meanwhile.
+    check_unpacked(installed)?;
     let name =
         fs::read_to_string(packaged_file(installed, "version")).unwrap_or_else(|_| digest[..12].to_owned());
     Ok(Version { name: name.trim().to_owned(), digest })
+}
+
+/// dpkg puts the executable in place before Caddy, and the file with the version after both.
+fn check_unpacked(installed: &Path) -> Result<()> {
+    let is_complete = !packaged_file(installed, "version.dpkg-new").exists();
+    ensure!(is_complete, "the package is only partly installed; if apt has ended, install it again");
+    Ok(())
 }
 
 fn packaged_file(installed: &Path, name: &str) -> PathBuf {
