@@ -84,7 +84,8 @@ async function shareServers(home: Boxes): Promise<void> {
 async function expectNewMajor(server: Box): Promise<void> {
   await provideImage(server, 'postgres', 2, 'postgres:latest');
   const major = await server.run(`docker run --rm postgres:latest sh -c 'echo $PG_MAJOR'`);
-  await server.run(`docker tag postgres:latest postgres:${major}; hearth set app/two 'databases[db].version=${major}'
+  await server.run(`docker tag postgres:latest postgres:${major}
+    hearth set app/two 'databases[name=db].version=${major}'
     hearth wait app/two --timeout 6m`);
   const url = await server.run(`docker exec hearth_household_two-miniflux sh -c 'echo $DATABASE_URL'`);
   const psql = `docker run --rm --network hearth_household_two postgres:latest psql ${quote(url)} -Atc`;
