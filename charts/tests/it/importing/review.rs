@@ -49,7 +49,7 @@ fn notes_name_what_people_have_to_supply() {
 
 #[test]
 fn names_a_fault_only_until_it_is_corrected() {
-    // The fields, what stands for their `@@` with and without the fault, and the note.
+    // The fields, the values of their `@@` with and without the fault, and the note.
     for (fields, wrong, right, note) in [
         ("environment: ['A_PIN=@@']", "4711", "${PIN}", "may be left"),
         ("command: --feed https://@@a.test", "me:tulip@", "", "may be left"),
