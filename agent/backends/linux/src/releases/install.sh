@@ -56,7 +56,7 @@ Package) install_packages --allow-downgrades --reinstall ./files/*.deb && end_ho
 Tarball) tar -xf files/*.tar* -C files && sh files/*/install && end_hold "$2" ;;
 Appliance) "$root/usr/lib/hearth/slots" install "$directory/files" "$1" ;;
 Security) install_packages --only-upgrade -- "$@" && request_restart "$@" ;;
-# It may have completed a kernel.
+# The interrupted packages are not known, and may include a kernel.
 Repair) repair_packages && touch "$root/run/reboot-required" ;;
 *) false ;;
 esac
