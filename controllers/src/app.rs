@@ -176,6 +176,8 @@ impl Controller for AppController {
         outcome: &Outcome<AppStep>,
     ) -> StatusReport<App> {
         let mut report = status::report(desired, observed, outcome);
+        report.status.node =
+            desired.object.metadata.labels.as_ref().and_then(|all| all.get(labels::NODE)).cloned();
         self.findings.get(&desired.object).add_to(&mut report.status);
         report
     }

@@ -41,6 +41,7 @@ pub mod home_network;
 pub mod user;
 mod host;
 pub mod machine;
+pub mod machines;
 mod media_server;
 mod network_change;
 pub mod app;

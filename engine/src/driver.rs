@@ -286,7 +286,7 @@ impl ControllerRunner {
     pub(crate) fn is_idle(&self) -> bool {
         let is_waiting_to_resume =
             self.initial_list.is_complete() && !self.has_resumed.load(Ordering::Acquire);
-        let is_caught_up = self.processed_version.has_reached(self.store.resource_version())
+        let is_caught_up = self.processed_version.has_reached(self.store.latest_change())
             && !lock(&self.inventory).is_busy()
             && !is_waiting_to_resume;
         is_caught_up

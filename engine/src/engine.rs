@@ -3,6 +3,7 @@
 use std::sync::Arc;
 use std::time::Duration;
 
+use hearth_meta::resource::kind_name;
 use hearth_meta::{FieldDiff, Problem};
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
@@ -54,7 +55,7 @@ impl Engine {
         }
     }
 
-    /// Adds a controller.
+    /// Adds a controller. The engine of a joined machine takes only those of kinds that are on one machine.
     ///
     /// # Panics
     /// If the store does not have its kind.
@@ -71,6 +72,9 @@ impl Engine {
     }
 
     fn add_runner<C: Controller>(&mut self, controller: C, slots: Option<usize>) {
+        if self.store.joined_node().is_some() && !self.store.is_placed(kind_name::<C::Kind>()) {
+            return;
+        }
         self.seed = self.seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         let options = RunnerOptions {
             store: self.store.clone(),
@@ -84,7 +88,14 @@ impl Engine {
     /// Runs all controllers and the garbage collector until cancelled. Running reconciles are finished.
     pub async fn run(&self, stop: CancellationToken) {
         let mut tasks = JoinSet::new();
-        tasks.spawn(garbage_collector::run(self.store.clone(), self.collector_version.clone(), stop.clone()));
+        // The engine of the first machine collects for all.
+        if self.store.joined_node().is_none() {
+            tasks.spawn(garbage_collector::run(
+                self.store.on_all_nodes(),
+                self.collector_version.clone(),
+                stop.clone(),
+            ));
+        }
         for runner in &self.runners {
             tasks.spawn(runner.clone().run(WORKERS, stop.clone()));
         }
@@ -149,7 +160,8 @@ impl Engine {
     /// Whether every change was processed, and no reconcile is running or due. Events that a backend has not
     /// sent yet are not considered.
     pub fn is_idle(&self) -> bool {
-        self.collector_version.has_reached(self.store.resource_version())
+        (self.store.joined_node().is_some()
+            || self.collector_version.has_reached(self.store.resource_version()))
             && self.runners.iter().all(|runner| runner.is_idle())
     }
 }

@@ -133,6 +133,11 @@ impl Object {
         self.metadata.deletion_timestamp.is_some()
     }
 
+    /// The name of the machine that it, or its owner, is on.
+    pub fn node(&self) -> &str {
+        hearth_meta::node::node_of(&self.metadata)
+    }
+
     pub fn has_finalizer(&self, finalizer: &str) -> bool {
         self.metadata.finalizers.iter().flatten().any(|own| own == finalizer)
     }

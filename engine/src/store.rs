@@ -46,6 +46,7 @@ mod stage;
 mod slow_validation;
 mod writer;
 mod watch;
+mod nodes;
 mod selector;
 mod page;
 mod events;
@@ -125,6 +126,8 @@ pub struct Store {
     inner: Arc<Inner>,
     /// Absent for Hearth itself, which may see and change everything.
     caller: Option<Arc<dyn CallerAccess>>,
+    /// See [`Store::on_node`].
+    node: Option<Arc<str>>,
 }
 
 struct Inner {
@@ -194,7 +197,7 @@ impl Store {
     }
 
     pub fn get(&self, key: &Key) -> Option<Arc<Object>> {
-        self.state().objects.get(key).cloned()
+        self.state().objects.get(key).filter(|object| self.is_in_view(object)).cloned()
     }
 
     pub fn by_uid(&self, uid: &str) -> Option<Arc<Object>> {
@@ -204,7 +207,9 @@ impl Store {
 
     pub fn list(&self, query: &Query) -> Listing {
         let state = self.state();
-        Listing { items: state.select(query), resource_version: state.resource_version }
+        let mut items = state.select(query, self.joined_node().filter(|_| self.is_placed(&query.kind)));
+        items.retain(|object| self.is_in_view(object));
+        Listing { items, resource_version: state.resource_version }
     }
 
     /// All objects with an owner reference to `uid`.
@@ -276,7 +281,7 @@ impl Store {
     /// Replaces the status of the object with this UID. An equal status causes no write.
     ///
     /// # Errors
-    /// [`WriteError::NotFound`] if the object was deleted, even if one of the same name exists again.
+    /// [`WriteError::NotFound`] if the object was deleted, even if one of the same name exists again, or has left this view.
     pub async fn update_status(
         &self,
         key: &Key,
@@ -284,7 +289,14 @@ impl Store {
         status: serde_json::Value,
     ) -> Result<Arc<Object>, WriteError> {
         let (uid, not_found) = (uid.to_owned(), WriteError::NotFound(key.clone()));
-        let change = move |old: &Object| if old.uid() == uid { Ok(status) } else { Err(not_found) };
+        let node = self.node.clone().filter(|_| self.is_placed(&key.kind));
+        let change = move |old: &Object| {
+            if old.uid() == uid && node.is_none_or(|node| *node == *old.node()) {
+                Ok(status)
+            } else {
+                Err(not_found)
+            }
+        };
         self.change_status(key, &WriteOptions::default(), change).await
     }
 
@@ -393,12 +405,14 @@ impl Store {
     /// # Errors
     /// [`Expired`] if the changes since `from` are no longer kept. List again and watch from there.
     pub fn watch(&self, query: Query, from: Option<u64>) -> Result<Watch, Expired> {
-        watch::start(&self.inner.state, query, from)
+        watch::start(&self.inner.state, query, from, self.joined_node())
     }
 
-    /// Signals every commit, also one of only events or of the observe-only mode.
+    /// Signals every commit, also one of only events or of the observe-only mode. The view of a joined machine gets
+    /// only the changes that concern it.
     pub fn watch_commits(&self) -> tokio::sync::watch::Receiver<()> {
-        self.inner.committed.subscribe()
+        let Some(node) = self.joined_node() else { return self.inner.committed.subscribe() };
+        self.state().followers.lock().entry(node.into()).or_default().changed.subscribe()
     }
 
     pub fn is_closed(&self) -> bool {

@@ -106,7 +106,7 @@ impl Mirror {
         if self.store.observe_only().is_some() {
             return Ok(());
         }
-        let (version, mut states) = (Some(self.store.resource_version()), self.state.subscribe());
+        let (version, mut states) = (Some(self.store.latest_change()), self.state.subscribe());
         let settled = states.wait_for(|state| state.delivered >= version || state.problem.is_some());
         let state = self.store.clock().timeout(SILENCE_TIMEOUT, settled).await;
         let state = state.and_then(Result::ok).ok_or_else(silence)?;

@@ -45,7 +45,8 @@ pub struct Findings(Arc<Mutex<Shared>>);
 #[derive(Default)]
 struct Shared {
     by_uid: BTreeMap<String, Finding>,
-    controller: Option<UnboundedSender<String>>,
+    /// One for each machine.
+    controllers: Vec<UnboundedSender<String>>,
 }
 
 impl Findings {
@@ -62,10 +63,8 @@ impl Findings {
         }
         let mut shared = self.lock();
         shared.by_uid.insert(app.uid().to_owned(), finding);
-        if let Some(controller) = &shared.controller {
-            // A controller that subscribes again gets all results.
-            let _ = controller.unbounded_send(app.uid().to_owned());
-        }
+        // A controller that subscribes again gets all results.
+        shared.controllers.retain(|controller| controller.unbounded_send(app.uid().to_owned()).is_ok());
     }
 
     /// Keeps the results of these uids only.
@@ -76,7 +75,7 @@ impl Findings {
     pub(super) fn triggers(&self) -> BoxStream<'static, Trigger> {
         let (sender, later) = unbounded();
         let mut shared = self.lock();
-        shared.controller = Some(sender);
+        shared.controllers.push(sender);
         let earlier: Vec<String> = shared.by_uid.keys().cloned().collect();
         futures::stream::iter(earlier).chain(later).map(Trigger::Uid).boxed()
     }

@@ -9,6 +9,7 @@ use hearth_kinds::container::ContainerType;
 use hearth_kinds::network::Subnet;
 use hearth_kinds::route::ANY_PORT;
 use hearth_kinds::{Container, Database, Image, MdnsName, Network, Revision, Route, Snapshot, Volume};
+use hearth_meta::labels::NODE;
 use hearth_meta::{CommonStatus, HasCommonStatus, Reason, Resource, Summary};
 
 use super::render::Rendering;
@@ -191,7 +192,7 @@ fn named<'a, K: Resource>(list: &'a [Arc<K>], name: &str) -> Option<&'a K> {
 }
 
 /// Whether a stored child has the spec, labels and owner that the app declares. The subnet that the store
-/// chose for a network is not a difference, and neither is the port of a route.
+/// chose for a network is not a difference, and neither are the port of a route and the label of its machine.
 pub(crate) fn matches_declared(declared: &Object, stored: &Object) -> bool {
     let mut spec = declared.spec().clone();
     if declared.kind == "Network"
@@ -207,5 +208,8 @@ pub(crate) fn matches_declared(declared: &Object, stored: &Object) -> bool {
     let owners = |object: &Object| object.metadata.owner_references.clone().unwrap_or_default();
     let stored_owners = owners(stored);
     let is_owned = owners(declared).iter().all(|owner| stored_owners.contains(owner));
-    spec == *stored.spec() && declared.metadata.labels == stored.metadata.labels && is_owned
+    let labels =
+        [declared, stored].map(|it| it.metadata.labels.iter().flatten().filter(|(name, _)| *name != NODE));
+    let [declared_labels, stored_labels] = labels;
+    spec == *stored.spec() && declared_labels.eq(stored_labels) && is_owned
 }

@@ -82,9 +82,11 @@ impl ControllerRunner {
     /// Stops all changes if a resource is newer than the store, which proves that the store is an old copy.
     pub(super) async fn compare_versions(&self, resources: &[ExternalResource]) -> Result<(), WriteError> {
         let is_first = self.initial_list.pending().contains(&self.name);
-        // Later listings include resources that this process created since it started.
+        // Later listings include resources that this process created since it started. So may the first one of a
+        // machine that has joined again, whose agent refuses an older store itself.
+        let is_at_start = is_first && self.store.joined_node().is_none();
         let current_version =
-            if is_first { self.store.initial_resource_version() } else { self.store.resource_version() };
+            if is_at_start { self.store.initial_resource_version() } else { self.store.resource_version() };
         let own = resources.iter().filter(|resources| resources.lineage == self.store.lineage());
         // A person may have accepted the loss of newer versions already.
         let last_known_version = current_version.max(self.store.lost_resource_version());

@@ -27,7 +27,7 @@ impl Store {
     /// The same store with the access of one caller.
     #[must_use]
     pub fn for_caller(&self, caller: Arc<dyn CallerAccess>) -> Self {
-        Self { inner: self.inner.clone(), caller: Some(caller) }
+        Self { caller: Some(caller), ..self.clone() }
     }
 
     /// Whether the caller may know what a namespace contained at that time. An earlier namespace of the same name

@@ -129,7 +129,7 @@ impl Opened {
         let inner = Arc::new(inner);
         let state = inner.state.clone();
         tokio::spawn(writer::run(Arc::downgrade(&inner), state, queue, writer, lock));
-        Store { inner, caller: None }
+        Store { inner, caller: None, node: None }
     }
 }
 

@@ -8,6 +8,7 @@ use std::cell::OnceCell;
 use std::collections::HashMap;
 use std::sync::Arc;
 
+use hearth_meta::node::set_node;
 use hearth_meta::{KindInfo, ObjectMeta, Problem, Time, Timestamp};
 use serde_json::Value;
 
@@ -23,6 +24,7 @@ use crate::object::{Key, Object};
 mod admission;
 mod delete;
 mod mirror;
+mod placement;
 mod restore;
 mod write;
 
@@ -105,6 +107,7 @@ impl<'a> Stage<'a> {
                 self.update(&old, new, options)
             }
             Write::UpdateStatus { key, change } => self.update_status(&key, change, options),
+            Write::AssignNode { key, uid, node } => self.assign_node((&key, &uid), &node, options),
             Write::Delete { deletion, policy } => self.delete(&deletion, policy, options),
             Write::RemoveFinalizer { key, uid, finalizer } => {
                 self.remove_finalizer(&key, &uid, &finalizer, options)
@@ -140,6 +143,7 @@ impl<'a> Stage<'a> {
         if kind.has_status {
             object.body.remove("status");
         }
+        self.place(&mut object, kind);
         let object = self.admit(object, None, kind, problems)?;
         self.check_disk_space(options)?;
         self.check_gate((&object, None), kind, options)?;
@@ -179,6 +183,7 @@ impl<'a> Stage<'a> {
             )));
         }
         keep_identity(&mut new, old, kind);
+        set_node(&mut new.metadata, old.node());
         let mut problems = self.check_owners(&new, Some(old));
         problems.extend(self.check_owner_label(&new, Some(old)));
         problems.extend(check_command_annotations(&new, Some(old)));

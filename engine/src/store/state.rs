@@ -8,8 +8,10 @@ use std::sync::{Arc, Mutex, PoisonError};
 
 use hearth_meta::KindInfo;
 use hearth_meta::labels::OWNER_UID;
+use hearth_meta::node::MAIN;
 
 use super::intent::Intent;
+use super::nodes::FollowersByNode;
 use super::recent::Recent;
 use super::recovery::RecoveryState;
 use super::selector::Query;
@@ -27,6 +29,8 @@ pub(super) struct State {
     pub(super) dependents: HashMap<String, BTreeSet<Key>>,
     /// By the value of their label [`OWNER_UID`], with which every reconcile of an App finds its parts.
     pub(super) labelled: HashMap<String, BTreeSet<Key>>,
+    /// By their machine, unless that is the first one.
+    pub(super) on_joined_node: HashMap<String, BTreeSet<Key>>,
     pub(super) claims: HashMap<(&'static str, String), String>,
     pub(super) intents: HashMap<String, Intent>,
     pub(super) recovery: RecoveryState,
@@ -34,6 +38,7 @@ pub(super) struct State {
     /// Has its own lock, so that starting a watch needs only a read lock of the state. Then a caller's closure that
     /// reads the store while it runs in the writer cannot block.
     pub(super) watchers: Mutex<Vec<Watcher>>,
+    pub(super) followers: FollowersByNode,
     /// Whether the writer has ended.
     pub(super) is_closed: bool,
 }
@@ -51,13 +56,21 @@ impl State {
         self.objects.range(first..).take_while(move |(key, _)| is_in_list(key)).map(|(_, object)| object)
     }
 
-    /// The objects that match a query, by namespace and name.
-    pub(super) fn select(&self, query: &Query) -> Vec<Arc<Object>> {
+    /// The objects that match a query, by namespace and name. With a `node`, those of other machines may be left out.
+    pub(super) fn select(&self, query: &Query, node: Option<&str>) -> Vec<Arc<Object>> {
         let matches = |object: &&Arc<Object>| query.matches(object);
-        let Some(owner) = query.required_label(OWNER_UID) else {
-            return self.of_kind(&query.kind, query.namespace.as_deref()).filter(matches).cloned().collect();
+        let index = match (query.required_label(OWNER_UID), node) {
+            (Some(owner), _) => self.labelled.get(owner),
+            (None, Some(node)) => self.on_joined_node.get(node),
+            (None, None) => {
+                return self
+                    .of_kind(&query.kind, query.namespace.as_deref())
+                    .filter(matches)
+                    .cloned()
+                    .collect();
+            }
         };
-        let keys = self.labelled.get(owner).into_iter().flatten().filter(|key| key.kind == query.kind);
+        let keys = index.into_iter().flatten().filter(|key| key.kind == query.kind);
         keys.filter_map(|key| self.objects.get(key)).filter(matches).cloned().collect()
     }
 
@@ -94,6 +107,9 @@ impl State {
 
     pub(super) fn insert(&mut self, key: &Key, object: &Arc<Object>, kind: Option<&KindInfo>) {
         self.by_uid.insert(object.uid().to_owned(), key.clone());
+        if object.node() != MAIN {
+            self.on_joined_node.entry(object.node().to_owned()).or_default().insert(key.clone());
+        }
         for owner in object.owners() {
             self.dependents.entry(owner.to_owned()).or_default().insert(key.clone());
         }
@@ -108,6 +124,7 @@ impl State {
 
     fn remove(&mut self, key: &Key, object: &Object, kind: Option<&KindInfo>) {
         self.by_uid.remove(object.uid());
+        remove_from(&mut self.on_joined_node, object.node(), key);
         for owner in object.owners() {
             remove_from(&mut self.dependents, owner, key);
         }
@@ -124,16 +141,19 @@ impl State {
     }
 
     /// Sends a committed change to every watcher, and removes watchers that do not keep up.
-    pub(super) fn publish(&mut self, change: &Arc<Change>) {
+    pub(super) fn publish(&mut self, change: &Arc<Change>, kind: Option<&KindInfo>) {
         let watchers = self.watchers.get_mut().unwrap_or_else(PoisonError::into_inner);
         watchers.retain(|watcher| watcher.send(change));
+        self.followers.publish(change, kind.map(|kind| kind.locality).unwrap_or_default());
         self.recent.push(change);
     }
 
-    /// The watcher gets every change from now on.
-    pub(super) fn add_watcher(&self, watcher: Watcher) {
-        if !self.is_closed {
-            self.watchers.lock().unwrap_or_else(PoisonError::into_inner).push(watcher);
+    /// The watcher gets every change from now on, or those that concern a joined machine.
+    pub(super) fn add_watcher(&self, watcher: Watcher, node: Option<&str>) {
+        match node {
+            _ if self.is_closed => {}
+            Some(node) => self.followers.lock().entry(node.into()).or_default().watchers.push(watcher),
+            None => self.watchers.lock().unwrap_or_else(PoisonError::into_inner).push(watcher),
         }
     }
 
@@ -141,6 +161,7 @@ impl State {
     pub(super) fn close_watches(&mut self) {
         self.is_closed = true;
         self.watchers.get_mut().unwrap_or_else(PoisonError::into_inner).clear();
+        self.followers.lock().values_mut().for_each(|followers| followers.watchers.clear());
     }
 }
 
@@ -154,10 +175,11 @@ fn owner_label(object: &Object) -> Option<&String> {
     object.metadata.labels.as_ref()?.get(OWNER_UID)
 }
 
-/// Whether the indexes of owners and claims need no update. Claims depend on the spec only.
+/// Whether the indexes of owners and claims need no update. Claims depend only on the spec and the machine.
 fn is_indexed_the_same(old: &Object, new: &Object) -> bool {
     old.uid() == new.uid()
         && old.metadata.owner_references == new.metadata.owner_references
         && owner_label(old) == owner_label(new)
+        && old.node() == new.node()
         && old.spec() == new.spec()
 }

@@ -105,7 +105,12 @@ impl Watcher {
 }
 
 /// Starts a watch. The read lock keeps the state from changing meanwhile, so no change is missed or reported twice.
-pub(super) fn start(shared: &Arc<RwLock<State>>, query: Query, from: Option<u64>) -> Result<Watch, Expired> {
+pub(super) fn start(
+    shared: &Arc<RwLock<State>>,
+    query: Query,
+    from: Option<u64>,
+    node: Option<&str>,
+) -> Result<Watch, Expired> {
     let state = shared.read().expect("no writer panics while it holds the lock");
     let now = state.resource_version;
     let from = from.unwrap_or(now);
@@ -118,7 +123,7 @@ pub(super) fn start(shared: &Arc<RwLock<State>>, query: Query, from: Option<u64>
         |change: &&Arc<RecentChange>| query.matches_kind(&change.key.kind) && is_within(&change.key);
     let backlog: Vec<_> = state.recent.since(from).filter(is_watched).cloned().collect();
     let (sender, changes) = mpsc::channel(MAX_LAG);
-    state.add_watcher(Watcher { kind: query.kind.clone(), changes: sender });
+    state.add_watcher(Watcher { kind: query.kind.clone(), changes: sender }, node);
     Ok(Watch {
         query,
         backlog: backlog.into_iter(),

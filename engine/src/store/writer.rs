@@ -234,7 +234,7 @@ fn publish(inner: &Inner, batch: Batch) {
     let mut state = inner.state.write().expect("no writer panics while it holds the lock");
     for (change, _) in batch.changes {
         state.apply(&change, inner.kinds.get(change.key.kind.as_str()));
-        state.publish(&change);
+        state.publish(&change, inner.kinds.get(change.key.kind.as_str()));
     }
     for key in &batch.reused_uids {
         state.recovery.reserved_uids.remove(key);

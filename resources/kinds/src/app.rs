@@ -1,12 +1,11 @@
 //! `App`: an application from a compose file or a package, with everything it needs.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use hearth_meta::database::{DatabaseRequest, check_requests};
 use hearth_meta::name::{check_dns_label, check_slug};
 use hearth_meta::resource::Gate;
-use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Summary};
+use hearth_meta::{KindInfo, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -18,7 +17,7 @@ use crate::disk;
 use crate::exposure::AppExposure;
 use crate::fields::{Limits, SecretKeyRef, check_unique};
 use crate::health_issue::gates;
-use crate::kind::{Kind, Placement, Rights};
+use crate::kind::{Kind, Locality, Placement, Rights};
 pub use crate::permissions::Permissions;
 use crate::permissions::{earlier_format, rules as grants};
 use crate::policy::{DataPolicy, DriftPolicy, Power};
@@ -28,6 +27,7 @@ mod data;
 mod hooks;
 mod oidc;
 mod slug;
+mod status;
 mod updates;
 
 pub use data::{AppData, DataClass};
@@ -35,6 +35,7 @@ pub use hooks::{Hook, HookEvent, HookResult};
 pub use oidc::Oidc;
 pub(crate) use slug::slug_claim;
 use slug::{allocate, claims};
+pub use status::{AppStatus, ImageUpdate, ServiceStatus};
 pub(crate) use updates::parse_time_of_day;
 pub use updates::{
     AvailableUpdate, ImagePullSecret, RollbackRequest, UpdateCheck, UpdateHazard, UpdatePhase, UpdatePolicy,
@@ -135,6 +136,10 @@ pub struct AppSpec {
     /// Databases that Hearth runs for the app. They are part of its snapshots and backups.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub databases: Vec<DatabaseRequest>,
+    /// Name of the Machine that runs the app and has its data; `main` in a new App without it. Changing it moves the app.
+    /// If it is omitted later, the stored one is kept. `Any` lets Docker Swarm place an app that has no data directories.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
     /// Name of the Disk for all data of the app, which may not be a combined one. Defaults to the disk of Hearth's own
     /// data. Changing it moves the data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -161,7 +166,8 @@ pub struct AppSpec {
 }
 
 /// Fields that give access to resources outside the app, so that only an admin may set them.
-pub(crate) const PRIVILEGED_FIELDS: [&str; 12] = [
+pub(crate) const PRIVILEGED_FIELDS: [&str; 13] = [
+    "spec.node",
     "spec.exposure",
     "spec.storage",
     "spec.data[].folder",
@@ -212,115 +218,16 @@ pub struct ValueSource {
     pub secret_key_ref: SecretKeyRef,
 }
 
-/// Observed state of an App.
-#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct AppStatus {
-    /// Fields that every status has.
-    #[serde(flatten)]
-    pub common: CommonStatus,
-    /// URL of the app.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub url: Option<String>,
-    /// URL of the app in the home's Domain, once that has a certificate.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub domain_url: Option<String>,
-    /// Port of this machine at which the app also answers over HTTP.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub port: Option<i32>,
-    /// Whether the name in the URL does not lead to this machine, so that only the port works.
-    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
-    pub name_unpublished: bool,
-    /// Name of the Revision that was applied last.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub revision: Option<String>,
-    /// Result of the last request to pull the app's images again.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub image_update: Option<ImageUpdate>,
-    /// A newer version that was found, unless `update` holds it back.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub available: Option<AvailableUpdate>,
-    /// The last search for a newer version, if it failed or one was requested.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub update_check: Option<UpdateCheck>,
-    /// The update or rollback that is in progress, or else the last one.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub update: Option<UpdateStatus>,
-    /// The last value of each request annotation that was accepted. From then on `update` shows its progress.
-    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
-    pub observed_requests: BTreeMap<String, String>,
-    /// Name of the Disk that holds the data. It differs from `spec.storage` until a move is complete.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub storage: Option<String>,
-    /// Class of each data directory, by the path of its Volume.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub data: Vec<AppData>,
-    /// The hook that ran last.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub last_hook: Option<HookResult>,
-    /// The Backup or Restore for which the app is stopped, such as `backup/usb-20261226-0330`.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub stopped_for: Option<String>,
-    /// The last value of the annotation `hearth.dev/restart-requested-at` for which all services were stopped.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub restarted_for: Option<String>,
-    /// State of each service.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
-    pub services: Vec<ServiceStatus>,
-    /// What the app was granted, with one sentence for each grant.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub granted: Vec<String>,
-    /// Changes made to the compose file on import, and options that were ignored.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub warnings: Vec<String>,
-}
-
-impl HasCommonStatus for AppStatus {
-    fn common(&self) -> &CommonStatus {
-        &self.common
-    }
-    fn common_mut(&mut self) -> &mut CommonStatus {
-        &mut self.common
-    }
-}
-
-/// Result of a request to pull an app's images again.
-#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct ImageUpdate {
-    /// The request: the value of the annotation `hearth.dev/pull-requested-at`.
-    pub requested_at: String,
-    /// Services whose image has changed. Without any and without an error, all images were up to date.
-    #[serde(default, skip_serializing_if = "Vec::is_empty")]
-    pub services: Vec<String>,
-    /// Why an image could not be pulled. The app then keeps all its images.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    pub error: Option<String>,
-}
-
-/// Observed state of one service.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
-#[serde(rename_all = "camelCase")]
-pub struct ServiceStatus {
-    /// Name of the service in the compose file.
-    pub name: String,
-    /// Whether it is a long-running service or a job.
-    pub r#type: crate::container::ContainerType,
-    /// Name of the service's Container.
-    pub container: String,
-    /// Summary of its state.
-    pub summary: Summary,
-    /// Time at which the job completed.
-    #[serde(default, skip_serializing_if = "Option::is_none")]
-    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
-    pub completed_at: Option<hearth_meta::Time>,
-}
-
 /// Keeps the slug of an existing App. A new App without a preferred slug gets its own name.
 pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
     address::keep_local_name(new, old);
     keep_access(new, old);
+    // A manifest that says nothing of machines must not move the data back.
+    if let (Some(spec), Some(node)) =
+        (new.get_mut("spec").and_then(Value::as_object_mut), old.and_then(|old| old["spec"].get("node")))
+    {
+        spec.entry("node").or_insert_with(|| node.clone());
+    }
     // As a value it would be privileged too, and members could not bring their app home.
     if let Some(spec) = new
         .get_mut("spec")
@@ -348,6 +255,7 @@ pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
 impl Kind for App {
     const RIGHTS: Rights = Rights::Write;
     const PLACEMENT: Placement = Placement::Server;
+    const LOCALITY: Locality = Locality::Placed;
     const GATE: Option<Gate> = Some(|new, old, list| {
         disk::gates::check_app(new, old, list).or_else(|| gates::check_app(new, old, list))
     });

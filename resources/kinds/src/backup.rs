@@ -6,7 +6,7 @@ use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::kind::{Kind, Placement, Rights};
+use crate::kind::{Kind, Locality, Placement, Rights};
 
 mod item;
 mod run;
@@ -65,6 +65,7 @@ impl HasCommonStatus for BackupStatus {
 impl Kind for Backup {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Server;
+    const LOCALITY: Locality = Locality::Shared;
     const NOT_EXPORTED: Option<&'static str> = Some("each is one run; export the backup targets instead");
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {

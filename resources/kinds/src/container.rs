@@ -21,7 +21,7 @@ pub use status::{Address, ContainerStatus, CrashLoop, ExitCause, LastRun};
 
 use crate::Settings;
 use crate::fields::{Label, Limits, SecretKeyRef};
-use crate::kind::{AppPart, Kind, Placement, Rights};
+use crate::kind::{AppPart, Kind, Locality, Placement, Rights};
 use crate::permissions::Protocol;
 use crate::policy::{DriftPolicy, Power};
 
@@ -441,6 +441,7 @@ impl Kind for Container {
     const RIGHTS: Rights = Rights::DecideDrift;
     /// A container may notice first that a folder is missing or back.
     const PLACEMENT: Placement = Placement::Declared { status_fields: &["reason"] };
+    const LOCALITY: Locality = Locality::Placed;
     const APP_PART: Option<AppPart> = Some(AppPart {
         restore_order: 6,
         is_running: true,

@@ -10,7 +10,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::Settings;
-use crate::kind::{Kind, Placement, Rights};
+use crate::kind::{Kind, Locality, Placement, Rights};
 
 pub(crate) mod gates;
 
@@ -143,6 +143,7 @@ pub fn check_uuid(uuid: &str) -> Result<(), String> {
 impl Kind for Disk {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Agent { status_fields: &["layout"] };
+    const LOCALITY: Locality = Locality::Placed;
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
         let (spec, name) = (&new.spec, new.metadata.name.as_deref().unwrap_or_default());

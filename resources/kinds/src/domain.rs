@@ -10,7 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::kind::{Kind, Placement, Rights};
+use crate::kind::{Kind, Locality, Placement, Rights};
 
 pub const LETS_ENCRYPT: &str = "https://acme-v02.api.letsencrypt.org/directory";
 /// Leaves room for the longest name of an app.
@@ -222,6 +222,7 @@ impl Kind for Domain {
     const RIGHTS: Rights = Rights::AdminsOnly;
     /// The resolver in the tunnel needs its name.
     const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+    const LOCALITY: Locality = Locality::Shared;
     const HAS_FINALIZER: bool = false;
     const GATE: Option<Gate> = Some(check_only_one);
 

@@ -10,7 +10,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::disk::check_uuid;
-use crate::kind::{Kind, Placement, Rights};
+use crate::kind::{Kind, Locality, Placement, Rights};
 
 /// A request to erase drives and to create the file system of a Disk on them. It is tried once.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -87,6 +87,7 @@ impl ErasureSpec {
 impl Kind for Erasure {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+    const LOCALITY: Locality = Locality::Placed;
     const NOT_EXPORTED: Option<&'static str> = Some("each is one request, which must not be repeated");
     const HAS_FINALIZER: bool = false;
 

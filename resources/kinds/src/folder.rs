@@ -9,7 +9,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::disk;
 use crate::health_issue::gates;
-use crate::kind::{Kind, Placement, Rights};
+use crate::kind::{Kind, Locality, Placement, Rights};
 
 /// A Folder that every household has.
 pub struct StandardFolder {
@@ -107,6 +107,7 @@ impl Kind for Folder {
     const RIGHTS: Rights = Rights::Read;
     /// An agent that lost its store must not replace a missing directory by an empty one.
     const PLACEMENT: Placement = Placement::Agent { status_fields: &["path", "disk"] };
+    const LOCALITY: Locality = Locality::Placed;
     const GATE: Option<Gate> = Some(|new, old, list| {
         disk::gates::check_folder(new, old, list).or_else(|| gates::check_folder(new, old, list))
     });

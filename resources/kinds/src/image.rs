@@ -5,7 +5,7 @@ use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::kind::{AppPart, Kind, Placement, Rights};
+use crate::kind::{AppPart, Kind, Locality, Placement, Rights};
 
 /// Desired state of an Image.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -157,6 +157,7 @@ impl ImageStatus {
 impl Kind for Image {
     const RIGHTS: Rights = Rights::Read;
     const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+    const LOCALITY: Locality = Locality::Placed;
     const APP_PART: Option<AppPart> =
         Some(AppPart { restore_order: 1, is_running: false, recorded_status: Some(&[]) });
 

@@ -1,5 +1,6 @@
 //! `Kind`: all that the rest of Hearth needs to know about a kind, declared in the kind's own file.
 
+pub use hearth_meta::node::Locality;
 use hearth_meta::resource::Gate;
 use hearth_meta::{KindInfo, Problem, Resource};
 use kube::CustomResourceExt;
@@ -11,6 +12,7 @@ use crate::Settings;
 pub(crate) trait Kind: Resource + CustomResourceExt {
     const RIGHTS: Rights;
     const PLACEMENT: Placement;
+    const LOCALITY: Locality = Locality::Home;
     /// `None` unless Apps own objects of this kind.
     const APP_PART: Option<AppPart> = None;
     /// Why `hearth export` leaves the kind out, and what to do instead.

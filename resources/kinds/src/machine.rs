@@ -1,4 +1,4 @@
-//! `Machine`: the name, the time zone and the updates of the computer. There is at most one, named `main`.
+//! `Machine`: the name, the time zone and the updates of a computer. The one with the server is named `main`.
 
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::{Gate, ListObjects};
@@ -10,12 +10,12 @@ use serde_json::Value;
 
 use crate::DriftPolicy;
 use crate::app::UpdateWindow;
-use crate::kind::{Kind, Placement, Rights};
+use crate::kind::{Kind, Locality, Placement, Rights};
 
 pub mod updates;
 
-/// The name of the only Machine.
-pub const NAME: &str = "main";
+/// The name of the Machine that has the server.
+pub const NAME: &str = hearth_meta::node::MAIN;
 const MAX_ZONE_BYTES: usize = 64;
 
 /// Desired state of the computer that Hearth runs on. What is left out stays as it is, also after the object is deleted.
@@ -111,16 +111,13 @@ fn check_apps(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option
 impl Kind for Machine {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+    const LOCALITY: Locality = Locality::Machine;
     const HAS_FINALIZER: bool = false;
     const GATE: Option<Gate> = Some(check_apps);
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
-        let is_other = new.metadata.name.as_deref() != Some(NAME);
         let checks = [
-            (
-                "metadata.name",
-                is_other.then(|| format!("must be {NAME}; the name of the computer is spec.hostName")),
-            ),
+            ("metadata.name", new.metadata.name.as_deref().and_then(|name| check_name(name).err())),
             ("spec.hostName", new.spec.host_name.as_deref().and_then(|name| check_name(name).err())),
             ("spec.timeZone", new.spec.time_zone.as_deref().and_then(|zone| check_time_zone(zone).err())),
         ];

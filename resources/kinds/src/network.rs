@@ -11,7 +11,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::baseline::Baseline;
-use crate::kind::{AppPart, Kind, Placement, Rights};
+use crate::kind::{AppPart, Kind, Locality, Placement, Rights};
 use crate::policy::DriftPolicy;
 use crate::{HOUSEHOLD, SYSTEM, Settings};
 
@@ -130,6 +130,7 @@ pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
 impl Kind for Network {
     const RIGHTS: Rights = Rights::DecideDrift;
     const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+    const LOCALITY: Locality = Locality::Placed;
     const APP_PART: Option<AppPart> =
         Some(AppPart { restore_order: 2, is_running: false, recorded_status: Some(&[]) });
 

@@ -13,7 +13,7 @@ use kube::core::NamespaceResourceScope;
 use serde_json::Value;
 
 use crate::home_network::Profile;
-use crate::kind::{AppPart, Kind, Placement, Rights};
+use crate::kind::{AppPart, Kind, Locality, Placement, Rights};
 use crate::network::Pool;
 use crate::{core, route};
 
@@ -177,12 +177,14 @@ fn core_kinds() -> [KindInfo; 2] {
     [
         KindInfo {
             validate: core::validate_namespace,
+            locality: Locality::Shared,
             ..core_info("Namespace", "namespaces", "namespace", &["ns"], Scope::Cluster)
         },
         KindInfo {
             default: core::default_secret,
             validate: core::validate_secret,
             is_secret: true,
+            locality: Locality::Shared,
             ..core_info("Secret", "secrets", "secret", &[], Scope::Namespaced)
         },
     ]
@@ -222,6 +224,7 @@ fn extend<K: Kind>(info: KindInfo, settings: &Settings) -> KindInfo {
         finalizers: Vec::from_iter(K::HAS_FINALIZER.then(|| finalizer(info.singular))),
         validate: validate::<K>,
         gate: K::GATE,
+        locality: K::LOCALITY,
         ..info
     };
     K::extend(info, settings)

@@ -8,7 +8,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::backup::{Item, Run};
 use crate::folder::is_file_name;
-use crate::kind::{Kind, Placement, Rights};
+use crate::kind::{Kind, Locality, Placement, Rights};
 
 const MAX_PATHS: usize = 1000;
 
@@ -94,6 +94,7 @@ impl RestoreSpec {
 impl Kind for Restore {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+    const LOCALITY: Locality = Locality::Shared;
     const NOT_EXPORTED: Option<&'static str> = Some("each is one request, which must not be repeated");
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {

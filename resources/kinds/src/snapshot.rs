@@ -7,7 +7,7 @@ use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
-use crate::kind::{AppPart, Kind, Placement, Rights};
+use crate::kind::{AppPart, Kind, Locality, Placement, Rights};
 use crate::volume::{instance_problem, path_problems};
 
 /// How long a Snapshot is kept: long enough for an app that people use once a week.
@@ -131,6 +131,7 @@ impl Snapshot {
 impl Kind for Snapshot {
     const RIGHTS: Rights = Rights::Read;
     const PLACEMENT: Placement = Placement::Server;
+    const LOCALITY: Locality = Locality::Placed;
     const APP_PART: Option<AppPart> =
         Some(AppPart { restore_order: 4, is_running: false, recorded_status: Some(&["takenAt", "failure"]) });
     const NOT_EXPORTED: Option<&'static str> =

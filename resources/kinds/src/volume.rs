@@ -6,7 +6,7 @@ use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::folder::check_reference;
-use crate::kind::{AppPart, Kind, Placement, Rights};
+use crate::kind::{AppPart, Kind, Locality, Placement, Rights};
 use crate::policy::{DataPolicy, DriftPolicy};
 
 /// Desired state of a Volume.
@@ -135,6 +135,7 @@ impl Kind for Volume {
     /// With a Volume of their own, members could mount the data of others.
     const RIGHTS: Rights = Rights::DecideDrift;
     const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+    const LOCALITY: Locality = Locality::Placed;
     const APP_PART: Option<AppPart> =
         Some(AppPart { restore_order: 3, is_running: false, recorded_status: Some(&["madeAt", "folder"]) });
 

@@ -30,6 +30,8 @@ pub const OBSTACLE: &str = "hearth.dev/obstacle";
 pub const WARNING: &str = "hearth.dev/warning";
 /// Label on an App: it is the temporary copy of a restore test, and has no address. The value names the Restore.
 pub const RESTORE_TEST: &str = "hearth.dev/restore-test";
+/// Label: name of the Machine that an object or its owner is on. Only the store writes it, see [`crate::node`].
+pub const NODE: &str = "hearth.dev/node";
 /// Label: name of the service in the App.
 pub const SERVICE: &str = "hearth.dev/service";
 /// Label on containers, networks and other backend resources: UID of their object.

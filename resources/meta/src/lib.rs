@@ -26,6 +26,7 @@ pub mod problem;
 pub mod schema;
 pub mod schema_types;
 pub mod name;
+pub mod node;
 pub mod path;
 pub mod quantity;
 pub mod labels;

@@ -8,6 +8,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use crate::node::Locality;
 use crate::{HasCommonStatus, Lazy, Problem, schema};
 
 /// A typed object with metadata, spec and status, as derived by `kube::CustomResource`.
@@ -135,6 +136,7 @@ pub struct KindInfo {
     pub singular: &'static str,
     pub short_names: &'static [&'static str],
     pub scope: Scope,
+    pub locality: Locality,
     /// Whether it has a status subresource.
     pub has_status: bool,
     /// Whether its content is secret: encrypted in the store, and never in the history or in logs.
@@ -184,6 +186,7 @@ impl KindInfo {
             singular: names.1,
             short_names: &[],
             scope,
+            locality: Locality::Home,
             has_status: false,
             is_secret: false,
             privileged_fields: &[],

@@ -18,8 +18,11 @@ use crate::certificates::web_authority::WebAuthority;
 use crate::config::Config;
 use crate::system::bundle;
 
+pub mod fake_machines;
+pub mod joined;
 mod port_conflicts;
 
+use joined::JoinedMachines;
 use port_conflicts::PortConflicts;
 
 /// The backends of the machine, and the names of Hearth's resources there.
@@ -31,12 +34,24 @@ pub struct MachineAccess {
     pub addresses: Addresses,
     /// `None` without an agent.
     pub mirror: Option<Mirror>,
+    /// The further machines of the home.
+    pub joined: JoinedMachines,
     pub naming: Naming,
     /// The HTTP port of the apps.
     pub http_port: u16,
     pub https_port: u16,
     /// Notified when a person has begun an update of the machine.
     pub update_request: Arc<tokio::sync::Notify>,
+}
+
+impl MachineAccess {
+    /// The backends of the Machine of this name.
+    ///
+    /// # Errors
+    /// If no such machine has joined.
+    pub fn backends_of(&self, node: &str) -> Result<Backends, hearth_backends::BackendError> {
+        self.joined.with_main(self.backends.clone()).backends(node)
+    }
 }
 
 /// Connects the backends of the real machine, or with `--fake` those of a simulated one.

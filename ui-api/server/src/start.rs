@@ -25,6 +25,7 @@ use crate::system::{home_network, standard_folders};
 
 mod disk;
 mod home_files;
+mod joined;
 mod observers;
 pub mod wiring;
 
@@ -166,7 +167,12 @@ impl RunningServer {
             tracing::warn!(error = format!("{error:#}"), "apps are served without HTTPS");
         }
         let catalog = Arc::new(Catalog::new(&config.data_dir).with_agent(machine::remote_backends(config)));
-        let controllers = wiring::start_controllers(&store, backends, agent, catalog, config).await?;
+        let connector = Arc::new(machine::fake_machines::FakeMachines {
+            data_dir: config.data_dir.clone(),
+            clock: store.clock().clone(),
+        });
+        let controllers =
+            wiring::start_controllers(&store, (backends, agent), connector, catalog, config).await?;
         let machine = controllers.machine(config).await;
         let observers = observers::Observers::new(&store, machine.clone(), config);
         let options = ServerOptions {

@@ -228,7 +228,11 @@ impl Simulation {
         let starting = runtime.spawn(async move {
             create_namespaces(&server_store).await?;
             let catalog = Arc::new(catalog::EmptySources::default());
-            wiring::start_controllers(&server_store, backends, agent, catalog, &config).await
+            let connector = Arc::new(hearth_server::machine::fake_machines::FakeMachines {
+                data_dir: config.data_dir.clone(),
+                clock: server_store.clock().clone(),
+            });
+            wiring::start_controllers(&server_store, (backends, agent), connector, catalog, &config).await
         });
         while !starting.is_finished() {
             self.run_until_idle(Some(&runtime));

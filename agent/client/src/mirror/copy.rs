@@ -1,6 +1,9 @@
 //! Which kinds the agent gets, and which parts of their objects.
 
-use hearth_engine::Object;
+use std::collections::BTreeSet;
+use std::sync::Arc;
+
+use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::kind::Placement;
 use hearth_kinds::registry::{Entry, KINDS};
@@ -13,6 +16,22 @@ use serde_json::{Map, Value};
 pub fn mirrored_kinds() -> impl Iterator<Item = &'static str> {
     let own = KINDS.iter().filter(|kind| kind.placement != Placement::Server).map(Entry::name);
     [kind_name::<Namespace>()].into_iter().chain(own)
+}
+
+/// The objects of these kinds that the agent of a view gets. A joined machine gets only those that are on it.
+pub(super) fn list_for_agent(store: &Store, kinds: impl Iterator<Item = &'static str>) -> Vec<Arc<Object>> {
+    let kinds = kinds.filter(|kind| store.joined_node().is_none() || store.is_placed(kind));
+    kinds.flat_map(|kind| store.list(&Query::of_kind(kind)).items).collect()
+}
+
+/// All that the agent of a view gets, in the order of delivery.
+pub(super) fn list_mirrored(store: &Store) -> Vec<Arc<Object>> {
+    let objects = list_for_agent(store, mirrored_kinds());
+    if store.joined_node().is_none() {
+        return objects;
+    }
+    let names: BTreeSet<_> = objects.iter().filter_map(|object| object.metadata.namespace.clone()).collect();
+    names.into_iter().filter_map(|name| store.get(&Key::of::<Namespace>("", name))).chain(objects).collect()
 }
 
 /// Whether the agent runs the kind's controller. Otherwise a copy only declares what the server may request.

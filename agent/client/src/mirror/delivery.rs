@@ -9,11 +9,11 @@ use std::sync::Arc;
 use hearth_backends::BackendError;
 use hearth_engine::controller::spec_hash;
 use hearth_engine::store::{EventKind, NewEvent};
-use hearth_engine::{Object, Query, Store, pause};
+use hearth_engine::{Object, Store, pause};
 use hearth_meta::Timestamp;
 use hearth_meta::labels::PAUSED_UNTIL;
 
-use super::copy::{copy_of, is_run_by_agent, mirrored_kinds};
+use super::copy::{copy_of, is_run_by_agent, list_mirrored};
 use super::messages::{APPLY, Applied, Changes, Copies};
 use super::{Mirror, store_error};
 
@@ -52,8 +52,7 @@ impl<'a> Delivery<'a> {
     pub(super) async fn send_changes(&mut self) -> Result<(), BackendError> {
         let store = &self.mirror.store;
         let version = store.resource_version();
-        let objects: Vec<_> =
-            mirrored_kinds().flat_map(|kind| store.list(&Query::of_kind(kind)).items).collect();
+        let objects = list_mirrored(store);
         let changes = Changes {
             lineage: store.lineage().to_owned(),
             deletions: self.find_deletions(&objects).await?,
@@ -64,8 +63,8 @@ impl<'a> Delivery<'a> {
             for copy in &changes.copies {
                 self.record_result(copy, applied.rejected.get(copy.uid())).await;
             }
-            self.deleting.extend(changes.deletions);
-            for uid in &applied.deleted {
+            self.deleting.extend(changes.deletions.iter().cloned());
+            for uid in applied.deleted.intersection(&changes.deletions) {
                 self.finish_deletion(uid).await?;
             }
         }
@@ -101,7 +100,13 @@ impl<'a> Delivery<'a> {
         if !missing.is_empty() {
             let history = store.former_objects(&missing).await.map_err(store_error)?;
             for uid in missing {
-                if history.get(&uid).is_some_and(|former| former.deleted_by.is_some()) {
+                // An agent would clean up after the kinds that it runs, so only a declaration follows its object away.
+                let has_left = store.by_uid(&uid).is_some_and(|object| {
+                    !is_run_by_agent(&object.kind)
+                        && (!store.is_in_view(&object)
+                            || store.joined_node().is_some() && !store.is_placed(&object.kind))
+                });
+                if has_left || history.get(&uid).is_some_and(|former| former.deleted_by.is_some()) {
                     deletions.insert(uid);
                 } else {
                     self.unknown.extend(self.held.remove_entry(&uid));
@@ -130,7 +135,8 @@ impl<'a> Delivery<'a> {
         self.held.remove(uid);
         self.sent.remove(uid);
         self.rejected.remove(uid);
-        if let Some(object) = store.by_uid(uid)
+        self.deleting.remove(uid);
+        if let Some(object) = store.by_uid(uid).filter(|object| store.is_in_view(object))
             && let Some(finalizer) = pending_finalizer(store, &object)
         {
             store.remove_finalizer(&object.key(), uid, finalizer).await.map_err(store_error)?;

@@ -5,14 +5,14 @@ use std::collections::BTreeMap;
 use futures::future::join_all;
 use hearth_engine::controller::Blocked;
 use hearth_engine::store::{EventKind, NewEvent};
-use hearth_engine::{Object, Query, Store, WriteError};
+use hearth_engine::{Object, Store, WriteError};
 use hearth_meta::condition::with_transition_times;
 use hearth_meta::{CommonStatus, Condition, ConditionStatus, ObjectRef, Reason, ReasonClass, Summary, Time};
 use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::Mirror;
-use super::copy::{is_run_by_agent, mirrored_kinds};
+use super::copy::{is_run_by_agent, list_for_agent, mirrored_kinds};
 
 /// Both maps have UIDs as keys.
 pub(super) async fn write_statuses(
@@ -60,11 +60,9 @@ pub(super) async fn set_problem(mirror: &Mirror, problem: Option<Blocked>) {
 /// A write that fails is repeated with the next heartbeat.
 async fn write_each(store: &Store, status_of: impl Fn(&Object) -> Option<Value>) {
     let mut writes = Vec::new();
-    for kind in mirrored_kinds().filter(|kind| is_run_by_agent(kind)) {
-        for object in store.list(&Query::of_kind(kind)).items {
-            if let Some(status) = status_of(&object).filter(|status| status != object.status()) {
-                writes.push(async move { store.update_status(&object.key(), object.uid(), status).await });
-            }
+    for object in list_for_agent(store, mirrored_kinds().filter(|kind| is_run_by_agent(kind))) {
+        if let Some(status) = status_of(&object).filter(|status| status != object.status()) {
+            writes.push(async move { store.update_status(&object.key(), object.uid(), status).await });
         }
     }
     for error in join_all(writes).await.into_iter().filter_map(Result::err) {

@@ -67,7 +67,7 @@ impl Stage<'_> {
     }
 
     /// Lets the kind allocate unique names, such as a subnet, and reports claims that another object holds.
-    fn check_claims(&self, value: &mut Value, kind: &KindInfo, is_restored: bool) -> Vec<Problem> {
+    pub(super) fn check_claims(&self, value: &mut Value, kind: &KindInfo, is_restored: bool) -> Vec<Problem> {
         let own = value["metadata"]["uid"].as_str().unwrap_or_default().to_owned();
         let holder = |claim: &Claim| match self.holder(claim) {
             Some(uid) if uid == own => ClaimHolder::Itself,
@@ -187,7 +187,7 @@ impl Stage<'_> {
         }
     }
 
-    fn key_of(&self, uid: &str) -> Option<Key> {
+    pub(super) fn key_of(&self, uid: &str) -> Option<Key> {
         let staged = self.objects.values().flatten().find(|object| object.uid() == uid);
         staged.map(|object| object.key()).or_else(|| self.state.by_uid.get(uid).cloned())
     }

@@ -2,6 +2,7 @@
 
 use std::sync::Arc;
 
+use hearth_meta::node::Locality;
 use hearth_meta::{ObjectMeta, Problem, Time};
 
 use super::Stage;
@@ -48,6 +49,10 @@ impl Stage<'_> {
             ..object.metadata
         };
         object.api_version = kind.api_version();
+        // Without an owner it stays where the record says that its data is.
+        if kind.locality == Locality::Machine || self.find_owner(&object).is_some() {
+            self.place(&mut object, kind);
+        }
         let object = self.admit(object, None, kind, problems)?;
         self.save(None, object, Some("restore"), options)
     }

@@ -29,6 +29,11 @@ pub(in crate::store) enum Write {
         key: Key,
         change: StatusEdit,
     },
+    AssignNode {
+        key: Key,
+        uid: String,
+        node: String,
+    },
     Delete {
         deletion: Deletion,
         /// `None` keeps the policy of an earlier deletion request.
@@ -46,9 +51,10 @@ impl Write {
     pub(in crate::store) fn kind(&self) -> &str {
         match self {
             Self::Create(object) | Self::Restore(object) | Self::Mirror(object) => &object.kind,
-            Self::Update { key, .. } | Self::UpdateStatus { key, .. } | Self::RemoveFinalizer { key, .. } => {
-                &key.kind
-            }
+            Self::Update { key, .. }
+            | Self::UpdateStatus { key, .. }
+            | Self::AssignNode { key, .. }
+            | Self::RemoveFinalizer { key, .. } => &key.kind,
             Self::Delete { deletion, .. } => &deletion.key.kind,
         }
     }
@@ -60,7 +66,10 @@ impl Write {
             Self::Restore(object) => Some(Self::Restore(object.clone())),
             Self::Mirror(copy) => Some(Self::Mirror(copy.clone())),
             Self::Update { key, change } => Some(Self::Update { key: key.clone(), change: change.clone() }),
-            Self::UpdateStatus { .. } | Self::Delete { .. } | Self::RemoveFinalizer { .. } => None,
+            Self::UpdateStatus { .. }
+            | Self::AssignNode { .. }
+            | Self::Delete { .. }
+            | Self::RemoveFinalizer { .. } => None,
         }
     }
 }

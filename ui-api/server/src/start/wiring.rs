@@ -15,16 +15,19 @@ use hearth_controllers::{
     SnapshotController, UserController, VolumeController,
 };
 use hearth_engine::{Engine, Store};
+use hearth_meta::node::MAIN;
 use tokio::task::JoinHandle;
 use tokio_util::sync::CancellationToken;
 
 use super::home_files::ServerFiles;
+use super::joined::Supervisor;
 use crate::addresses::Addresses;
 use crate::app_settings;
 use crate::apps::updates::Updater;
 use crate::certificates::dashboard_hosts;
 use crate::config::Config;
 use crate::http::ProxyAccess;
+use crate::machine::joined::{Connector, JoinedMachines};
 use crate::machine::{MachineAccess, proxy_folder};
 use crate::manifests::ManifestsFolder;
 use crate::system::bundle::{self, API_SOCKET_IN_CONTAINER, Bundle};
@@ -36,6 +39,7 @@ pub struct Controllers {
     engine: Engine,
     agent: Option<Client>,
     mirror: Option<Mirror>,
+    joined: JoinedMachines,
     manifests: Option<ManifestsFolder>,
     stop: CancellationToken,
     running: Vec<JoinHandle<()>>,
@@ -52,6 +56,7 @@ impl Controllers {
             agent: self.agent.clone(),
             backends: self.backends.clone(),
             mirror: self.mirror.clone(),
+            joined: self.joined(),
             naming: Naming::new(&config.name_prefix),
             http_port: config.edge_http_port,
             https_port: config.edge_https_port,
@@ -61,6 +66,10 @@ impl Controllers {
 
     pub fn engine(&self) -> Engine {
         self.engine.clone()
+    }
+
+    pub fn joined(&self) -> JoinedMachines {
+        self.joined.clone()
     }
 
     pub fn manifests(&self) -> Option<ManifestsFolder> {
@@ -95,17 +104,18 @@ pub(super) fn proxy_access(config: &Config) -> Option<ProxyAccess> {
 /// If Hearth's own resources cannot be written to the store.
 pub async fn start_controllers(
     store: &Store,
-    mut backends: Backends,
-    agent: Option<Client>,
+    (mut backends, agent): (Backends, Option<Client>),
+    connector: Arc<dyn Connector>,
     catalog: Arc<dyn CatalogCopies>,
     config: &Config,
 ) -> anyhow::Result<Controllers> {
     home_network::apply_profile(store).await?;
-    let mirror = agent.clone().map(|agent| Mirror::new(store.clone(), agent));
+    let mirror = agent.clone().map(|agent| Mirror::new(store.on_node(MAIN), agent));
     if let Some(mirror) = &mirror {
         backends = backends.with_layer(mirror.clone());
     }
     let findings = Findings::default();
+    let joined = JoinedMachines::default();
     let mut engine = build_engine(store, &backends, config, findings.clone());
     engine.add(CatalogSourceController::new(catalog));
     let bundle = Bundle::new(config);
@@ -119,39 +129,38 @@ pub async fn start_controllers(
     let manifests = config.manifests.clone().map(ManifestsFolder::new);
     let folder = manifests.clone().map(|folder| tokio::spawn(folder.run(store.clone(), stop.clone())));
     let mirroring = mirror.clone().map(|mirror| tokio::spawn(mirror.run(stop.clone())));
+    let supervisor = Supervisor {
+        store: store.clone(),
+        machines: joined.clone(),
+        connector,
+        findings: findings.clone(),
+        config: config.clone(),
+    };
     let updater = Updater::new(store.clone(), backends.clone(), findings, config);
-    let running = [controllers, bundle, tokio::spawn(updater.run(stop.clone()))]
-        .into_iter()
-        .chain(folder)
-        .chain(mirroring)
-        .collect();
-    Ok(Controllers { backends, engine, agent, mirror, manifests, stop, running })
+    let running = [
+        controllers,
+        bundle,
+        tokio::spawn(supervisor.run(stop.clone())),
+        tokio::spawn(updater.run(stop.clone())),
+    ]
+    .into_iter()
+    .chain(folder)
+    .chain(mirroring)
+    .collect();
+    Ok(Controllers { backends, engine, agent, mirror, joined, manifests, stop, running })
 }
 
 /// Creates the engine with the controllers of the machine, except those that an agent runs.
 fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: Findings) -> Engine {
-    let (naming, pool) = (Naming::new(&config.name_prefix), config.network_pool);
-    let mut engine = Engine::new(store.clone(), store.epoch().unsigned_abs());
-    engine.add(ImageController::new(store.clone(), backends.images.clone(), backends.events.clone()));
-    engine.add(VolumeController::new(store.clone(), backends));
-    engine.add(SnapshotController::new(store.clone(), backends.snapshots.clone()));
-    engine.add(NetworkController::new(
-        store.clone(),
-        backends.networks.clone(),
-        backends.events.clone(),
-        naming.clone(),
-        pool,
-    ));
-    engine.add(ContainerController::new(store.clone(), backends.clone(), naming));
+    let (main, pool) = (store.on_node(MAIN), config.network_pool);
+    let mut engine = Engine::new(main.clone(), store.epoch().unsigned_abs());
+    add_app_controllers(&mut engine, &main, backends, config, findings);
     let routes = RouteController::new(store.clone(), backends.proxy.clone(), backends.host.clone(), pool);
     let routes = routes.with_http_port(config.edge_http_port);
     engine.add(match config.fake {
         true => routes,
         false => routes.with_dashboard(dashboard_hosts(), API_SOCKET_IN_CONTAINER),
     });
-    let apps = AppController::new(store.clone(), backends);
-    let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
-    engine.add_with_slots(apps, INSTALL_SLOTS);
     hearth_controllers::shared_databases::add_controllers(&mut engine, store);
     engine.add(ImportController { store: store.clone(), backends: backends.clone() });
     engine.add(DomainController::new(store.clone(), backends, config.edge_https_port));
@@ -165,18 +174,44 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
         app_settings::load_time_zone(config),
     );
     if config.agent.is_none() {
-        hearth_controllers::machine::add_controllers(
-            &mut engine,
-            store,
-            backends,
-            OwnPorts::new(
-                Vec::new(),
-                config.edge_http_port,
-                config.edge_https_port,
-                config.route_ports.clone(),
-            ),
-            CheckApproval::default(),
-        );
+        add_host_controllers(&mut engine, &main, backends, config);
     }
     engine
+}
+
+/// Adds the controllers of the apps on one machine, whose view of the store is given.
+pub(super) fn add_app_controllers(
+    engine: &mut Engine,
+    store: &Store,
+    backends: &Backends,
+    config: &Config,
+    findings: Findings,
+) {
+    let (naming, pool) = (Naming::new(&config.name_prefix), config.network_pool);
+    engine.add(ImageController::new(store.clone(), backends.images.clone(), backends.events.clone()));
+    engine.add(VolumeController::new(store.clone(), backends));
+    engine.add(SnapshotController::new(store.clone(), backends.snapshots.clone()));
+    engine.add(NetworkController::new(
+        store.clone(),
+        backends.networks.clone(),
+        backends.events.clone(),
+        naming.clone(),
+        pool,
+    ));
+    engine.add(ContainerController::new(store.clone(), backends.clone(), naming));
+    // An app may call those of other machines.
+    let apps = AppController::new(store.on_all_nodes(), backends);
+    let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
+    engine.add_with_slots(apps, INSTALL_SLOTS);
+}
+
+/// Adds the controllers that an agent would run, for a machine that has none.
+pub(super) fn add_host_controllers(engine: &mut Engine, store: &Store, backends: &Backends, config: &Config) {
+    hearth_controllers::machine::add_controllers(
+        engine,
+        store,
+        backends,
+        OwnPorts::new(Vec::new(), config.edge_http_port, config.edge_https_port, config.route_ports.clone()),
+        CheckApproval::default(),
+    );
 }

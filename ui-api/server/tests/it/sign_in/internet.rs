@@ -31,6 +31,7 @@ async fn behind_proxy(home: &Household) -> TestServer {
             https_port: 443,
         });
         options.machine = Some(MachineAccess {
+            joined: Default::default(),
             update_request: Default::default(),
             backends: Backends::of(home.machine.clone()),
             agent: None,

@@ -1,0 +1,25 @@
+//! [`Machines`]: the backends of every machine, for the few controllers whose work spans several.
+
+use hearth_backends::{BackendError, Backends};
+use hearth_meta::node::MAIN;
+
+pub trait Machines: Send + Sync {
+    /// The backends of the Machine of this name. Their calls fail as unavailable while it is cut off.
+    ///
+    /// # Errors
+    /// [`BackendError::Unavailable`] if no such machine has joined.
+    fn backends(&self, node: &str) -> Result<Backends, BackendError>;
+}
+
+/// A home with one machine.
+impl Machines for Backends {
+    fn backends(&self, node: &str) -> Result<Backends, BackendError> {
+        if node == MAIN { Ok(self.clone()) } else { Err(not_joined(node)) }
+    }
+}
+
+pub fn not_joined(node: &str) -> BackendError {
+    BackendError::Unavailable(format!(
+        "the machine {node} has not joined this home; see `hearth machine list`"
+    ))
+}

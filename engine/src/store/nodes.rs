@@ -1,0 +1,101 @@
+//! The view of the store from one machine, with which each machine gets an engine and a mirror of its own.
+//!
+//! A change wakes only the machines that it concerns, and a joined machine lists its objects from an index. So neither
+//! costs more with each further machine.
+
+use std::collections::BTreeMap;
+use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
+
+use hearth_meta::node::{Locality, MAIN};
+use tokio::sync::watch;
+
+use super::stage::Write;
+use super::watch::{Change, Watcher};
+use super::{Store, WriteError, WriteOptions};
+use crate::object::{Key, Object};
+
+impl Store {
+    /// The same store, in which [`Store::get`] and [`Store::list`] leave out what is on other machines. UIDs and claims
+    /// are still found everywhere, so that the resources of a moved object are no orphans.
+    #[must_use]
+    pub fn on_node(&self, node: &str) -> Self {
+        Self { node: Some(node.into()), ..self.clone() }
+    }
+
+    /// The same store with the objects of all machines.
+    #[must_use]
+    pub fn on_all_nodes(&self) -> Self {
+        Self { node: None, ..self.clone() }
+    }
+
+    /// The machine of this view, unless that is the first one.
+    pub fn joined_node(&self) -> Option<&str> {
+        self.node.as_deref().filter(|node| *node != MAIN)
+    }
+
+    /// Whether an object is part of this view.
+    pub fn is_in_view(&self, object: &Object) -> bool {
+        self.node.as_deref().is_none_or(|node| node == object.node() || !self.is_placed(&object.kind))
+    }
+
+    /// Whether each object of a kind is on one machine.
+    pub fn is_placed(&self, kind: &str) -> bool {
+        self.kind(kind).is_some_and(|kind| kind.locality.is_on_one_machine())
+    }
+
+    /// The resourceVersion of the newest change that the watches of this view get.
+    pub fn latest_change(&self) -> u64 {
+        let state = self.state();
+        let Some(node) = self.joined_node() else { return state.resource_version };
+        state.followers.lock().get(node).map_or(0, |followers| followers.latest_change)
+    }
+
+    /// Assigns one object to another machine, whose controllers keep it from then on. It copies no data, stops nothing and
+    /// leaves the dependents where they are.
+    ///
+    /// # Errors
+    /// [`WriteError::NotFound`], or [`WriteError::Invalid`] if one of its claims is taken on that machine.
+    pub async fn assign_node(
+        &self,
+        (key, uid): (&Key, &str),
+        node: &str,
+        options: &WriteOptions,
+    ) -> Result<Arc<Object>, WriteError> {
+        self.write(Write::AssignNode { key: key.clone(), uid: uid.into(), node: node.into() }, options).await
+    }
+}
+
+/// What waits for changes on behalf of each joined machine.
+#[derive(Default)]
+pub(super) struct FollowersByNode(Mutex<BTreeMap<String, Followers>>);
+
+#[derive(Default)]
+pub(super) struct Followers {
+    pub(super) watchers: Vec<Watcher>,
+    pub(super) changed: watch::Sender<()>,
+    latest_change: u64,
+}
+
+impl FollowersByNode {
+    pub(super) fn lock(&self) -> MutexGuard<'_, BTreeMap<String, Followers>> {
+        self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    pub(super) fn publish(&self, change: &Arc<Change>, locality: Locality) {
+        let send = |followers: &mut Followers| {
+            if std::mem::replace(&mut followers.latest_change, change.resource_version)
+                != change.resource_version
+            {
+                followers.watchers.retain(|watcher| watcher.send(change));
+                followers.changed.send_replace(());
+            }
+        };
+        let mut all = self.lock();
+        if locality == Locality::Shared {
+            return all.values_mut().for_each(send);
+        }
+        for object in change.old.iter().chain(&change.new) {
+            all.get_mut(object.node()).into_iter().for_each(send);
+        }
+    }
+}

@@ -1,0 +1,117 @@
+//! The observed state of an App.
+
+use std::collections::BTreeMap;
+
+use hearth_meta::{CommonStatus, HasCommonStatus, Summary};
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use super::{AppData, AvailableUpdate, HookResult, UpdateCheck, UpdateStatus};
+
+/// Observed state of an App.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct AppStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// URL of the app.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub url: Option<String>,
+    /// URL of the app in the home's Domain, once that has a certificate.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub domain_url: Option<String>,
+    /// Port of this machine at which the app also answers over HTTP.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub port: Option<i32>,
+    /// Whether the name in the URL does not lead to this machine, so that only the port works.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub name_unpublished: bool,
+    /// Name of the Revision that was applied last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub revision: Option<String>,
+    /// Result of the last request to pull the app's images again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub image_update: Option<ImageUpdate>,
+    /// A newer version that was found, unless `update` holds it back.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub available: Option<AvailableUpdate>,
+    /// The last search for a newer version, if it failed or one was requested.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub update_check: Option<UpdateCheck>,
+    /// The update or rollback that is in progress, or else the last one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub update: Option<UpdateStatus>,
+    /// The last value of each request annotation that was accepted. From then on `update` shows its progress.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub observed_requests: BTreeMap<String, String>,
+    /// Name of the Machine that it is on, unless that is `main`. It differs from `spec.node` until a move is complete.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
+    /// Name of the Disk that holds the data. It differs from `spec.storage` until a move is complete.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub storage: Option<String>,
+    /// Class of each data directory, by the path of its Volume.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub data: Vec<AppData>,
+    /// The hook that ran last.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_hook: Option<HookResult>,
+    /// The Backup or Restore for which the app is stopped, such as `backup/usb-20261226-0330`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub stopped_for: Option<String>,
+    /// The last value of the annotation `hearth.dev/restart-requested-at` for which all services were stopped.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub restarted_for: Option<String>,
+    /// State of each service.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    #[schemars(extend("x-kubernetes-list-type" = "map", "x-kubernetes-list-map-keys" = ["name"]))]
+    pub services: Vec<ServiceStatus>,
+    /// What the app was granted, with one sentence for each grant.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub granted: Vec<String>,
+    /// Changes made to the compose file on import, and options that were ignored.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub warnings: Vec<String>,
+}
+
+impl HasCommonStatus for AppStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+/// Result of a request to pull an app's images again.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ImageUpdate {
+    /// The request: the value of the annotation `hearth.dev/pull-requested-at`.
+    pub requested_at: String,
+    /// Services whose image has changed. Without any and without an error, all images were up to date.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub services: Vec<String>,
+    /// Why an image could not be pulled. The app then keeps all its images.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub error: Option<String>,
+}
+
+/// Observed state of one service.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ServiceStatus {
+    /// Name of the service in the compose file.
+    pub name: String,
+    /// Whether it is a long-running service or a job.
+    pub r#type: crate::container::ContainerType,
+    /// Name of the service's Container.
+    pub container: String,
+    /// Summary of its state.
+    pub summary: Summary,
+    /// Time at which the job completed.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub completed_at: Option<hearth_meta::Time>,
+}
