@@ -1,6 +1,7 @@
 import { readFileSync } from 'node:fs';
 import react from '@vitejs/plugin-react';
-import { defineConfig, type Plugin, type ProxyOptions } from 'vite';
+import { defineConfig, type ProxyOptions } from 'vite';
+import { codeSplitting, preload } from './scripts/start-up.ts';
 
 /** During development, requests reach a running `hearth serve` as the admin of this kubeconfig file. */
 const kubeconfig = process.env.HEARTH_KUBECONFIG ?? '/tmp/hearth-dashboard/admin.kubeconfig';
@@ -26,28 +27,13 @@ function proxy(): Record<string, ProxyOptions> {
 const resolveDependencies = (_: string, chunks: string[], { hostId }: { hostId: string }) =>
   hostId.includes('configuration-tab') ? [] : chunks;
 
-/** `start.ts` imports the dashboard only after its language. This lets the browser download it from the beginning. */
-const preloadMain: Plugin = {
-  name: 'preload-main',
-  transformIndexHtml(html, { bundle = {} }) {
-    const chunks = Object.values(bundle).filter((file) => file.type === 'chunk');
-    const main = chunks.find(({ moduleIds }) => moduleIds.some((id) => id.endsWith('/src/main.tsx')));
-    return (main ? [main.fileName, ...main.imports] : [])
-      .filter((file) => !html.includes(file))
-      .map((file) => ({
-        tag: 'link',
-        injectTo: 'head',
-        attrs: { rel: 'modulepreload', crossorigin: true, href: `/${file}` },
-      }));
-  },
-};
-
 export default defineConfig({
-  plugins: [react(), preloadMain],
+  plugins: [react(), preload],
   // The server replaces the placeholder in each response.
   html: { cspNonce: '__CSP_NONCE__' },
   build: {
     manifest: true,
+    rolldownOptions: { output: { codeSplitting } },
     modulePreload: { resolveDependencies },
     cssCodeSplit: false,
     assetsInlineLimit: 0,

@@ -4,7 +4,7 @@
 export const LANGUAGES = { en: 'English', de: 'Deutsch', fr: 'Français', es: 'Español' };
 export type Language = keyof typeof LANGUAGES;
 
-const CHOICE = 'hearth-language';
+export const CHOICE = 'hearth-language';
 
 export const isLanguage = (code: unknown): code is Language => Object.hasOwn(LANGUAGES, String(code));
 

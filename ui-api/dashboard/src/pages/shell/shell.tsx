@@ -22,6 +22,7 @@ import { Tray } from './tray';
 import { useAway } from './use-away';
 import { useCurrentVersion } from './use-current-version';
 import { useInternalLinks } from './use-internal-links';
+import { usePreloadedPages } from './use-preloaded-pages';
 import { useSingleKeys } from './use-single-keys';
 import './shell.css';
 
@@ -39,6 +40,7 @@ export function Shell({ person }: { person: string }) {
   const hasUploads = useHasUploads();
   const home = useHome();
   const overview = useOverview();
+  usePreloadedPages(!isAway && home.isComplete && overview !== undefined);
   const { issues = [], work = [] } = overview ?? {};
   const needed = issues.filter(isAwake).length;
   const main = useRef<HTMLElement>(null);

@@ -2,6 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { useConnection } from '../../api/live';
+import { useOverview } from '../../api/overview';
 import { hasSignInCode, type Person, personQuery, signIn, takeSignInCode } from '../../api/session';
 import { onNewSessionKey } from '../../api/session-key';
 import { forgetRecoveryCode, inviteCode, isSignInOnly, unsavedRecoveryCode } from '../../api/sign-in';
@@ -65,8 +66,9 @@ function Waiting() {
 
 /** Exchanges the code of a link first. The server's answer to who is signed in is kept, so it must not be asked earlier. */
 function LinkGate() {
-  // Starts the live connection while the session is still being checked.
+  // Asks for what Home shows while the session is still being checked.
   useHome();
+  useOverview();
   const exchange = useQuery({
     queryKey: ['sign-in'],
     queryFn: () => (code ? signIn(code).then(() => true) : true),
