@@ -9,7 +9,7 @@
 //! - `slow_steps`: steps in the background. `step_pool`: shares their places. `slots`: limits concurrent
 //!   installs. `debounce`: collects changes of a set.
 //! - `inventory`: periodic listing of the backend. `initial_list`: the first one. `orphans`: resources
-//!   without an object.
+//!   without an object. `quiet`: when a remote backend needs neither listings nor resyncs.
 //! - `typed_cache`: stored objects as typed ones.
 //! - `any_controller`, `any_value`: hide the controller's types, so that the rest is compiled only once.
 //!
@@ -54,6 +54,7 @@ mod step_pool;
 mod steps;
 mod inventory;
 mod orphans;
+mod quiet;
 mod reconcile;
 mod triggers;
 
@@ -62,6 +63,7 @@ use any_value::{AnyDesired, AnyObject, AnyStep};
 use backoff::Retries;
 use debounce::Debounce;
 pub(crate) use initial_list::InitialList;
+pub(crate) use quiet::Quiet;
 use repairs::Repairs;
 use slots::Slots;
 use slow_steps::SlowSteps;
@@ -97,6 +99,9 @@ pub(crate) struct ControllerRunner {
     /// Triggers a listing now, after a person's decision about orphans.
     list_requested: Notify,
     initial_list: Arc<InitialList>,
+    /// The resourceVersion before this runner could create anything.
+    first_version: u64,
+    quiet: Arc<Quiet>,
     /// Whether the reconciles that waited for the initial listing were triggered again.
     has_resumed: AtomicBool,
     counters: Counters,
@@ -115,11 +120,12 @@ pub(crate) struct RunnerOptions {
     pub(crate) slots: Option<usize>,
     pub(crate) seed: u64,
     pub(crate) initial_list: Arc<InitialList>,
+    pub(crate) quiet: Arc<Quiet>,
 }
 
 impl ControllerRunner {
     pub(crate) fn new<C: Controller>(controller: C, options: RunnerOptions) -> Self {
-        let RunnerOptions { store, slots, seed, initial_list } = options;
+        let RunnerOptions { store, slots, seed, initial_list, quiet } = options;
         let kind = <C::Kind as kube::Resource>::kind(&()).into_owned();
         let kind = store.kind(&kind).expect("the store has every kind with a controller").clone();
         let clock = store.clock().clone();
@@ -146,6 +152,12 @@ impl ControllerRunner {
             inventory: Mutex::default(),
             list_requested: Notify::new(),
             initial_list,
+            // A machine that joins again may have resources that this process created.
+            first_version: match store.joined_node() {
+                Some(_) => store.resource_version(),
+                None => store.initial_resource_version(),
+            },
+            quiet,
             has_resumed: AtomicBool::new(false),
             counters: Counters::default(),
             kind,

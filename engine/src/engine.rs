@@ -12,7 +12,7 @@ use tokio_util::sync::CancellationToken;
 
 use crate::controller::{Controller, PreviewedStep, Unavailable};
 use crate::diagnostics::Diagnostics;
-use crate::driver::{ControllerRunner, InitialList, Orphans, RunnerOptions};
+use crate::driver::{ControllerRunner, InitialList, Orphans, Quiet, RunnerOptions};
 use crate::garbage_collector;
 use crate::object::Object;
 use crate::processed_version::ProcessedVersion;
@@ -40,6 +40,7 @@ pub struct Engine {
     runners: Vec<Arc<ControllerRunner>>,
     collector_version: ProcessedVersion,
     initial_list: Arc<InitialList>,
+    quiet: Arc<Quiet>,
     seed: u64,
 }
 
@@ -51,6 +52,7 @@ impl Engine {
             runners: Vec::new(),
             collector_version: ProcessedVersion::default(),
             initial_list: Arc::default(),
+            quiet: Arc::default(),
             seed,
         }
     }
@@ -72,15 +74,18 @@ impl Engine {
     }
 
     fn add_runner<C: Controller>(&mut self, controller: C, slots: Option<usize>) {
-        if self.store.joined_node().is_some() && !self.store.is_placed(kind_name::<C::Kind>()) {
+        let is_placed = self.store.is_placed(kind_name::<C::Kind>());
+        if self.store.joined_node().is_some() && !is_placed {
             return;
         }
         self.seed = self.seed.wrapping_mul(6_364_136_223_846_793_005).wrapping_add(1);
         let options = RunnerOptions {
-            store: self.store.clone(),
+            // The watches and steps of a controller for the whole home find objects on every machine.
+            store: if is_placed { self.store.clone() } else { self.store.on_all_nodes() },
             slots,
             seed: self.seed,
             initial_list: self.initial_list.clone(),
+            quiet: self.quiet.clone(),
         };
         self.runners.push(Arc::new(ControllerRunner::new(controller, options)));
     }
@@ -133,6 +138,14 @@ impl Engine {
     pub async fn preview(&self, object: &Object) -> Option<Result<Vec<PreviewedStep>, Unavailable>> {
         let runner = self.runners.iter().find(|runner| runner.kind() == object.kind)?;
         runner.preview(object).await
+    }
+
+    /// Takes the latest survey of a remote machine: a text that differs after each change there, or `None` if that is
+    /// unknown. While it stays the same, the engine rarely reads that machine unless something triggers it.
+    pub fn record_survey(&self, survey: Option<String>) {
+        if self.quiet.record_survey(survey, self.store.clock().elapsed()) {
+            self.runners.iter().for_each(|runner| runner.schedule_resync());
+        }
     }
 
     /// Reconciles every object now.

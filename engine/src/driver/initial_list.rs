@@ -19,6 +19,9 @@ use super::{ControllerRunner, lock};
 use crate::controller::{ExternalResource, Outcome, Wait};
 use crate::store::WriteError;
 
+/// The store continues above a reported version, so a joined machine could otherwise use up all numbers.
+const MAX_REPORTED_LEAD: u64 = 1 << 32;
+
 /// Controllers that have yet to list their resources. Shared by all controllers of an engine.
 #[derive(Default)]
 pub(crate) struct InitialList {
@@ -82,11 +85,12 @@ impl ControllerRunner {
     /// Stops all changes if a resource is newer than the store, which proves that the store is an old copy.
     pub(super) async fn compare_versions(&self, resources: &[ExternalResource]) -> Result<(), WriteError> {
         let is_first = self.initial_list.pending().contains(&self.name);
-        // Later listings include resources that this process created since it started. So may the first one of a
-        // machine that has joined again, whose agent refuses an older store itself.
-        let is_at_start = is_first && self.store.joined_node().is_none();
-        let current_version =
-            if is_at_start { self.store.initial_resource_version() } else { self.store.resource_version() };
+        // A joined machine may be compromised, and must not stop the others again after a person accepted the store.
+        if !is_first && self.store.joined_node().is_some() {
+            return Ok(());
+        }
+        // Later listings include resources that this process created since it started.
+        let current_version = if is_first { self.first_version } else { self.store.resource_version() };
         let own = resources.iter().filter(|resources| resources.lineage == self.store.lineage());
         // A person may have accepted the loss of newer versions already.
         let last_known_version = current_version.max(self.store.lost_resource_version());
@@ -94,18 +98,23 @@ impl ControllerRunner {
             .max_by_key(|resources| resources.store_version)
             .filter(|it| it.store_version > last_known_version)
         {
+            let (name, version) = match self.store.joined_node() {
+                Some(node) => (
+                    format!("on the machine {node}"),
+                    newest.store_version.min(last_known_version + MAX_REPORTED_LEAD),
+                ),
+                None => (newest.name.clone(), newest.store_version),
+            };
             let message = format!(
-                "This store is an older copy: {} {} was created at version {}, but the store is at version {current_version}",
+                "This store is an older copy: {} {name} was created at version {version}, but the store is at version {current_version}",
                 self.kind.singular.to_lowercase(),
-                newest.name,
-                newest.store_version
             );
             tracing::error!(
                 controller = self.name,
                 message,
                 "store is an older copy, changes are disabled until a person accepts it"
             );
-            self.store.enter_observe_only(&message, newest.store_version).await?;
+            self.store.enter_observe_only(&message, version).await?;
         }
         if is_first {
             self.initial_list.complete(self.name);

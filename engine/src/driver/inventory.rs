@@ -12,6 +12,7 @@ use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
 
 use super::orphans::OrphanReview;
+use super::quiet::QUIET_INTERVAL;
 use super::reconcile::{OBSERVE_TIMEOUT, no_answer};
 use super::step_pool::Beneficiary;
 use super::{ControllerRunner, lock};
@@ -86,11 +87,23 @@ impl ControllerRunner {
             lock(&self.inventory).is_listing = false;
             tokio::select! { biased;
                 () = stop.cancelled() => return,
-                () = self.clock.sleep(self.list_interval()) => {}
+                () = self.listing_due() => {}
                 () = self.list_requested.notified() => {}
             }
             // Frees the finished tasks.
             while removals.try_join_next().is_some() {}
+        }
+    }
+
+    async fn listing_due(&self) {
+        let latest = self.clock.elapsed() + QUIET_INTERVAL;
+        loop {
+            self.clock.sleep(self.list_interval()).await;
+            let (now, inventory) = (self.clock.elapsed(), lock(&self.inventory));
+            let has_work = !inventory.is_available || !inventory.orphans.is_empty();
+            if has_work || now >= latest || !self.quiet.is_quiet(now) {
+                return;
+            }
         }
     }
 

@@ -13,10 +13,12 @@ use hearth_meta::labels::finalizer;
 use super::any_value::{AnyDesired, AnyObserved, AnyStep};
 use super::classify::{SyncState, classify};
 use super::execute::{NextAction, StepHistory};
+use super::quiet::QUIET_INTERVAL;
 use super::{ControllerRunner, deferral, lock};
 use crate::controller::{Comparison, Outcome, Unavailable, Wait};
 use crate::object::Key;
 use crate::panics::catch_panic;
+use crate::store::Query;
 
 /// Objects that are in sync are reconciled again after this, in case a change was missed.
 const RESYNC_INTERVAL: Duration = Duration::from_secs(600);
@@ -143,7 +145,10 @@ impl ControllerRunner {
             let mut starts_slow_step = false;
             let (outcome, is_queued) =
                 match self.execute(key, &desired, &assessments, plan, &mut history).await {
-                    NextAction::ObserveAgain => continue,
+                    NextAction::ObserveAgain => {
+                        self.quiet.record_change(self.clock.elapsed());
+                        continue;
+                    }
                     NextAction::Finish(outcome) => (outcome, false),
                     NextAction::StartSlowStep(step) => {
                         starts_slow_step = true;
@@ -260,8 +265,17 @@ impl ControllerRunner {
         self.update_slot(key, SlotUse::Unused);
     }
 
+    /// Makes every object due within the usual interval.
+    pub(crate) fn schedule_resync(&self) {
+        for object in self.store.list(&Query::of_kind(self.kind.kind)).items {
+            let delay = lock(&self.retries).jitter(RESYNC_INTERVAL);
+            self.queue.add_after(self.reconcile_key(&object), delay);
+        }
+    }
+
     fn schedule_next(&self, key: &Key, outcome: &Outcome<AnyStep>) {
-        let resync = lock(&self.retries).jitter(RESYNC_INTERVAL);
+        let is_quiet = matches!(outcome, Outcome::InSync) && self.quiet.is_quiet(self.clock.elapsed());
+        let resync = lock(&self.retries).jitter(if is_quiet { QUIET_INTERVAL } else { RESYNC_INTERVAL });
         let after = match outcome {
             Outcome::Failed { .. } => Some(lock(&self.retries).step_due(key, self.clock.elapsed())),
             Outcome::Unavailable { .. } => {

@@ -109,6 +109,7 @@ impl ControllerRunner {
 
     async fn write_status(&self, desired: &AnyDesired, status: &dyn AnyStatus) -> bool {
         let Some(events) = self.controller.status_change(desired, status) else { return true };
+        self.quiet.record_change(self.clock.elapsed());
         let value = match status.to_value() {
             Ok(value) => value,
             Err(error) => {

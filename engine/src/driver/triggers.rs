@@ -12,7 +12,7 @@ use hearth_meta::labels::SYSTEM;
 use tokio_util::sync::CancellationToken;
 
 use super::{ControllerRunner, lock};
-use crate::controller::{Trigger, Watch, Watches};
+use crate::controller::{Trigger, Watch, Watches, owner_uid};
 use crate::object::{Key, Object};
 use crate::panics::{catch_panic, panic_message};
 use crate::store::{Change, Query};
@@ -45,6 +45,12 @@ impl ControllerRunner {
 
     fn on_change(&self, change: &Change, watches: &Watches) {
         let Some(object) = change.new.as_ref().or(change.last.as_ref()) else { return };
+        // The view of the first machine gets the changes of all. One that takes an object away still counts.
+        let is_in_view = |object: &Arc<Object>| self.store.is_in_view(object);
+        let owner = || self.store.by_uid(owner_uid(&object.metadata));
+        if !change.old.iter().chain([object]).any(is_in_view) && !owner().iter().any(is_in_view) {
+            return;
+        }
         if object.kind == self.kind.kind && is_desired_change(change) {
             self.enqueue_object(object);
         }
@@ -116,7 +122,7 @@ impl ControllerRunner {
     /// Reconciles a key. If the trigger shows that a backend may work again, the observation is retried at
     /// once.
     fn enqueue(&self, key: Key, retry_now: bool) {
-        if key.kind != self.kind.kind {
+        if key.kind != self.kind.kind || self.store.is_elsewhere(&key) {
             return;
         }
         let key = if self.is_set { self.set_key() } else { key };

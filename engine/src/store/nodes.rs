@@ -38,6 +38,13 @@ impl Store {
         self.node.as_deref().is_none_or(|node| node == object.node() || !self.is_placed(&object.kind))
     }
 
+    /// Whether an object exists, but on another machine.
+    pub(crate) fn is_elsewhere(&self, key: &Key) -> bool {
+        let state = self.state();
+        (self.joined_node().is_some() || !state.on_joined_node.is_empty())
+            && state.objects.get(key).is_some_and(|object| !self.is_in_view(object))
+    }
+
     /// Whether each object of a kind is on one machine.
     pub fn is_placed(&self, kind: &str) -> bool {
         self.kind(kind).is_some_and(|kind| kind.locality.is_on_one_machine())

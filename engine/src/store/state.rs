@@ -70,7 +70,9 @@ impl State {
                     .collect();
             }
         };
-        let keys = index.into_iter().flatten().filter(|key| key.kind == query.kind);
+        let first = Key::new(&query.kind, "", "");
+        let keys = index.into_iter().flat_map(|keys| keys.range(&first..));
+        let keys = keys.take_while(|key| key.kind == query.kind);
         keys.filter_map(|key| self.objects.get(key)).filter(matches).cloned().collect()
     }
 

@@ -4,6 +4,7 @@ use std::sync::Arc;
 
 use hearth_engine::store::{Deletion, OpenError, Preconditions};
 use hearth_engine::{Key, ManualClock, Object, OpenOptions, Store, WriteError, WriteOptions};
+use hearth_meta::node::Locality;
 use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem, Scope};
 use kube::CustomResource;
 use schemars::JsonSchema;
@@ -62,7 +63,7 @@ fn kind(kind: &'static str, plural: &'static str, scope: Scope) -> KindInfo {
     KindInfo { has_status: true, ..KindInfo::new("test.dev", kind, (plural, kind), scope) }
 }
 
-/// `Lamp` and `Sign` as above, `Card` without anything special, `Secret` and `Namespace`.
+/// `Lamp` and `Sign` as above, `Card`, which is on one machine, `Secret` and `Namespace`.
 pub(crate) fn kinds() -> Vec<KindInfo> {
     let allocate = |lamp: &mut Value, holder: &dyn Fn(&Claim) -> ClaimHolder| {
         if lamp["spec"]["room"] == "any" {
@@ -87,7 +88,7 @@ pub(crate) fn kinds() -> Vec<KindInfo> {
             ..kind("Lamp", "lamps", Scope::Namespaced)
         },
         KindInfo { finalizers: vec!["hearth.dev/sign".into()], ..kind("Sign", "signs", Scope::Namespaced) },
-        kind("Card", "cards", Scope::Namespaced),
+        KindInfo { locality: Locality::Placed, ..kind("Card", "cards", Scope::Namespaced) },
     ]
 }
 

@@ -4,6 +4,7 @@ mod objects;
 mod claims;
 mod slow_validation;
 mod watches;
+mod views;
 mod pages;
 mod logs;
 mod copies;
