@@ -25,14 +25,17 @@ use hearth_meta::labels;
 use update::observe::NotesByApp;
 
 use crate::route::app_access::has_new_host;
+use crate::silence::Silence;
 use crate::typed::TypedObjects;
 
 mod admission;
 pub(crate) mod hold;
 pub(crate) mod hooks;
+pub(crate) mod moving;
 mod address;
 mod exposure;
 mod available;
+mod callers;
 mod local_name;
 mod settings;
 mod children;
@@ -41,7 +44,9 @@ pub(crate) mod databases;
 mod networks;
 mod observe;
 mod record;
+mod saved_spec;
 mod render;
+mod replicas;
 mod service;
 mod time_zone;
 mod grants;
@@ -61,6 +66,7 @@ mod status;
 pub(crate) use act::with_declared_fields;
 pub use admission::{compose_warnings, validate_inline_compose};
 pub use available::{Finding, Findings};
+pub use callers::trigger_remote_callers;
 pub(crate) use children::matches_declared;
 pub use databases::database_directory;
 pub use observe::AppObservation;
@@ -79,6 +85,8 @@ pub struct AppController {
     store: Store,
     typed: TypedObjects,
     files: Arc<dyn InstanceFiles>,
+    /// Those of the first machine, which has the directories that `spec.package` names.
+    packages: Arc<dyn InstanceFiles>,
     snapshots: Arc<dyn Snapshots>,
     moves: Arc<dyn Moves>,
     settings: AppSettings,
@@ -92,6 +100,7 @@ impl AppController {
             store,
             typed: TypedObjects::default(),
             files: backends.instance_files.clone(),
+            packages: backends.instance_files.clone(),
             snapshots: backends.snapshots.clone(),
             moves: backends.moves.clone(),
             findings: Findings::default(),
@@ -103,6 +112,11 @@ impl AppController {
     #[must_use]
     pub fn with_settings(self, settings: AppSettings) -> Self {
         Self { settings, ..self }
+    }
+
+    #[must_use]
+    pub fn with_packages(self, packages: Arc<dyn InstanceFiles>) -> Self {
+        Self { packages, ..self }
     }
 
     #[must_use]
@@ -126,13 +140,17 @@ impl Controller for AppController {
         let granted = Watch::of::<App>(apps_that_may_call).if_changed(has_new_host);
         let holds = [Watch::of::<Backup>(hold::apps_of_run), Watch::of::<Restore>(hold::apps_of_run)];
         let holds = holds.map(|watch| watch.if_changed(hold::has_changed));
+        let moves = Watch::of::<hearth_kinds::Move>(moving::app_of_move).if_changed(moving::has_changed);
         let disks = Watch::of::<Disk>(storage::apps_of_disk);
         let domain =
             Watch::of::<Domain>(crate::disk::all_keys::<App>).if_changed(crate::domain::has_new_names);
+        let silent = Watch::of::<hearth_kinds::Machine>(apps_of_machine).if_changed(|old, new| {
+            Silence::has_changed(old, new) || old.status()["address"] != new.status()["address"]
+        });
         let restarted = Watch::of::<App>(|app, _| vec![app.key()]).if_changed(restart::has_new_answer);
         Watches {
             owned: Vec::new(),
-            related: related.chain([granted, disks, domain, restarted]).chain(holds).collect(),
+            related: related.chain([granted, silent, moves, disks, domain, restarted]).chain(holds).collect(),
         }
     }
 
@@ -193,6 +211,11 @@ fn apps_of_child(child: &Object, store: &Store) -> Vec<Key> {
     let label = child.metadata.labels.as_ref().and_then(|labels| labels.get(labels::OWNER_UID));
     let uids = child.owners().chain(label.map(String::as_str));
     uids.filter_map(|uid| store.by_uid(uid)).map(|app| app.key()).collect()
+}
+
+fn apps_of_machine(machine: &Object, store: &Store) -> Vec<Key> {
+    let is_own = store.joined_node() == Some(machine.name());
+    if is_own { crate::disk::all_keys::<App>(machine, store) } else { Vec::new() }
 }
 
 /// The Apps that were granted to call this one.

@@ -97,9 +97,22 @@ pub fn used_folders(object: &Object) -> impl Iterator<Item = (&str, &str)> {
     mounts.filter_map(|mount| mount["folder"].as_str()).map(split_reference)
 }
 
-/// A Folder in this namespace takes precedence over one in `household`.
+/// A Folder in this namespace takes precedence over one in `household`, also if it is on another machine.
 pub fn find_folder(store: &Store, namespace: &str, name: &str) -> Option<Arc<Object>> {
-    [namespace, HOUSEHOLD].iter().find_map(|namespace| store.get(&Key::of::<Folder>(*namespace, name)))
+    let all = store.on_all_nodes();
+    let found =
+        [namespace, HOUSEHOLD].iter().find_map(|namespace| all.get(&Key::of::<Folder>(*namespace, name)));
+    found.filter(|folder| store.is_in_view(folder))
+}
+
+/// Why [`find_folder`] finds none.
+pub(crate) fn describe_absence(store: &Store, namespace: &str, name: &str) -> String {
+    match find_folder(&store.on_all_nodes(), namespace, name) {
+        Some(folder) => {
+            format!("Folder {name} is on the machine {}, and not on that of the app", folder.node())
+        }
+        None => format!("Folder {name} does not exist"),
+    }
 }
 
 pub(crate) fn folder_ref(folder: &Folder) -> FolderRef {

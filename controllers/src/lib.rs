@@ -26,6 +26,7 @@ pub mod shared_databases;
 
 pub mod image;
 pub mod import;
+pub mod relocation;
 pub mod volume;
 pub mod snapshot;
 mod disk;
@@ -42,6 +43,8 @@ pub mod user;
 mod host;
 pub mod machine;
 pub mod machines;
+pub mod swarm;
+pub mod silence;
 mod media_server;
 mod network_change;
 pub mod app;

@@ -1,4 +1,5 @@
-//! Databases that Hearth runs for apps: one server for each engine and major version, and an account for each app.
+//! Databases that Hearth runs for apps: one server for each engine, major version and machine, and an account for
+//! each app.
 //!
 //! ```text
 //! App -> Database -> DatabaseServer -> Container of the server, and a job that sets up all accounts
@@ -20,7 +21,11 @@ mod database;
 mod render;
 mod server;
 
-pub fn add_controllers(engine: &mut Engine, store: &Store) {
+pub fn add_database_controller(engine: &mut Engine, store: &Store) {
     engine.add(database::DatabaseController { store: store.clone() });
+}
+
+/// For the engine of each machine.
+pub fn add_server_controller(engine: &mut Engine, store: &Store) {
     engine.add(server::DatabaseServerController { store: store.clone() });
 }

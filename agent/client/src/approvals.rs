@@ -19,6 +19,11 @@ pub const APPROVER_PATH: &str = "/v1/approvals/approver";
 /// The reason of the event that the agent records on an object whose grant was approved.
 pub const APPROVED: &str = "Approved";
 
+/// No password is sent to a joined machine.
+pub fn how_to_approve_on(node: &str) -> String {
+    format!("Approve this with `sudo hearth agent approve` on the machine {node}")
+}
+
 /// One privilege of one object.
 #[derive(Clone, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize)]
 pub struct Grant {
@@ -66,6 +71,11 @@ pub enum Privilege {
     Original(String),
     /// With the description of an address of the machine, which names all its settings.
     Address(String),
+    /// With the fingerprint of the swarm to join; without one, the machine manages a new swarm.
+    Swarm {
+        fingerprint: Option<String>,
+        subnet: String,
+    },
 }
 
 #[derive(Debug, Serialize, Deserialize)]
@@ -99,9 +109,13 @@ impl Grant {
         privileges(&object.kind, object.spec()).into_iter().map(grant).collect()
     }
 
-    /// A shell is as good as root, so no password that passes through the server approves one.
+    /// A shell and a swarm are as good as root, so no password that passes through the server approves them.
     pub fn needs_root(&self) -> bool {
-        matches!(self.privilege, Privilege::SshKey(_))
+        matches!(self.privilege, Privilege::SshKey(_) | Privilege::Swarm { .. })
+    }
+
+    pub fn is_for_swarm(&self) -> bool {
+        matches!(self.privilege, Privilege::Swarm { .. })
     }
 
     pub fn is_for_backups(&self) -> bool {
@@ -143,6 +157,9 @@ impl Grant {
                 format!(
                     "TCP port {port} answers the internet, and everybody with its code can store backups here."
                 )
+            }
+            Privilege::Swarm { fingerprint, subnet } => {
+                hearth_kinds::swarm_member::sentence(fingerprint.as_deref(), &subnet)
             }
             Privilege::Address(address) => format!("This machine gets {address}."),
             Privilege::Original(source) => hearth_kinds::import::sentence(&source),
@@ -194,6 +211,14 @@ fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
         }
         "NetworkChange" => {
             vec![Privilege::Address(NetworkChangeSpec::deserialize(spec).unwrap_or_default().describe())]
+        }
+        "SwarmMember" => {
+            // Read as the controller reads it, which does nothing with an invalid spec.
+            let member = hearth_kinds::SwarmMemberSpec::deserialize(spec).ok().filter(|it| !it.excluded);
+            Vec::from_iter(member.map(|it| Privilege::Swarm {
+                fingerprint: it.manager.map(|manager| manager.fingerprint),
+                subnet: it.subnet.unwrap_or_default(),
+            }))
         }
         "Import" => vec![Privilege::Original(spec["source"].as_str().unwrap_or_default().into())],
         "BackupSpace" => vec![Privilege::BackupSpace(spec["port"].as_u64().unwrap_or_default())],

@@ -24,11 +24,16 @@ use crate::client::{Client, encode};
 
 pub mod copy;
 pub mod messages;
+pub mod readings;
 mod session;
 mod approvals;
 mod delivery;
+mod events;
+mod home_network;
 mod status;
 mod barrier;
+
+pub use status::with_link_fields;
 
 /// Three missed heartbeats.
 const SILENCE_TIMEOUT: Duration = messages::HEARTBEAT_INTERVAL.saturating_mul(3);
@@ -44,6 +49,8 @@ pub struct Mirror {
     store: Store,
     client: Client,
     state: watch::Sender<AgentState>,
+    /// Lets one caller wait for `state` at a time. It would wake several in random order, and no simulation could be repeated.
+    waiting: std::sync::Arc<tokio::sync::Mutex<()>>,
 }
 
 /// What the server knows about the agent.
@@ -64,7 +71,7 @@ pub struct AgentState {
 impl Mirror {
     pub fn new(store: Store, client: Client) -> Self {
         let state = watch::Sender::new(AgentState { since: store.clock().now(), ..AgentState::default() });
-        Self { store, client, state }
+        Self { store, client, waiting: Default::default(), state }
     }
 
     pub fn state(&self) -> AgentState {
@@ -94,7 +101,9 @@ impl Mirror {
                 };
                 status::report_problem(self, Blocked { reason: Reason::AgentUnavailable, message }).await;
             }
-            clock.sleep(RECONNECT_DELAY).await;
+            // A joined machine may stay away for weeks.
+            let is_away = self.store.joined_node().is_some() && self.state.borrow().problem.is_some();
+            clock.sleep(if is_away { REFUSED_DELAY } else { RECONNECT_DELAY }).await;
         }
     }
 
@@ -108,6 +117,10 @@ impl Mirror {
         }
         let (version, mut states) = (Some(self.store.latest_change()), self.state.subscribe());
         let settled = states.wait_for(|state| state.delivered >= version || state.problem.is_some());
+        let settled = async {
+            let _first = self.waiting.lock().await;
+            settled.await
+        };
         let state = self.store.clock().timeout(SILENCE_TIMEOUT, settled).await;
         let state = state.and_then(Result::ok).ok_or_else(silence)?;
         state.problem.clone().map_or(Ok(()), |problem| Err(BackendError::Unavailable(problem.message)))

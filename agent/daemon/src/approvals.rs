@@ -29,6 +29,8 @@ use record::RecordFile;
 
 pub(crate) const HOW_TO_APPROVE: &str =
     "An admin must approve this in the dashboard, or with `sudo hearth agent approve` on the server";
+const HOW_TO_APPROVE_SWARM: &str =
+    "Only root approves a swarm, with `sudo hearth agent approve` on each machine";
 pub(crate) const HOW_TO_APPROVE_SSH: &str =
     "SSH works only with approved keys; add a key, then run `sudo hearth agent approve` on the server";
 
@@ -68,7 +70,19 @@ impl Approvals {
             return self.record.update(|record| record.approved.extend(missing));
         }
         let sentences: Vec<_> = missing.iter().map(Grant::sentence).collect();
-        Err(BackendError::ApprovalRequired(format!("{} {HOW_TO_APPROVE}", sentences.join(" "))))
+        let how = if missing.iter().any(Grant::is_for_swarm) {
+            HOW_TO_APPROVE_SWARM.into()
+        } else {
+            self.how_to_approve()
+        };
+        Err(BackendError::ApprovalRequired(format!("{} {how}", sentences.join(" "))))
+    }
+
+    /// The only Machine that an agent gets is its own.
+    pub(crate) fn how_to_approve(&self) -> String {
+        let machines = self.store.list(&hearth_engine::Query::of::<hearth_kinds::Machine>()).items;
+        let joined = machines.iter().map(|it| it.name()).find(|name| *name != hearth_meta::node::MAIN);
+        joined.map_or_else(|| HOW_TO_APPROVE.into(), hearth_agent_client::approvals::how_to_approve_on)
     }
 
     pub(crate) fn is_approved(&self, privilege: &Privilege, is_holder: impl Fn(&Grant) -> bool) -> bool {
@@ -92,7 +106,12 @@ impl Approvals {
         password: &str,
     ) -> Result<(), BackendError> {
         if grants.iter().any(Grant::needs_root) {
-            return Err(BackendError::ApprovalRequired(HOW_TO_APPROVE_SSH.into()));
+            let how = if grants.iter().any(Grant::is_for_swarm) {
+                HOW_TO_APPROVE_SWARM
+            } else {
+                HOW_TO_APPROVE_SSH
+            };
+            return Err(BackendError::ApprovalRequired(how.into()));
         }
         self.approve(grants, &self.authenticate(password).await?).await
     }
@@ -155,6 +174,11 @@ impl Approvals {
 
     pub(crate) fn remove_approver(&self, name: &str) -> Result<(), BackendError> {
         self.record.update(|record| _ = record.approvers.remove(name))
+    }
+
+    /// From then on only root names an approver. The server of a joined machine could otherwise become its first.
+    pub(crate) fn end_first_run(&self) -> Result<(), BackendError> {
+        self.record.update(|record| record.awaits_first_approver = false)
     }
 
     /// Does nothing once there has been an approver.

@@ -11,6 +11,7 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
 
 use hearth_agent_client::mirror::messages::Metric;
+use hearth_agent_client::mirror::readings::Readings;
 use hearth_backends::Backends;
 use hearth_controllers::machine::{CheckApproval, OwnPorts, add_controllers};
 use hearth_engine::{Engine, Store};
@@ -24,6 +25,7 @@ mod store;
 mod apply;
 mod report;
 mod routes;
+mod survey;
 
 pub(crate) use routes::routes;
 pub(crate) use store::open_store;
@@ -47,6 +49,8 @@ pub struct Mirror {
 struct State {
     session: Option<Arc<tokio::sync::Mutex<report::Session>>>,
     refusal: Option<String>,
+    survey: Option<String>,
+    readings: Option<Box<Readings>>,
     last_applied: Option<Timestamp>,
     last_contact: Option<Timestamp>,
     /// By name and labels.

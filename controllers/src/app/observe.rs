@@ -19,6 +19,7 @@ use hearth_meta::{ObjectRef, Problem, labels};
 use super::admission::{admit_app, inline_files};
 use super::children::Children;
 use super::image_volumes::image_mounts;
+use super::moving::Moving;
 use super::record::{RECORD, belongs_to_existing_app, has_same_source, read_app, reconcile_request, record};
 use super::render::Rendering;
 use super::storage::StorageObservation;
@@ -28,6 +29,7 @@ use super::{AppController, AppSettings};
 use crate::completed_jobs::{self, COMPLETED_JOBS_FILE, CompletedJob, CompletedJobs};
 use crate::errors::unavailable;
 use crate::route::app_access::granted_hosts;
+use crate::silence::Silence;
 
 /// Files by path.
 pub(super) type Files = BTreeMap<String, Vec<u8>>;
@@ -59,6 +61,7 @@ pub struct AppObservation {
     /// The UID of the Backup that waits for the hook `beforeBackup`.
     pub(super) preparing_for: Option<String>,
     pub(super) storage: StorageObservation,
+    pub(super) moving: Moving,
 }
 
 /// An admitted source.
@@ -133,8 +136,16 @@ impl AppObservation {
 
 impl AppController {
     pub(super) async fn observe_app(&self, desired: &Desired<App>) -> Result<AppObservation, Unavailable> {
+        if let Some(silence) =
+            Silence::find(&self.store, hearth_meta::node::node_of(&desired.object.metadata))
+        {
+            return Err(Unavailable(silence.describe_apps()));
+        }
         // Before the files, which a restore changes until it releases the app.
-        let holder = super::hold::find(&self.store, desired).filter(|_| !desired.deleting);
+        let moving = Moving::read(&self.store, desired);
+        let holder = moving
+            .choose_holder(&desired.object, super::hold::find(&self.store, desired))
+            .filter(|_| !desired.deleting);
         let saved = self.files.load_files(desired.uid()).await.map_err(unavailable)?;
         let is_orphaning = is_orphaning(desired);
         let mut objects = list_children(&self.store, desired);
@@ -147,8 +158,7 @@ impl AppController {
             false => self.declared_files(desired, saved.as_ref(), &objects).await?,
         };
         let children = Children::read(objects, &self.typed)?;
-        let settings =
-            AppSettings { domain: crate::domain::find_served(&self.store), ..self.settings.clone() };
+        let settings = self.settings.for_app(&self.store, &desired.object);
         let mut observed = evaluate(desired, declared, saved.clone(), children, &settings);
         observed.granted_hosts = granted_hosts(&self.store, desired.namespace(), &desired.object);
         observed.granted_hosts.extend(Vec::from_iter(
@@ -158,6 +168,7 @@ impl AppController {
         observed.holder =
             holder.filter(|it| super::update::yields(super::hold::is_restore(it), desired, &observed));
         observed.preparing_for = super::hold::find_preparing(&self.store, desired);
+        observed.moving = moving;
         observed.storage = self.observe_storage(desired).await?;
         // Orphaned children keep using the files.
         observed.has_files &= !is_orphaning;
@@ -190,7 +201,7 @@ impl AppController {
             (Some(compose), _) => inline_files(compose),
             (None, Some(package)) => match saved.filter(|saved| is_package_copy_current(app, saved)) {
                 Some(copy) => copy.clone(),
-                None => match self.files.read_package(&package.path).await {
+                None => match self.packages.read_package(&package.path).await {
                     Ok(files) => files,
                     Err(BackendError::Unavailable(message)) => return Err(Unavailable(message)),
                     Err(error) => return Ok(Err(Problem::new("spec.package.path", error.to_string()))),
@@ -233,6 +244,7 @@ pub(super) fn evaluate(
         holder: None,
         preparing_for: None,
         storage: StorageObservation::default(),
+        moving: Moving::default(),
     };
     if desired.deleting {
         return without_source;
@@ -322,12 +334,14 @@ pub(super) fn last_admitted(desired: &Desired<App>, saved: &Files, settings: &Ap
     annotations.extend(before.metadata.annotations.into_iter().flatten());
     app.spec = AppSpec {
         state: app.spec.state,
+        replicas: app.spec.replicas,
         local_name: app.spec.local_name.take(),
         access: app.spec.access.take(),
         exposure: app.spec.exposure,
         oidc: app.spec.oidc.take(),
         ..before.spec
     };
+    super::saved_spec::confine(&mut app.spec, &desired.object);
     let admitted = admit_app(&app, saved, settings).ok()?;
     let desired = Desired { object: Arc::new(app), ..desired.clone() };
     Some(Source::new(desired, admitted, settings))

@@ -125,7 +125,10 @@ impl ContainerController {
                     }
                     None => (
                         FolderRef { namespace: HOUSEHOLD.into(), name: name.into(), path: None },
-                        Some(Wait::new(Reason::FolderMissing, format!("Folder {name} does not exist"))),
+                        Some(Wait::new(
+                            Reason::FolderMissing,
+                            crate::folder::describe_absence(&self.store, desired.namespace(), name),
+                        )),
                     ),
                 };
             let host_path = self.backends.folders.mount_path(&folder, subfolder);

@@ -49,6 +49,8 @@ pub(super) fn read(store: &Store, database: &Database) -> Result<Option<Account>
     let password = password.map_err(|message| Wait::new(Reason::SecretNotFound, message))?;
     let key = Key::of::<Network>(namespace, &spec.network);
     let network = store.get(&key).filter(|it| !it.is_terminating() && it.status()["networkId"].is_string());
+    // The parts of an app arrive on another machine one after the other.
+    let network = network.filter(|it| it.node() == hearth_meta::node::node_of(&database.metadata));
     let subnet: Option<Subnet> = network.and_then(|it| it.spec()["subnet"].as_str()?.parse().ok());
     let subnet = subnet.ok_or_else(|| {
         Wait::new(Reason::DependencyNotReady, format!("Waiting for network {}", spec.network))

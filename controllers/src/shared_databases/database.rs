@@ -14,6 +14,7 @@ use hearth_engine::controller::{
 use hearth_engine::{Key, Object, Query, Store, WriteOptions};
 use hearth_kinds::core::Secret;
 use hearth_kinds::{Container, Database, DatabaseServer, DatabaseServerSpec, DatabaseStatus, Network, Power};
+use hearth_meta::node::{MAIN, node_of};
 use hearth_meta::{Reason, Summary};
 
 use super::account;
@@ -91,7 +92,7 @@ impl Controller for DatabaseController {
 
     async fn observe(&self, desired: &Desired<Database>) -> Result<DatabaseState, Unavailable> {
         let spec = &desired.object.spec;
-        let Some(name) = spec.server() else {
+        let Some(name) = desired.object.server() else {
             return self.observe_instance(desired, spec.container.as_deref().unwrap_or_default());
         };
         let account = match account::read(&self.store, &desired.object) {
@@ -125,7 +126,7 @@ impl Controller for DatabaseController {
         match observed {
             DatabaseState::AsDeclared => Plan::nothing(),
             DatabaseState::NoServer => {
-                Plan::steps(desired.object.spec.server().map(CreateServer).into_iter().collect())
+                Plan::steps(desired.object.server().map(CreateServer).into_iter().collect())
             }
             DatabaseState::Waiting(wait) => Plan::wait(wait.clone()),
         }
@@ -138,8 +139,9 @@ impl Controller for DatabaseController {
         _: &StepContext,
     ) -> Result<(), StepError> {
         let (engine, version) = (desired.object.spec.engine, desired.object.spec.version);
+        let node = Some(node_of(&desired.object.metadata)).filter(|node| *node != MAIN).map(str::to_owned);
         let server =
-            DatabaseServer::new(&step.0, DatabaseServerSpec { engine, version, ..Default::default() });
+            DatabaseServer::new(&step.0, DatabaseServerSpec { engine, version, node, ..Default::default() });
         let server = Object::from_typed(&server);
         let key = server.key();
         match self.store.create(server, &WriteOptions::controller(Self::NAME)).await {
@@ -161,7 +163,7 @@ impl Controller for DatabaseController {
         let ready = if spec.state == Power::Stopped { Reason::Stopped } else { Reason::InSync };
         let common = outcome.common_status(desired.deleting, observed.map(|_| ()), ready);
         let conditions = vec![ready_condition(observed.map(|_| matches!(outcome, Outcome::InSync)), &common)];
-        StatusReport { status: DatabaseStatus { common, server: spec.server() }, conditions }
+        StatusReport { status: DatabaseStatus { common, server: desired.object.server() }, conditions }
     }
 }
 

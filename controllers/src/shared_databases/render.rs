@@ -18,6 +18,7 @@ use hearth_kinds::{
     VolumeSpec,
 };
 use hearth_meta::database::ManagedEngine;
+use hearth_meta::node::{node_of, set_node};
 use hearth_meta::{ObjectMeta, OwnerReference, labels};
 use k8s_openapi::ByteString;
 
@@ -73,6 +74,7 @@ impl Rendering<'_> {
         };
         let mut volume = Volume::new(self.server.name(), spec);
         volume.metadata.namespace = Some(SYSTEM.into());
+        set_node(&mut volume.metadata, node_of(&self.server.object.metadata));
         Object::from_typed(&volume)
     }
 

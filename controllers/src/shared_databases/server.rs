@@ -1,6 +1,6 @@
 //! The DatabaseServer controller runs one server while any Database uses it, and keeps the accounts of all of them.
 //!
-//! - **Reads** the Databases of its engine and version, with their passwords and networks.
+//! - **Reads** the Databases of its engine, version and machine, with their passwords and networks.
 //! - **Owns** an Image, a Network, a Secret and two Containers in the namespace `system`: the server, and the job that
 //!   sets up the accounts. It creates a Volume once, and never deletes it.
 //! - **Triggered by** changes of all of those.
@@ -146,7 +146,7 @@ impl Controller for DatabaseServerController {
         let mut accounts = BTreeMap::new();
         for object in self.store.list(&Query::of::<Database>()).items {
             let database: Database = object.typed().map_err(Unavailable)?;
-            if database.spec.server().as_deref() == Some(desired.name())
+            if database.server().as_deref() == Some(desired.name())
                 && let Ok(Some(account)) = account::read(&self.store, &database)
             {
                 // Of two Databases that name one account, the one that uses it wins over its deletion.

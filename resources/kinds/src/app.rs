@@ -26,6 +26,7 @@ mod address;
 mod data;
 mod hooks;
 mod oidc;
+mod replicas;
 mod slug;
 mod status;
 mod updates;
@@ -33,6 +34,7 @@ mod updates;
 pub use data::{AppData, DataClass};
 pub use hooks::{Hook, HookEvent, HookResult};
 pub use oidc::Oidc;
+pub use replicas::{ReplicaCounts, refuse_for_replicas};
 pub(crate) use slug::slug_claim;
 use slug::{allocate, claims};
 pub use status::{AppStatus, ImageUpdate, ServiceStatus};
@@ -140,6 +142,10 @@ pub struct AppSpec {
     /// If it is omitted later, the stored one is kept. `Any` lets Docker Swarm place an app that has no data directories.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,
+    /// How many replicas each service has; 1 if it is omitted. Only with `node: Any`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = crate::container::MAX_REPLICAS))]
+    pub replicas: Option<i32>,
     /// Name of the Disk for all data of the app, which may not be a combined one. Defaults to the disk of Hearth's own
     /// data. Changing it moves the data.
     #[serde(default, skip_serializing_if = "Option::is_none")]
@@ -166,7 +172,8 @@ pub struct AppSpec {
 }
 
 /// Fields that give access to resources outside the app, so that only an admin may set them.
-pub(crate) const PRIVILEGED_FIELDS: [&str; 13] = [
+pub(crate) const PRIVILEGED_FIELDS: [&str; 14] = [
+    "spec.replicas",
     "spec.node",
     "spec.exposure",
     "spec.storage",
@@ -222,12 +229,7 @@ pub struct ValueSource {
 pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
     address::keep_local_name(new, old);
     keep_access(new, old);
-    // A manifest that says nothing of machines must not move the data back.
-    if let (Some(spec), Some(node)) =
-        (new.get_mut("spec").and_then(Value::as_object_mut), old.and_then(|old| old["spec"].get("node")))
-    {
-        spec.entry("node").or_insert_with(|| node.clone());
-    }
+    crate::placement::keep_node(new, old);
     // As a value it would be privileged too, and members could not bring their app home.
     if let Some(spec) = new
         .get_mut("spec")
@@ -257,7 +259,9 @@ impl Kind for App {
     const PLACEMENT: Placement = Placement::Server;
     const LOCALITY: Locality = Locality::Placed;
     const GATE: Option<Gate> = Some(|new, old, list| {
-        disk::gates::check_app(new, old, list).or_else(|| gates::check_app(new, old, list))
+        disk::gates::check_app(new, old, list)
+            .or_else(|| crate::placement::check_app(new, old, list))
+            .or_else(|| gates::check_app(new, old, list))
     });
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
@@ -338,6 +342,7 @@ pub fn validate(new: &App, old: Option<&App>) -> Vec<Problem> {
         problems.push(Problem::new("spec.exposure", message));
     }
     problems.extend(oidc::validate(spec));
+    problems.extend(replicas::validate(new, old));
     problems.extend(data::validate(&spec.data));
     problems.extend(check_databases(spec));
     let disk = spec.storage.as_deref().and_then(|disk| hearth_meta::name::check_dns_label(disk).err());

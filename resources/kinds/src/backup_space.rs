@@ -6,6 +6,7 @@ use std::sync::Arc;
 
 use hearth_meta::name::{check_dns_label, check_host_name};
 use hearth_meta::quantity::parse_bytes;
+use hearth_meta::resource::Gate;
 use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
@@ -155,6 +156,7 @@ fn check_address(text: &str) -> Result<(), String> {
 impl Kind for BackupSpace {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+    const GATE: Option<Gate> = Some(crate::placement::check_on_main);
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
         let spec = &new.spec;

@@ -3,6 +3,7 @@
 //! The key of its repository is in no object. A backup holds password hashes, so only the agent keeps it.
 
 use hearth_meta::name::check_dns_label;
+use hearth_meta::resource::Gate;
 use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
@@ -227,6 +228,7 @@ impl HasCommonStatus for BackupTargetStatus {
 impl Kind for BackupTarget {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+    const GATE: Option<Gate> = Some(crate::placement::check_on_main);
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
         let spec = &new.spec;

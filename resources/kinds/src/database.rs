@@ -77,9 +77,16 @@ impl HasCommonStatus for DatabaseStatus {
 }
 
 impl DatabaseSpec {
-    /// The name of its DatabaseServer; `None` if it has an instance of its own.
+    /// The name of its DatabaseServer on the first machine; `None` if it has an instance of its own.
     pub fn server(&self) -> Option<String> {
         self.engine.is_shared().then(|| self.engine.server_name(self.version))
+    }
+}
+
+impl Database {
+    /// The name of its DatabaseServer, which is on the machine of its app.
+    pub fn server(&self) -> Option<String> {
+        Some(crate::database_server::name_on(self.spec.server()?, hearth_meta::node::node_of(&self.metadata)))
     }
 }
 

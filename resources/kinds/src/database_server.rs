@@ -1,15 +1,17 @@
-//! `DatabaseServer`: the server of one engine and major version, which all apps share. The first Database creates it.
+//! `DatabaseServer`: the server of one engine and major version, which the apps of a machine share. The first Database
+//! creates it.
 
 use std::collections::BTreeMap;
 
 use hearth_meta::database::ManagedEngine;
+use hearth_meta::node::MAIN;
 use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::fields::Limits;
-use crate::kind::{Kind, Placement, Rights};
+use crate::kind::{Kind, Locality, Placement, Rights};
 
 /// `spec.instance` of the Volumes of all servers. Each Volume has the name of its server, also as its path.
 pub const INSTANCE: &str = "databases";
@@ -38,6 +40,9 @@ pub struct DatabaseServerSpec {
     /// Resource limits of the server. By default it has none.
     #[serde(default, skip_serializing_if = "Limits::is_empty")]
     pub resources: Limits,
+    /// Name of the Machine whose apps it serves; `main` without it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
 }
 
 /// Observed state of a DatabaseServer.
@@ -63,17 +68,23 @@ impl HasCommonStatus for DatabaseServerStatus {
     }
 }
 
+/// The name of a server on this machine, such as `postgresql-17-on-attic`.
+pub fn name_on(name: String, node: &str) -> String {
+    if node == MAIN { name } else { format!("{name}-on-{node}") }
+}
+
 impl Kind for DatabaseServer {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Server;
+    const LOCALITY: Locality = Locality::Placed;
     /// Its containers are its dependents, and its Volume always stays.
     const HAS_FINALIZER: bool = false;
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
-        let DatabaseServerSpec { engine, version, resources } = &new.spec;
+        let DatabaseServerSpec { engine, version, resources, node } = &new.spec;
         let mut problems = resources.check("spec.resources");
         problems.extend(engine.check_version("spec.version", *version));
-        let name = engine.server_name(*version);
+        let name = name_on(engine.server_name(*version), node.as_deref().unwrap_or(MAIN));
         if !engine.is_shared() {
             problems.push(Problem::new(
                 "spec.engine",

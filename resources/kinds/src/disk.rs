@@ -2,7 +2,7 @@
 //! Disks. So a pool is a Disk too, and a Folder names either in the same way.
 
 use hearth_meta::name::check_dns_label;
-use hearth_meta::resource::Claim;
+use hearth_meta::resource::{Claim, Gate};
 use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
@@ -45,6 +45,9 @@ pub struct DiskSpec {
     /// Whether it is unmounted, so that it can be unplugged. Its Folders and their apps wait meanwhile.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub ejected: bool,
+    /// Name of the Machine that it is attached to; `main` without it. It is immutable.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
 }
 
 /// Observed state of a Disk.
@@ -144,6 +147,7 @@ impl Kind for Disk {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Agent { status_fields: &["layout"] };
     const LOCALITY: Locality = Locality::Placed;
+    const GATE: Option<Gate> = Some(crate::placement::check_storage);
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
         let (spec, name) = (&new.spec, new.metadata.name.as_deref().unwrap_or_default());
@@ -172,13 +176,20 @@ impl Kind for Disk {
     }
 
     fn extend(info: KindInfo, _: &Settings) -> KindInfo {
-        KindInfo { claims: Some(claims), ..info }
+        KindInfo { claims: Some(claims), default: crate::placement::keep_node, ..info }
     }
 }
 
 fn claims(disk: &Value) -> Vec<Claim> {
+    // A drive may be carried from one machine to another.
+    let node = disk["spec"]["node"].as_str().filter(|node| *node != hearth_meta::node::MAIN);
+    let place = node.map(|node| format!(" on {node}")).unwrap_or_default();
     let uuid = disk["spec"]["uuid"].as_str();
-    let uuid = uuid.map(|uuid| Claim { space: "file system", name: uuid.to_lowercase(), field: "spec.uuid" });
+    let uuid = uuid.map(|uuid| Claim {
+        space: "file system",
+        name: uuid.to_lowercase() + &place,
+        field: "spec.uuid",
+    });
     let members = disk["spec"]["combine"].as_array().into_iter().flatten().filter_map(Value::as_str);
     let member = |name: &str| Claim { space: "combined disk", name: name.to_owned(), field: "spec.combine" };
     uuid.into_iter().chain(members.map(member)).collect()

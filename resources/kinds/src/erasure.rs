@@ -4,6 +4,7 @@
 //! or a reboot. So the same request cannot erase anything else, wherever it is applied again.
 
 use hearth_meta::name::check_dns_label;
+use hearth_meta::resource::Gate;
 use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
@@ -41,6 +42,9 @@ pub struct ErasureSpec {
     /// Whether the drive takes the place of the missing one in a mirror that exists.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub replacement: bool,
+    /// Name of the Machine that has the drives and the Disk; `main` without it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
 }
 
 /// A drive as a person has seen and confirmed it.
@@ -88,6 +92,7 @@ impl Kind for Erasure {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
     const LOCALITY: Locality = Locality::Placed;
+    const GATE: Option<Gate> = Some(crate::placement::check_storage);
     const NOT_EXPORTED: Option<&'static str> = Some("each is one request, which must not be repeated");
     const HAS_FINALIZER: bool = false;
 

@@ -2,7 +2,7 @@
 
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::Gate;
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -66,6 +66,9 @@ pub struct FolderSpec {
     /// moves the files.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<String>,
+    /// Name of the Machine that has the files; `main` without it. It is immutable, and only apps there can use the Folder.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
 }
 
 /// Observed state of a Folder.
@@ -109,8 +112,14 @@ impl Kind for Folder {
     const PLACEMENT: Placement = Placement::Agent { status_fields: &["path", "disk"] };
     const LOCALITY: Locality = Locality::Placed;
     const GATE: Option<Gate> = Some(|new, old, list| {
-        disk::gates::check_folder(new, old, list).or_else(|| gates::check_folder(new, old, list))
+        crate::placement::check_storage(new, old, list)
+            .or_else(|| disk::gates::check_folder(new, old, list))
+            .or_else(|| gates::check_folder(new, old, list))
     });
+
+    fn extend(info: KindInfo, _: &crate::Settings) -> KindInfo {
+        KindInfo { default: crate::placement::keep_node, ..info }
+    }
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
         let name = new.metadata.name.as_deref().and_then(|name| check_dns_label(name).err());

@@ -63,6 +63,9 @@ pub struct HealthIssueStatus {
     /// Whether it concerns all apps and all of Hearth's own folders.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub machine_wide: bool,
+    /// The joined machine that it concerns; absent for `main`. It blocks nothing on other machines.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
     /// The requests that are refused for what it affects.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub blocks: Vec<Blocked>,

@@ -98,7 +98,9 @@ fn check_profile(_new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Op
 impl Kind for MediaServer {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
-    const GATE: Option<Gate> = Some(check_profile);
+    const GATE: Option<Gate> = Some(|new, old, list| {
+        check_profile(new, old, list).or_else(|| crate::placement::check_on_main(new, old, list))
+    });
 
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
         let is_other = new.metadata.name.as_deref() != Some(NAME);

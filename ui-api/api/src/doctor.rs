@@ -52,6 +52,9 @@ pub struct Check {
     /// The check has no result, so an issue that it has found before goes on.
     #[serde(default, rename = "isUnknown", skip_serializing_if = "std::ops::Not::not")]
     pub is_unknown: bool,
+    /// The joined machine that was checked; absent for `main`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
 }
 
 impl Check {
@@ -64,6 +67,7 @@ impl Check {
             subject: String::new(),
             affects: Vec::new(),
             is_unknown: false,
+            node: None,
         }
     }
 

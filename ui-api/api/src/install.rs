@@ -47,6 +47,9 @@ pub struct PlanRequest {
     /// Name of the Disk for the app's data; by default the disk of Hearth's own data, or that of data that was kept.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<String>,
+    /// Name of the Machine for the app; by default `main`, unless only another one has what the app needs.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
     /// The digest of the plan that a person has approved. The request fails if the package has changed since.
     pub digest: Option<String>,
     /// Plans a new version of the installed app `name`. The caller writes the Secret and the App itself.
@@ -96,6 +99,29 @@ pub struct InstallPlan {
     /// For an Import: what becomes of the original's directories.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub directories: Vec<MovedDirectory>,
+    /// The machines to choose from, if there is a choice. The plan is for `spec.node` of its app, or else for `main`.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub machines: Vec<MachineChoice>,
+}
+
+#[derive(Clone, Debug, Serialize, Deserialize, JsonSchema)]
+pub struct MachineChoice {
+    pub name: String,
+    pub memory: Option<Capacity>,
+    /// What it lacks for the app; absent if the app fits.
+    pub lacks: Option<MachineLack>,
+    /// The same in one English sentence, with the details.
+    pub obstacle: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum MachineLack {
+    Connection,
+    Disk,
+    Folder,
+    Device,
+    Memory,
+    Port,
 }
 
 /// A directory of an app that moves in.

@@ -36,6 +36,9 @@ pub struct RecoveryStatus {
     /// The number of Hearth's own resources, such as the proxy, that another store created.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub system_resources: Option<usize>,
+    /// Why joined machines could not be read, one sentence for each. `instances` lacks theirs.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub unavailable_machines: Vec<String>,
 }
 
 #[derive(Debug, Serialize, Deserialize, JsonSchema)]
@@ -94,6 +97,9 @@ pub struct UnownedInstance {
     pub folders: Vec<String>,
     /// Why its record cannot be read.
     pub unreadable: Option<String>,
+    /// The joined machine that it is on; absent for `main`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
 }
 
 /// A resource that is kept for its object until that is created again.

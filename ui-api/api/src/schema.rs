@@ -27,9 +27,11 @@ pub fn schemas() -> Value {
     requests.subschema_for::<backups::SetupCode>();
     requests.subschema_for::<backups::SetupRestore>();
     requests.subschema_for::<backups::SetupTarget>();
+    requests.subschema_for::<crate::machine_recovery::MachineRecoveryRequest>();
     requests.subschema_for::<files::FileDeletion>();
     requests.subschema_for::<files::FileRequest>();
     requests.subschema_for::<files::FileTransfer>();
+    requests.subschema_for::<crate::joining::JoinTokenRequest>();
     requests.subschema_for::<machine::PowerRequest>();
     requests.subschema_for::<machine::ReleaseRequest>();
     requests.subschema_for::<storage::DiskKey>();
@@ -42,6 +44,7 @@ pub fn schemas() -> Value {
     responses.subschema_for::<backups::SavedBackup>();
     responses.subschema_for::<backups::SavedDirectory>();
     responses.subschema_for::<backups::SetupProgress>();
+    responses.subschema_for::<crate::machine_recovery::MachineRecovery>();
     responses.subschema_for::<changes::ChangeWithSpec>();
     responses.subschema_for::<changes::HistoryPage>();
     responses.subschema_for::<changes::Preview>();
@@ -51,8 +54,10 @@ pub fn schemas() -> Value {
     responses.subschema_for::<files::FileShares>();
     responses.subschema_for::<files::FileUpload>();
     responses.subschema_for::<files::FoundFiles>();
+    responses.subschema_for::<crate::joining::JoinToken>();
     responses.subschema_for::<machine::MachineSettings>();
     responses.subschema_for::<machine::MachineUpdates>();
+    responses.subschema_for::<crate::machines::ListedMachine>();
     responses.subschema_for::<install::InstallPlan>();
     responses.subschema_for::<install::ListedOriginal>();
     responses.subschema_for::<notifications::TestResult>();

@@ -86,6 +86,9 @@ pub struct EraseRequest {
     /// Whether the Disk is a mirror that exists, and lacks a drive.
     #[serde(default)]
     pub replacement: bool,
+    /// Name of the Machine that has the drives; by default `main`, or that of the mirror.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
 }
 
 /// The body of `POST /hearth/v1/storage/disks/NAME/unlock` and `…/key/confirm`, and the answer of `…/key/show`.

@@ -85,9 +85,9 @@ impl Manifests {
             }
         }
         problems.extend(find_duplicates(&items));
-        // Other objects refer to namespaces and secrets.
+        // Other objects refer to namespaces, machines and secrets.
         items.sort_by_key(|manifest| match manifest.target.kind.kind {
-            "Namespace" => 0,
+            "Namespace" | "Machine" => 0,
             "Secret" => 1,
             _ => 2,
         });
@@ -107,10 +107,13 @@ impl Manifests {
         Self::parse(texts, namespace, true)
     }
 
-    /// Whether these files also declare the namespace of an object.
-    pub(super) fn declare_namespace_of(&self, manifest: &Manifest) -> bool {
-        let namespaces = self.items.iter().filter(|item| item.target.kind.kind == "Namespace");
-        namespaces.into_iter().any(|item| manifest.target.namespace.as_ref() == Some(&item.target.name))
+    /// Whether these files also declare the namespace or the machine of an object.
+    pub(super) fn declare_place_of(&self, manifest: &Manifest) -> bool {
+        self.items.iter().any(|item| match item.target.kind.kind {
+            "Namespace" => manifest.target.namespace.as_ref() == Some(&item.target.name),
+            "Machine" => manifest.value["spec"]["node"] == item.target.name,
+            _ => false,
+        })
     }
 
     /// A failure that shows each problem with its line, and then the outcome.

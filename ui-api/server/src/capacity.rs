@@ -1,6 +1,8 @@
 //! How much memory and disk space the machine has left.
 
+use hearth_agent_client::mirror::readings::Readings;
 use hearth_api::usage::Capacity;
+use hearth_backends::sensors::Load;
 use hearth_engine::Store;
 
 /// Caches count as free. A container reads the same figures as its host.
@@ -11,6 +13,17 @@ pub(crate) fn of_memory() -> Option<Capacity> {
 /// The disk of the server's data directory.
 pub(crate) fn of_disk(store: &Store) -> Option<Capacity> {
     store.disk_space().map(|disk| Capacity { free_bytes: disk.free_bytes, total_bytes: disk.total_bytes })
+}
+
+/// The disk of a joined machine's data directory.
+pub(crate) fn disk_in(readings: &Readings) -> Option<Capacity> {
+    let space = readings.space(&readings.data_dir).ok()?;
+    Some(Capacity { free_bytes: space.free_bytes, total_bytes: space.total_bytes })
+}
+
+pub(crate) fn memory_in(load: &Load) -> Option<Capacity> {
+    let total_bytes = load.memory_total_bytes;
+    Some(Capacity { free_bytes: total_bytes.saturating_sub(load.machine.memory_bytes?), total_bytes })
 }
 
 fn parse_meminfo(text: &str) -> Option<Capacity> {

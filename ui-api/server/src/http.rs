@@ -34,12 +34,15 @@ mod connection_close;
 mod pause_warnings;
 mod files;
 mod machine;
+mod machine_list;
+mod placed;
 mod machine_updates;
 mod former_names;
 mod state;
 mod backup;
 mod backup_spaces;
 mod backup_targets;
+mod machine_recovery;
 mod diff;
 mod disk_usage;
 mod doctor;
@@ -48,6 +51,7 @@ mod effects;
 mod new_grants;
 mod history;
 mod install;
+mod joining;
 mod packages;
 mod personal;
 mod logs;
@@ -84,6 +88,7 @@ use crate::certificates::{CertificateAuthority, ServerCertificate, home_names, l
 use crate::diagnose::doctor::ClockReading;
 use crate::health::Issues;
 use crate::machine::MachineAccess;
+use crate::machine::links::Links;
 use crate::manifests::{MANAGER, ManifestsFolder};
 use crate::notifications::Notifier;
 use crate::usage::UsageHistory;
@@ -109,6 +114,8 @@ pub struct ServerOptions {
     pub manifests: Option<ManifestsFolder>,
     /// Access to the machine, for recovery, usage and diagnosis.
     pub machine: Option<MachineAccess>,
+    /// `None` if no machine can join.
+    pub links: Option<Links>,
     pub issues: Issues,
     pub usage: UsageHistory,
     /// `None` if the server has no machine.
@@ -144,6 +151,7 @@ impl ServerOptions {
             engine: None,
             manifests: None,
             machine: None,
+            links: None,
             issues: Issues::default(),
             usage: UsageHistory::default(),
             notifier: None,
@@ -220,6 +228,7 @@ impl Server {
             engine,
             manifests,
             machine,
+            links: options.links.clone(),
             catalog: Catalog::new(&data_dir),
             issues: options.issues,
             usage: options.usage,
@@ -233,7 +242,8 @@ impl Server {
         let limits = Limits::new(store.clock().clone());
         let authenticator = Authenticator { limits: limits.clone(), tokens, app_sessions, oidc };
         let authorizer = ServerAuthorizer::new(store.clone(), state);
-        let router = routes::router(api, authorizer, store, authenticator, sign_in, &data_dir);
+        let router =
+            routes::router(api, authorizer, store, authenticator, (sign_in, options.links), &data_dir);
         let settings = ConnectionSettings { router, limits, write_timeout };
         let serve = |listener| tokio::spawn(listen::serve(listener, settings.clone(), closing.clone()));
         let mut running: Vec<JoinHandle<()>> = listeners.into_iter().map(serve).collect();

@@ -7,10 +7,11 @@
 use std::sync::Arc;
 use std::time::Duration;
 
-use hearth_backends::{BackendError, Backends};
+use hearth_backends::Backends;
+use hearth_controllers::silence::Silence;
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Object, Query, Store, pause};
-use hearth_kinds::machine::updates::{AttemptPhase, AutomaticUpdates};
+use hearth_kinds::machine::updates::{AttemptPhase, AutomaticUpdates, UpdateReport};
 use hearth_kinds::{App, Backup, Disk, Erasure, Folder, Import, Machine, Restore, machine};
 use hearth_meta::{ObjectRef, SignedDuration};
 use k8s_openapi::jiff::tz::TimeZone;
@@ -18,7 +19,9 @@ use tokio::sync::Notify;
 use tokio_util::sync::CancellationToken;
 
 use crate::apps::updates::is_busy;
+use crate::machine::joined::JoinedMachines;
 
+mod joined;
 mod plan;
 #[cfg(test)]
 mod tests;
@@ -37,6 +40,7 @@ const PENDING_PATIENCE: SignedDuration = SignedDuration::from_mins(30);
 pub(crate) struct MachineUpdater {
     pub(crate) store: Store,
     pub(crate) backends: Backends,
+    pub(crate) joined: JoinedMachines,
     pub(crate) time_zone: TimeZone,
     /// Notified when a person has begun an update.
     pub(crate) request: Arc<Notify>,
@@ -46,54 +50,63 @@ impl MachineUpdater {
     pub(crate) async fn run(self, stop: CancellationToken) {
         let clock = self.store.clock();
         let (mut pause, mut next_check) = (TICK, clock.elapsed() + FIRST_CHECK_DELAY);
+        let mut rotation = joined::Rotation::default();
         stop.run_until_cancelled(Box::pin(async {
             loop {
-                clock.timeout(pause, self.request.notified()).await;
+                rotation.is_idle &= clock.timeout(pause, self.request.notified()).await.is_none();
                 if clock.elapsed() >= next_check && self.backends.releases.check().await.is_ok() {
                     next_check = clock.elapsed() + CHECK_INTERVAL;
                 }
-                pause = self.take_step().await.unwrap_or_else(|error| {
-                    tracing::warn!(%error, "cannot continue with the updates of the machine");
-                    TICK
-                });
+                pause = self.update_machines(&mut rotation).await;
             }
         }))
         .await;
     }
 
-    /// Returns the time until the next step.
-    async fn take_step(&self) -> Result<Duration, BackendError> {
-        let Backends { releases, system, .. } = &self.backends;
-        // The checks of health report a machine that cannot be read.
-        let Ok(report) = releases.inspect().await else { return Ok(TICK) };
+    /// Returns the time until the next step, or `None` if this machine has taken none.
+    async fn take_step(
+        &self,
+        node: &str,
+        Backends { releases, system, .. }: &Backends,
+        report: &UpdateReport,
+        policy: &AutomaticUpdates,
+    ) -> Option<Duration> {
         let now = self.store.clock().now().to_zoned(self.time_zone.clone());
-        let action = plan::next_action(&report, &load_policy(&self.store), &now);
-        let Some(action) = action.filter(|_| find_work(&self.store).is_none()) else {
-            let phase = report.attempt.map(|it| it.phase);
-            let is_working = matches!(phase, Some(AttemptPhase::Downloading | AttemptPhase::Installing));
-            return Ok(if is_working { BUSY_TICK } else { TICK });
+        let action = plan::next_action(report, policy, &now).filter(|_| find_work(&self.store).is_none())?;
+        let taken = match &action {
+            Action::Download(version) => releases.download(version, true).await,
+            Action::Install(version) => releases.install(version).await,
+            Action::InstallSecurityUpdates => releases.install_security_updates(true).await,
+            Action::Restart => system.shut_down(true).await,
         };
-        match &action {
-            Action::Download(version) => releases.download(version, true).await?,
-            Action::Install(version) => releases.install(version).await?,
-            Action::InstallSecurityUpdates => releases.install_security_updates(true).await?,
-            Action::Restart => system.shut_down(true).await?,
-        }
+        taken
+            .inspect_err(
+                |error| tracing::warn!(node, %error, "cannot continue with the updates of a machine"),
+            )
+            .ok()?;
         let (reason, message) = action.event();
-        record_event(&self.store, "updates", reason, message).await;
-        Ok(if action == Action::Restart { TICK } else { BUSY_TICK })
+        record_event(&self.store.on_node(node), "updates", reason, message).await;
+        Some(if action == Action::Restart { TICK } else { BUSY_TICK })
     }
 }
 
-/// Nothing is automatic while repairs are paused or the store is not trusted.
+fn is_working(report: &UpdateReport) -> bool {
+    report.attempt.iter().any(|it| matches!(it.phase, AttemptPhase::Downloading | AttemptPhase::Installing))
+}
+
+/// The policy of the machine of this view. A joined one that has none follows the first. Nothing is automatic while
+/// repairs are paused or the store is not trusted.
 pub(crate) fn load_policy(store: &Store) -> AutomaticUpdates {
     let is_active = |machine: &Object| {
         pause::of_object(machine, store.clock().now()).is_none()
             && store.observe_only().is_none()
             && !pause::active_pauses(store).iter().any(|pause| pause.is_global)
     };
-    let machine = store.get(&Key::of::<Machine>("", machine::NAME)).filter(|it| is_active(it));
-    machine.and_then(|it| it.typed::<Machine>().ok()?.spec.updates).unwrap_or_default()
+    let find =
+        |name: &str| store.on_all_nodes().get(&Key::of::<Machine>("", name)).filter(|it| is_active(it));
+    let policy = |machine: Arc<Object>| machine.typed::<Machine>().ok()?.spec.updates;
+    let own = find(store.joined_node().unwrap_or(machine::NAME));
+    own.and_then(|own| policy(own).or_else(|| policy(find(machine::NAME)?))).unwrap_or_default()
 }
 
 /// An object whose work neither an update nor a restart may interrupt.
@@ -110,7 +123,13 @@ pub(crate) fn find_work(store: &Store) -> Option<ObjectRef> {
     };
     let is_progressing = |object: &Object| object.status()["summary"] == "Progressing";
     let find = |query: Query, is_at_work: &dyn Fn(&Object) -> bool| {
-        store.list(&query).items.iter().find(|it| is_at_work(it)).map(|it| it.key().reference())
+        // Work that was cut off with its machine may never end.
+        store
+            .list(&query)
+            .items
+            .iter()
+            .find(|it| is_at_work(it) && Silence::find(store, it.node()).is_none())
+            .map(|it| it.key().reference())
     };
     let changes_data =
         [Query::of::<Import>(), Query::of::<Folder>(), Query::of::<Disk>(), Query::of::<Erasure>()];
@@ -120,9 +139,9 @@ pub(crate) fn find_work(store: &Store) -> Option<ObjectRef> {
         .or_else(|| changes_data.into_iter().find_map(|query| find(query, &is_progressing)))
 }
 
-/// Records an event of the Machine, which need not exist.
+/// Records an event of the Machine of this view, which need not exist.
 pub(crate) async fn record_event(store: &Store, reporter: &str, reason: &str, message: String) {
-    let key = Key::of::<Machine>("", machine::NAME);
+    let key = Key::of::<Machine>("", store.joined_node().unwrap_or(machine::NAME));
     let event = NewEvent {
         about: key.reference(),
         uid: store.get(&key).map(|it| it.uid().to_owned()).unwrap_or_default(),

@@ -10,6 +10,7 @@
 //! Otherwise, recovery changes nothing on the machine, except the marker of a data directory that a person names.
 
 pub mod inventory;
+mod joined;
 pub mod restore;
 pub mod rebuild;
 pub mod adopt;

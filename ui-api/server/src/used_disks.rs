@@ -4,6 +4,7 @@ use std::collections::{BTreeMap, BTreeSet};
 use std::path::Path;
 use std::time::Duration;
 
+use hearth_agent_client::mirror::readings::Readings;
 use hearth_backends::sensors::{Mount, MountAccess};
 use hearth_backends::{BackendError, Backends};
 use hearth_controllers::folder::find_folder;
@@ -11,6 +12,7 @@ use hearth_engine::store::DiskSpace;
 use hearth_engine::{Object, Query, Store};
 use hearth_kinds::folder::split_reference;
 use hearth_kinds::{App, Folder, Volume};
+use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason};
 use rustix::fs::StatVfsMountFlags;
 
@@ -39,7 +41,9 @@ pub(crate) struct UsedDisk {
 
 /// The disk of the data directory is first. What is missing is left out, since it reports that itself.
 pub(crate) async fn list(store: &Store, backends: &Backends) -> Result<Vec<UsedDisk>, BackendError> {
-    let mut disks = group(store, &backends.sensors.mounts().await?);
+    let mounts = backends.sensors.mounts().await?;
+    let data_dir = store.data_dir().canonicalize().unwrap_or_else(|_| store.data_dir().to_owned());
+    let mut disks = group(&store.on_node(MAIN), &data_dir, &mounts);
     let measurements = disks.iter_mut().map(|disk| async {
         match disk.role {
             Role::DataDirectory => disk.space = DiskSpace::of(store.data_dir()).map_err(|it| it.to_string()),
@@ -50,13 +54,27 @@ pub(crate) async fn list(store: &Store, backends: &Backends) -> Result<Vec<UsedD
     Ok(disks)
 }
 
+/// The same for a joined machine, whose view of the store is given.
+pub(crate) fn list_in(store: &Store, readings: &Readings) -> Result<Vec<UsedDisk>, BackendError> {
+    let mounts = readings.mounts.clone().map_err(BackendError::Unavailable)?;
+    let mut disks = group(store, readings.data_dir.as_ref(), &mounts);
+    disks.iter_mut().for_each(|disk| disk.space = space_in(readings, &disk.directory));
+    Ok(disks)
+}
+
+pub(crate) fn space_in(readings: &Readings, path: &str) -> Result<DiskSpace, String> {
+    readings
+        .space(path)
+        .map(|space| DiskSpace { free_bytes: space.free_bytes, total_bytes: space.total_bytes })
+}
+
 async fn read_space(backends: &Backends, directory: &str) -> Result<DiskSpace, String> {
     let answer = tokio::time::timeout(SPACE_TIMEOUT, backends.file_systems.space(directory)).await;
     let space = answer.map_err(|_| "it does not answer".to_owned())?.map_err(|it| it.message().to_owned())?;
     Ok(DiskSpace { free_bytes: space.free_bytes, total_bytes: space.total_bytes })
 }
 
-fn group(store: &Store, mounts: &[Mount]) -> Vec<UsedDisk> {
+fn group(store: &Store, data_dir: &Path, mounts: &[Mount]) -> Vec<UsedDisk> {
     let mut disks = BTreeMap::<&str, UsedDisk>::new();
     let mut add = |directory: &str, role: Role, user: Option<ObjectRef>| {
         let above = mounts.iter().filter(|mount| Path::new(directory).starts_with(&mount.point));
@@ -66,14 +84,15 @@ fn group(store: &Store, mounts: &[Mount]) -> Vec<UsedDisk> {
             mount_point: mounts.iter().find(|it| it.device == mount.device).unwrap_or(mount).point.clone(),
             role,
             refuses_writes: mount.access == MountAccess::Refused
-                || role == Role::DataDirectory && is_read_only(store.data_dir()),
+                || role == Role::DataDirectory
+                    && store.joined_node().is_none()
+                    && is_read_only(store.data_dir()),
             users: BTreeSet::new(),
             space: Err("it is not measured".into()),
             directory: directory.to_owned(),
         });
         disk.users.extend(user);
     };
-    let data_dir = store.data_dir().canonicalize().unwrap_or_else(|_| store.data_dir().to_owned());
     add(&data_dir.to_string_lossy(), Role::DataDirectory, None);
     // The paths in statuses may lead through the same link.
     let resolve = |path: &str| match Path::new(path).strip_prefix(store.data_dir()) {

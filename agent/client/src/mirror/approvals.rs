@@ -11,6 +11,10 @@ use crate::approvals::{APPROVE_PATH, APPROVED, Approval, Grant};
 impl Mirror {
     /// See [`APPROVE_PATH`].
     pub async fn approve(&self, grants: Vec<Grant>, password: String) -> Result<(), BackendError> {
+        // A joined machine could use the password to approve anything on the first one.
+        if let Some(node) = self.store.joined_node() {
+            return Err(BackendError::ApprovalRequired(crate::approvals::how_to_approve_on(node)));
+        }
         self.delivered().await?;
         self.client.post(APPROVE_PATH, &Approval { grants, password: Some(password) }).await
     }

@@ -88,6 +88,12 @@ pub struct Heartbeat {
     pub refusal: Option<String>,
     /// Why the agent cannot connect to Docker.
     pub docker_problem: Option<String>,
+    /// Only of a joined machine. They are up to a minute old.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub readings: Option<Box<super::readings::Readings>>,
+    /// Only from a joined machine that could read the resources of its apps. It differs after each change of them.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub survey: Option<String>,
 }
 
 /// An installed version of Hearth that failed, so that the previous one runs.

@@ -72,8 +72,11 @@ impl Mirror {
 
     pub(super) async fn heartbeat(&self) -> Heartbeat {
         let docker = UnixStream::connect(&self.docker_socket).await;
+        let survey = self.state().survey.clone();
+        let readings = self.state().readings.clone();
         let boot_id = std::fs::read_to_string("/proc/sys/kernel/random/boot_id").unwrap_or_default();
         Heartbeat {
+            readings,
             at: self.store.clock().now(),
             version: upgrade::running_version(),
             held: upgrade::find_held_version(&self.data_dir),
@@ -83,6 +86,7 @@ impl Mirror {
             last_applied: self.last_applied(),
             last_contact: self.last_contact(),
             refusal: self.check_server().err(),
+            survey,
             docker_problem: docker.err().map(|error| format!("{}: {error}", self.docker_socket.display())),
         }
     }

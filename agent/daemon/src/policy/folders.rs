@@ -10,7 +10,7 @@ use hearth_backends::{BackendError, Folders};
 use hearth_kinds::disk::split_path;
 use hearth_meta::ObjectRef;
 
-use crate::approvals::{Approvals, HOW_TO_APPROVE};
+use crate::approvals::Approvals;
 
 pub(crate) struct GuardedFolders {
     pub(crate) inner: Arc<dyn Folders>,
@@ -27,7 +27,10 @@ impl GuardedFolders {
         if self.approvals.is_approved(&Privilege::HostPath(path.clone()), |grant| grant.object == object) {
             return Ok(());
         }
-        Err(BackendError::ApprovalRequired(format!("It opens {path} to apps and shares. {HOW_TO_APPROVE}")))
+        Err(BackendError::ApprovalRequired(format!(
+            "It opens {path} to apps and shares. {}",
+            self.approvals.how_to_approve()
+        )))
     }
 }
 

@@ -11,7 +11,6 @@ use hearth_backends::{BackendError, Request};
 
 use super::{backups, originals, paths};
 use crate::Agent;
-use crate::approvals::HOW_TO_APPROVE;
 use crate::gate::proxy;
 
 pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), BackendError> {
@@ -31,6 +30,7 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
         }
         Request::OtherContainers(request) => originals::check_containers(agent, request).await,
         Request::OtherFiles(request) => originals::check_files(agent, request).await,
+        Request::Relay(request) => super::relay::check(agent, request).await,
         Request::Repositories(request) => backups::check_repositories(agent, request).await,
         Request::Transfers(request) => backups::check_transfers(agent, request).await,
         Request::Moves(MovesRequest::MoveFiles { moved, work }) => check_move(moved, Some(work)),
@@ -48,7 +48,10 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
             | DiskKeysRequest::ShowRecoveryKey { uuid }
             | DiskKeysRequest::ConfirmRecoveryKey { uuid, .. },
         ) if !agent.approvals.is_approved(&Privilege::Disk(uuid.clone()), |_| true) => {
-            Err(BackendError::ApprovalRequired(format!("The disk is not approved. {HOW_TO_APPROVE}")))
+            Err(BackendError::ApprovalRequired(format!(
+                "The disk is not approved. {}",
+                agent.approvals.how_to_approve()
+            )))
         }
         _ => Ok(()),
     }

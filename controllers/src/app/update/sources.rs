@@ -139,6 +139,7 @@ impl Sources {
             databases: kept.databases,
             ..app.spec
         };
+        crate::app::saved_spec::confine(&mut app.spec, &desired.object);
         let admitted = admit_app(&app, &files, settings).map_err(|problems| join_problems(&problems))?;
         // After admission, which would reject a compose file that lists a revoked device.
         app.spec.permissions = still_granted(app.spec.permissions, &desired.object.spec.permissions);

@@ -3,7 +3,7 @@
 use std::sync::Arc;
 
 use hearth_meta::KindInfo;
-use hearth_meta::labels::OWNER_UID;
+use hearth_meta::labels::{OWNER_UID, SYSTEM};
 use hearth_meta::node::{ANY, Locality, MAIN, set_node};
 
 use super::Stage;
@@ -24,7 +24,9 @@ impl Stage<'_> {
         // Otherwise a member could choose a machine by naming an owner there.
         let may_inherit = self.caller.is_none() || !kind.privileged_fields.contains(&"spec.node");
         let owner = self.find_owner(object).filter(|_| may_inherit);
-        let node = declared.or(owner.as_deref().map(Object::node)).unwrap_or(MAIN).to_owned();
+        // Hearth's own data directories have no owner, so that they outlive it.
+        let own = (self.caller.is_none() && object.key().namespace == SYSTEM).then(|| object.node());
+        let node = declared.or(owner.as_deref().map(Object::node)).or(own).unwrap_or(MAIN).to_owned();
         set_node(&mut object.metadata, &node);
     }
 

@@ -5,6 +5,7 @@
 
 use hearth_meta::ObjectRef;
 use hearth_meta::labels::PULL_REQUESTED_AT;
+use hearth_meta::node::{MAIN, node_of_value};
 use hearth_meta::resource::ListObjects;
 use serde::Deserialize;
 use serde_json::Value;
@@ -12,6 +13,7 @@ use serde_json::Value;
 use super::{Blocked, HealthIssueStatus};
 use crate::HOUSEHOLD;
 use crate::folder::split_reference;
+use crate::placement::desired_node;
 
 /// Refuses the installation and the update of an app that writes to the disk.
 pub fn check_app(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
@@ -20,7 +22,9 @@ pub fn check_app(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Opt
         !request(new).is_null() && request(new) != request(old)
     };
     let is_changed = |old: &Value| ["compose", "package"].iter().any(|it| new["spec"][it] != old["spec"][it]);
-    if old.is_some_and(|old| !is_changed(old) && !is_requested(old)) {
+    let node = desired_node(new);
+    let is_moved = |old: &Value| node != desired_node(old) && node != node_of_value(old);
+    if old.is_some_and(|old| !is_changed(old) && !is_requested(old) && !is_moved(old)) {
         return None;
     }
     let all_grants = || new["spec"]["permissions"]["folders"].as_array().into_iter().flatten();
@@ -32,7 +36,7 @@ pub fn check_app(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Opt
         new["spec"]["storage"].is_string()
             && issue.affects.contains(&ObjectRef::namespaced("App", text("namespace"), text("name")))
     };
-    refuse(Blocked::Apps, "installing and updating this app", list, |issue| {
+    refuse((Blocked::Apps, node), "installing and updating this app", list, |issue| {
         issue.machine_wide
             || is_on_its_disk(issue)
             || grants().any(|grant| affects_folder(issue, new, &grant["folder"], list))
@@ -42,15 +46,17 @@ pub fn check_app(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Opt
 /// A Folder with a path or a Disk of its own adds nothing to the disk of Hearth's data.
 pub(crate) fn check_folder(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
     let is_created = old.is_none() && new["spec"]["path"].is_null() && new["spec"]["storage"].is_null();
-    refuse(Blocked::Writes, "creating a folder", list, |issue| is_created && issue.machine_wide)
+    refuse((Blocked::Writes, desired_node(new)), "creating a folder", list, |issue| {
+        is_created && issue.machine_wide
+    })
 }
 
 pub(crate) fn check_user(_: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
-    refuse(Blocked::Users, "adding people", list, |_| old.is_none())
+    refuse((Blocked::Users, MAIN), "adding people", list, |_| old.is_none())
 }
 
 fn refuse(
-    class: Blocked,
+    (class, node): (Blocked, &str),
     request: &str,
     list: ListObjects<'_>,
     covers: impl Fn(&HealthIssueStatus) -> bool,
@@ -58,7 +64,8 @@ fn refuse(
     list("HealthIssue").iter().find_map(|issue| {
         let status = HealthIssueStatus::deserialize(&issue["status"]).ok()?;
         let name = issue["metadata"]["name"].as_str()?;
-        (status.is_open() && status.blocks.contains(&class) && covers(&status)).then(|| {
+        let is_there = status.node.as_deref().unwrap_or(MAIN) == node;
+(is_there && status.is_open() && status.blocks.contains(&class) && covers(&status)).then(|| {
             format!(
                 "{request} is blocked by the health issue {name}: {}; an admin sees what to do with `hearth health`",
                 status.title

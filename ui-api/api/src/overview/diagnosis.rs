@@ -29,6 +29,10 @@ pub enum Diagnosis {
     UpdateBlocked,
     /// A check of the machine has found it. The parameter `check` has its name.
     CheckFailed,
+    /// Nothing is known of a joined machine and its apps. The parameters are `machine` and, if it has ever joined, `since`.
+    MachineUnreachable,
+    /// Only root of the joined machine can approve a grant there. The parameter `machine` has its name.
+    ApprovalOnMachine,
     #[serde(untagged)]
     Status(Reason),
 }
@@ -37,7 +41,11 @@ impl Diagnosis {
     /// Whether all objects with this diagnosis share one cause.
     pub fn is_machine_wide(self) -> bool {
         match self {
-            Self::OutOfMemory | Self::ImageUnknown | Self::UpdateRolledBack | Self::UpdateBlocked => false,
+            Self::OutOfMemory
+            | Self::ImageUnknown
+            | Self::UpdateRolledBack
+            | Self::UpdateBlocked
+            | Self::ApprovalOnMachine => false,
             Self::DockerUnavailable
             | Self::ProxyDown
             | Self::NamesUnavailable
@@ -47,6 +55,7 @@ impl Diagnosis {
             | Self::ReachUndecided
             | Self::PortsUnguarded
             | Self::CheckFailed
+            | Self::MachineUnreachable
             | Self::UpgradeFailed => true,
             Self::Status(reason) => {
                 matches!(reason, Reason::ObserveOnly | Reason::DiskFull) || self.is_about_agent()

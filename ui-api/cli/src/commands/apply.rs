@@ -162,8 +162,8 @@ async fn dry_run_all(manifests: &Manifests, client: &Client) -> Result<Vec<Apply
         }
         match create_or_update(manifest, before, client, true).await {
             Ok((result, _)) => results.push(result),
-            // The server rejects it only because its namespace is created by the same files.
-            Err(ClientError::Api(_)) if manifests.declare_namespace_of(manifest) => {
+            // The server rejects it only because its namespace or machine is created by the same files.
+            Err(ClientError::Api(_)) if manifests.declare_place_of(manifest) => {
                 results.push(ApplyResult::Created)
             }
             Err(ClientError::Api(api_error)) if !api_error.problems.is_empty() => {

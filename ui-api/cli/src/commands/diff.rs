@@ -144,7 +144,7 @@ async fn preview_all(manifests: &Manifests, client: &Client) -> Result<Vec<Chang
     for manifest in &manifests.items {
         match preview_change(&manifest.target, &manifest.value, client).await {
             Ok(change) => changes.push(change),
-            Err(ClientError::Api(_)) if manifests.declare_namespace_of(manifest) => {
+            Err(ClientError::Api(_)) if manifests.declare_place_of(manifest) => {
                 let (target, exists) = (manifest.target.clone(), false);
                 changes.push(Change { target, exists, differences: Vec::new(), effects: Vec::new() });
             }

@@ -30,6 +30,8 @@ const KINDS_PATH: &str = "/apis/hearth.dev/v1";
 pub(crate) struct Disk {
     #[command(subcommand)]
     command: Option<DiskCommand>,
+    #[command(flatten)]
+    machine: OnMachine,
     /// Output format.
     #[arg(short, long, value_name = "json", hide_possible_values = true)]
     output: Option<OutputFormat>,
@@ -43,7 +45,7 @@ enum OutputFormat {
 #[derive(Debug, Subcommand)]
 enum DiskCommand {
     /// List the disks, and the drives with what is on them.
-    List,
+    List(OnMachine),
     Add(add::Add),
     Erase(add::Erase),
     Combine(add::Combine),
@@ -58,6 +60,30 @@ enum DiskCommand {
     ///
     /// It asks for the approval, the passphrase or the key that is needed.
     Mount(DiskName),
+}
+
+#[derive(Debug, Args)]
+struct OnMachine {
+    /// Name of the machine [default: main].
+    #[arg(long, value_name = "MACHINE")]
+    node: Option<String>,
+}
+
+impl OnMachine {
+    fn of(object: &serde_json::Value) -> Self {
+        Self { node: object["metadata"]["labels"][hearth_meta::labels::NODE].as_str().map(str::to_owned) }
+    }
+
+    fn path(&self, path: &str) -> String {
+        self.node
+            .as_deref()
+            .map_or(path.to_owned(), |node| format!("{path}?node={}", hearth_server::resource::encode(node)))
+    }
+
+    /// For a command in a hint.
+    fn flag(&self) -> String {
+        self.node.as_ref().map(|node| format!(" --node {node}")).unwrap_or_default()
+    }
 }
 
 #[derive(Debug, Args)]
@@ -83,8 +109,8 @@ impl DiskName {
 
 pub(crate) async fn run(args: Disk, client: &Client, out: &Output) -> Outcome {
     match args.command {
-        None => show_usage(args.output, client, out).await,
-        Some(DiskCommand::List) => list::run(client, out).await,
+        None => show_usage(args.output, &args.machine, client, out).await,
+        Some(DiskCommand::List(machine)) => list::run(&machine, client, out).await,
         Some(DiskCommand::Add(args)) => add::add(args, client, out).await,
         Some(DiskCommand::Erase(args)) => add::erase(args, client, out).await,
         Some(DiskCommand::Combine(args)) => add::combine(args, client, out).await,
@@ -111,8 +137,13 @@ async fn eject(disk: &DiskName, client: &Client, out: &Output) -> Outcome {
     Ok(exit)
 }
 
-async fn show_usage(output: Option<OutputFormat>, client: &Client, out: &Output) -> Outcome {
-    let response = client.get(PATH).await?;
+async fn show_usage(
+    output: Option<OutputFormat>,
+    machine: &OnMachine,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
+    let response = client.get(&machine.path(PATH)).await?;
     if output.is_some() {
         out.json(&response);
         return Ok(Exit::Done);

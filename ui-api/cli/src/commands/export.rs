@@ -8,7 +8,7 @@ use std::path::{Path, PathBuf};
 use clap::Args;
 use hearth_charts::yaml;
 use hearth_kinds::{HOUSEHOLD, SYSTEM};
-use hearth_meta::labels::{DECLARED_IN, is_user_request};
+use hearth_meta::labels::{DECLARED_IN, NODE, is_user_request};
 use hearth_meta::{KindInfo, Scope};
 use hearth_server::object_diff::LAST_APPLIED;
 use hearth_server::private_file;
@@ -115,7 +115,7 @@ fn exportable_kinds(args: &Export) -> Vec<&'static KindInfo> {
     let all = kinds().iter().map(AsRef::as_ref).filter(is_exportable);
     let mut all: Vec<&KindInfo> = all.filter(|kind| args.with_secrets || !kind.is_secret).collect();
     all.sort_by_key(|kind| match kind.kind {
-        "Namespace" => 0,
+        "Namespace" | "Machine" => 0,
         "Secret" => 1,
         _ => 2,
     });
@@ -223,6 +223,8 @@ fn is_declared(target: &Target, object: &Value, namespace: &str) -> bool {
     match target.kind.kind {
         // These exist on every server. That of a person must exist before their apps can be applied.
         "Namespace" => ![HOUSEHOLD, SYSTEM].contains(&target.name.as_str()),
+        // Apps name the joined ones.
+        "Machine" if target.name != hearth_meta::node::MAIN => true,
         // In a rebuilt store these have no `managedFields`.
         "App" | "Secret" => true,
         _ if target.namespace.as_deref() == Some(SYSTEM) => has_managed_fields && namespace == SYSTEM,
@@ -245,6 +247,8 @@ pub(super) fn remove_requests(metadata: &mut Value) {
 fn to_manifest(kind: &KindInfo, object: &Value) -> Value {
     let mut manifest = editable_fields(object);
     let metadata = &mut manifest["metadata"];
+    // The store writes it from `spec.node`.
+    metadata.get_mut("labels").and_then(Value::as_object_mut).map(|labels| labels.remove(NODE));
     remove_requests(metadata);
     if kind.scope == Scope::Cluster
         && let Some(fields) = metadata.as_object_mut()

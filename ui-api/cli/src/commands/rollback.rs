@@ -108,6 +108,10 @@ pub(super) async fn run(args: Rollback, client: &Client, out: &Output) -> Outcom
 /// Going back to an earlier version must not open an app to more people. Its access is rolled back only if nothing else is.
 fn restored_spec(earlier: &Value, current: &Value, out: &Output) -> Value {
     let mut spec = earlier.clone();
+    if earlier["node"] != current["node"] {
+        spec["node"] = current["node"].clone();
+        out.note("the app stays on its machine; change that with `hearth move`");
+    }
     if let Some(fields) = spec.as_object_mut().filter(|_| earlier["exposure"] != current["exposure"]) {
         out.note("whether the app is on the internet is not rolled back; change that with `hearth expose`");
         fields.remove("exposure");

@@ -7,6 +7,7 @@ use std::sync::Arc;
 
 use clap::Args;
 use hearth_engine::{Key, Object};
+use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason, ReasonClass, Timestamp};
 use hearth_server::diagnose::overview::causes::{Objects, Step};
 use hearth_server::duration;
@@ -212,6 +213,20 @@ fn row(step: &Step<'_>, branch_prefix: &str, root: &Step<'_>, out: &Output) -> (
     (format!("{}{}", paint(Style::Dim, branch_prefix), name_of(&step.reference)), format!("{state}{marker}"))
 }
 
+fn fix_of(root: &Step<'_>, reason: Option<Reason>) -> String {
+    let is_placed =
+        Target::from_reference(&root.reference).is_some_and(|it| it.kind.locality.is_on_one_machine());
+    match (reason, root.object.map(Object::node).filter(|node| is_placed && *node != MAIN)) {
+        (Some(Reason::ApprovalRequired), Some(node)) => {
+            format!("Run `sudo hearth agent approve` on the machine {node}")
+        }
+        (Some(Reason::BackendUnavailable | Reason::AgentUnavailable), Some(node)) => {
+            format!("See what is wrong with the machine {node} in `hearth doctor`")
+        }
+        _ => reason.map(Reason::fix).unwrap_or_default().to_owned(),
+    }
+}
+
 fn print_advice(advice: &str, out: &Output) {
     out.add_fields(json!({ "advice": advice }));
     out.line(&format!("\nYou can: {advice}"));
@@ -249,7 +264,7 @@ async fn print_details(root: &Step<'_>, client: &Client, out: &Output) -> Result
     let object_name = |object: &ObjectRef| {
         name_of(object) + &namespace_flag(object.namespace.as_deref(), client.namespace())
     };
-    match (&root.hidden_cause, reason.map(Reason::fix).unwrap_or_default()) {
+    match (&root.hidden_cause, fix_of(root, reason).as_str()) {
         (Some(hidden), _) => {
             print_advice(&format!("Ask an admin to run `hearth why {}`", object_name(hidden)), out);
         }

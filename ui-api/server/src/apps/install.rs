@@ -22,6 +22,7 @@ use serde_json::{Value, json};
 
 pub(crate) mod source;
 pub(crate) mod observe;
+pub(crate) mod machines;
 pub(crate) mod plan;
 pub(crate) mod upgrade;
 pub(crate) mod origin;

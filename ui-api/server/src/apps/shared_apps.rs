@@ -3,6 +3,7 @@
 //! An App, its Containers and its events may contain passwords, so members get only a [`SharedApp`] of them.
 
 use hearth_api::overview::SharedApp;
+use hearth_controllers::silence::Silence;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::access::{Access, Audience};
 use hearth_kinds::{App, HOUSEHOLD, Route, User};
@@ -85,6 +86,7 @@ fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp>
         port: app.status()["port"].as_u64(),
         secure_context: app.spec()["secureContext"] == true,
         name_unpublished: app.status()["nameUnpublished"] == true,
-        is_serving: route.is_some_and(|route| route.spec()["mode"] == "Upstream"),
+        is_serving: route.is_some_and(|route| route.spec()["mode"] == "Upstream")
+            && Silence::find(store, app.node()).is_none(),
     })
 }

@@ -12,13 +12,15 @@ use std::collections::BTreeMap;
 use std::time::Duration;
 
 use futures::StreamExt;
-use hearth_backends::Backends;
+use hearth_backends::{BackendError, Backends};
 use hearth_controllers::app::Findings;
+use hearth_controllers::silence::Silence;
 use hearth_engine::store::Watch;
 use hearth_engine::{Object, Query, Store, WriteError, WriteOptions, pause};
 use hearth_kinds::App;
 use hearth_kinds::health_issue::gates;
 use hearth_meta::labels::{AUTOMATIC_REQUEST_PREFIX, PULL_REQUESTED_AT, RETRY_REQUESTED_AT};
+use hearth_meta::node::node_of;
 use k8s_openapi::jiff::tz::TimeZone;
 use kube::ResourceExt;
 use policy::Action;
@@ -30,6 +32,7 @@ use super::catalog::Catalog;
 use super::install::upgrade;
 use crate::app_settings;
 use crate::config::Config;
+use crate::machine::joined::{JoinedMachines, reach};
 
 mod baseline;
 mod policy;
@@ -43,15 +46,22 @@ const CONCURRENT_SEARCHES: usize = 4;
 pub(crate) struct Updater {
     store: Store,
     backends: Backends,
+    joined: JoinedMachines,
     catalog: Catalog,
     findings: Findings,
     time_zone: TimeZone,
 }
 
 impl Updater {
-    pub(crate) fn new(store: Store, backends: Backends, findings: Findings, config: &Config) -> Self {
+    pub(crate) fn new(
+        store: Store,
+        backends: Backends,
+        joined: JoinedMachines,
+        findings: Findings,
+        config: &Config,
+    ) -> Self {
         let time_zone = app_settings::load_time_zone(config);
-        Self { store, backends, catalog: Catalog::new(&config.data_dir), findings, time_zone }
+        Self { store, backends, joined, catalog: Catalog::new(&config.data_dir), findings, time_zone }
     }
 
     pub(crate) async fn run(self, stop: CancellationToken) {
@@ -68,6 +78,11 @@ impl Updater {
             }
         }))
         .await;
+    }
+
+    /// Only its own machine knows which images an app has, and for which processor.
+    fn backends_of(&self, app: &App) -> Result<Backends, BackendError> {
+        reach(&*self.joined.with_main(self.backends.clone()), &self.store, node_of(&app.metadata))
     }
 
     fn list_apps(&self) -> Vec<App> {
@@ -92,6 +107,8 @@ impl Updater {
 
     async fn start_next_update(&self, searches: &BTreeMap<String, Search>) {
         let (mut apps, now) = (self.list_apps(), self.store.clock().now().to_zoned(self.time_zone.clone()));
+        // An update that was cut off with its machine must not hold up the others.
+        apps.retain(|app| Silence::find(&self.store, node_of(&app.metadata)).is_none());
         if self.store.observe_only().is_some() || apps.iter().any(|app| policy::is_busy(app, now.timestamp()))
         {
             return;

@@ -9,7 +9,6 @@ use hearth_controllers::app::{RECORD, Record};
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::Folder;
 
-use crate::capacity;
 use crate::system::bundle;
 
 pub const PATH: &str = "/hearth/v1/disk";
@@ -23,6 +22,7 @@ fn find_disk(object: &Object) -> Option<String> {
 /// Gives the measured trees the names that people know.
 pub(crate) async fn describe(
     uses: Vec<SpaceUse>,
+    capacity: Option<Capacity>,
     store: &Store,
     instance_files: &dyn InstanceFiles,
 ) -> Result<DiskUsage, BackendError> {
@@ -57,10 +57,7 @@ pub(crate) async fn describe(
         items.push(Item { kind, namespace, name, disk, bytes, files, is_partial });
     }
     items.sort_by_key(|item| std::cmp::Reverse(item.bytes));
-    let (capacity, explained) = (
-        capacity::of_disk(store),
-        items.iter().filter(|item| item.disk.is_none()).map(|item| item.bytes).sum(),
-    );
+    let explained = items.iter().filter(|item| item.disk.is_none()).map(|item| item.bytes).sum();
     let other_bytes = capacity.map_or(0, Capacity::used_bytes).saturating_sub(explained);
     let mut bytes_by_namespace = BTreeMap::new();
     for (namespace, bytes) in items.iter().filter_map(|item| Some((item.namespace.clone()?, item.bytes))) {

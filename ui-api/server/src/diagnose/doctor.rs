@@ -14,6 +14,7 @@ mod certificates;
 mod clock;
 mod store;
 mod objects;
+mod joined;
 mod online;
 mod offline;
 

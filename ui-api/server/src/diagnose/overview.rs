@@ -7,9 +7,10 @@
 //!
 //! Every text has a code and parameters, so that clients can use their own language, and an English fallback.
 
-use std::collections::BTreeSet;
+use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_api::overview::{Diagnosis, Issue, Link, Overview, Params, Sentence, Severity, Subject};
+use hearth_controllers::silence::Silence;
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
 use hearth_kinds::{App, Backup, HealthIssue, HomeNetwork, Image, Restore, SYSTEM};
@@ -28,6 +29,7 @@ pub mod causes;
 mod diagnosis;
 mod fixes;
 mod live;
+pub(crate) mod machines;
 mod reach;
 pub(crate) mod records;
 mod title;
@@ -44,6 +46,7 @@ pub struct ServerConditions {
     /// The disk is filling up, but nothing is refused yet.
     pub disk_space_warning: Option<String>,
     pub pauses: Vec<Pause>,
+    pub silent_machines: Vec<Silence>,
     /// Why the installed version of Hearth does not run.
     pub failed_upgrade: Option<String>,
     /// The HealthIssues that last, each with a snooze only if that lasts too.
@@ -56,6 +59,16 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     let mut explained = BTreeSet::new();
     let mut unready: Vec<&Object> =
         objects.iter().filter(|object| is_unready(object) && !is_routine(object, objects)).collect();
+    let is_silent = |object: &Object| server.silent_machines.iter().any(|it| it.node == object.node());
+    // A move waits for both of its machines, and so does the record of a copy that was left behind.
+    let is_cut_off = |object: &Object| {
+        let ends = [&object.spec()["from"], &object.spec()["to"]];
+        object.kind == "Move"
+            && reason_of(object) != Some(Reason::MoveFailed)
+            && server.silent_machines.iter().any(|it| ends.iter().any(|end| **end == it.node))
+    };
+    unready.retain(|object| !is_silent(object) && !is_cut_off(object));
+    issues.extend(server.silent_machines.iter().filter_map(|silence| machines::find_issue(silence, objects)));
     // Apps and other owners explain their dependents. The proxy explains Routes better than they do.
     unready.sort_by_key(|object| (!is_system(object), !object.is::<App>(), object.owners().count()));
     for object in unready {
@@ -69,8 +82,13 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
         if is_dependent {
             chain.insert(0, owner);
         }
+        // The statuses on a silent machine explain nothing.
+        chain.retain(|object| !is_silent(object));
+        if chain.is_empty() {
+            continue;
+        }
         if let Some(end) = chain.iter().rposition(|object| needs_person(object)) {
-            let mut issue = issue_of_chain(&chain[..=end], objects, caller);
+            let mut issue = machines::locate(issue_of_chain(&chain[..=end], objects, caller), chain[end]);
             if let Some(pause) = find_pause(chain[0], chain[end], server) {
                 issue.id = ObjectRef::cluster("Namespace", &pause.namespace).to_string();
                 issue.affected.retain(|_| !is_internal(owner));
@@ -82,8 +100,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     }
     issues.extend(objects.iter().filter_map(|object| updates::find_issue(object, objects, caller)));
     issues.extend(objects.iter().filter_map(|object| reach::find_issue(object, objects, caller)));
-    merge_proxy_into_docker(&mut issues);
-    merge_into_agent(&mut issues);
+    let mut issues = merge_consequences(issues);
     issues.iter_mut().for_each(|issue| issue.title = title::of(issue));
     records::join(&mut issues, &server.open_issues, objects, caller);
     issues.sort_by_key(|issue| (issue.is_snoozed(), issue.severity, !issue.is_machine_wide));
@@ -172,6 +189,19 @@ fn merge(issues: &mut Vec<Issue>, issue: Issue) {
             known.affected.push(subject);
         }
     }
+}
+
+/// Each machine has its own agent and its own Docker.
+fn merge_consequences(issues: Vec<Issue>) -> Vec<Issue> {
+    let mut by_machine = BTreeMap::<_, Vec<Issue>>::new();
+    for issue in issues {
+        by_machine.entry(machines::machine_of(&issue).map(str::to_owned)).or_default().push(issue);
+    }
+    for issues in by_machine.values_mut() {
+        merge_proxy_into_docker(issues);
+        merge_into_agent(issues);
+    }
+    by_machine.into_values().flatten().collect()
 }
 
 /// The proxy is a container, so it cannot be repaired before Docker is.

@@ -9,6 +9,7 @@ use hearth_kinds::health_issue::{Blocked, Severity};
 use hearth_kinds::{HealthIssue, HealthIssueStatus};
 use hearth_meta::{CommonStatus, ObjectRef, Reason};
 
+use crate::diagnose::overview::machines::{machine_of, title_on};
 use crate::diagnose::overview::records::{name, name_of_cause};
 
 /// The least time between the two bad samples of an issue that waiting does not solve.
@@ -50,7 +51,9 @@ impl Sample for Overview {
                 && issue.subject.as_ref() == other.cause.as_ref().map(|it| &it.object);
             let is_same_app = other.affected.iter().any(|subject| issue.affects.contains(&subject.object));
             let is_seen_by_server = issue.subject.is_none() || issue.check.starts_with("Agent");
-            blinds(other.reason) && !is_seen_by_server
+            // The links of the joined machines need the first one.
+            let is_same_machine = machine_of(other).is_none_or(|node| issue.node.as_deref() == Some(node));
+            blinds(other.reason) && is_same_machine && !is_seen_by_server
                 || is_same_object && severity_of(other) > issue.severity
                 // An app shows only its deepest cause.
                 || is_same_app && !is_same_object && issue.blocks.is_empty() && !issue.machine_wide && severity_of(other) >= Severity::Error
@@ -66,7 +69,12 @@ impl Sample for Overview {
 /// Whether objects report this instead of their own state.
 fn blinds(reason: Diagnosis) -> bool {
     reason.is_about_agent()
-        || matches!(reason, Diagnosis::DockerUnavailable | Diagnosis::Status(Reason::ObserveOnly))
+        || matches!(
+            reason,
+            Diagnosis::DockerUnavailable
+                | Diagnosis::MachineUnreachable
+                | Diagnosis::Status(Reason::ObserveOnly)
+        )
 }
 
 fn finding_of_cause(issue: &Issue) -> Finding {
@@ -86,7 +94,8 @@ fn finding_of_cause(issue: &Issue) -> Finding {
         check: issue.reason.to_string(),
         severity: severity_of(issue),
         advice: issue.advice.clone(),
-        machine_wide: issue.is_machine_wide,
+        machine_wide: issue.reason.is_machine_wide(),
+        node: machine_of(issue).map(str::to_owned),
         subject,
         affects,
         blocks,
@@ -95,7 +104,10 @@ fn finding_of_cause(issue: &Issue) -> Finding {
     let is_lasting = status.needs_person()
         || matches!(
             issue.reason,
-            Diagnosis::UpdateRolledBack | Diagnosis::UpdateBlocked | Diagnosis::UpgradeFailed
+            Diagnosis::UpdateRolledBack
+                | Diagnosis::UpdateBlocked
+                | Diagnosis::UpgradeFailed
+                | Diagnosis::ApprovalOnMachine
         );
     let is_crash = matches!(issue.reason, Diagnosis::OutOfMemory | Diagnosis::Status(Reason::Restarting));
     Finding {
@@ -118,6 +130,7 @@ fn severity_of(issue: &Issue) -> Severity {
         | (Diagnosis::Status(R::DataMissing | R::FolderMissing | R::ObserveOnly), _)
         | (Diagnosis::Status(R::DiskMissing | R::DiskLocked | R::DiskUnusable), _)
         | (Diagnosis::Status(R::DnsRecordWrong | R::CertificateFailed | R::DomainUnreachable), _)
+        | (Diagnosis::MachineUnreachable, _)
         | (_, overview::Severity::Failed) => Severity::Error,
         _ => Severity::Warning,
     }
@@ -139,13 +152,13 @@ impl Sample for Checks {
 
 impl Checks {
     fn find(&self, issue: &str) -> Option<&Check> {
-        self.0.iter().find(|check| name(&check.name, &check.subject) == issue)
+        self.0.iter().find(|check| name_of_check(check) == issue)
     }
 
     /// Many checks say nothing when all is well, and none can if the machine cannot be read.
     fn is_complete(&self, issue: &HealthIssueStatus) -> bool {
-        !self.0.iter().any(|check| match check.name.as_str() {
-            "agent" | "docker" => check.status == CheckStatus::Failure,
+        !self.0.iter().filter(|check| check.node == issue.node).any(|check| match check.name.as_str() {
+            "agent" | "docker" => check.status == CheckStatus::Failure || check.is_unknown,
             "machine" => true,
             name => name == issue.check && check.is_unknown && check.subject.is_empty(),
         })
@@ -156,6 +169,8 @@ impl Checks {
         let (name, issue) = (stored.metadata.name.clone()?, stored.status.as_ref()?);
         let title = match issue.check.as_str() {
             _ if self.find(&name).is_some() || !self.is_complete(issue) => return None,
+            // Its machine was removed.
+            _ if issue.node.is_some() && self.0.iter().all(|check| check.node != issue.node) => return None,
             "drive" => "A damaged drive has disappeared",
             "pool" => "A pool that lacked a disk has disappeared",
             VANISHED if stored.spec.snoozed_until.is_none() => &issue.title,
@@ -169,6 +184,13 @@ impl Checks {
     }
 }
 
+fn name_of_check(check: &Check) -> String {
+    match &check.node {
+        Some(node) => name(&check.name, &format!("{node} {}", check.subject)),
+        None => name(&check.name, &check.subject),
+    }
+}
+
 /// The checks that are not listed repeat a root cause, or are only worth a remark.
 fn finding_of_check(check: &Check) -> Option<Finding> {
     use Blocked::{Apps, Users, Writes};
@@ -177,6 +199,11 @@ fn finding_of_check(check: &Check) -> Option<Finding> {
     let (severity, title, blocks): (_, _, &[Blocked]) = match (check.name.as_str(), check.status) {
         ("data-disk", Failure) => (Critical, "The disk at PLACE is full", &[Apps]),
         ("data-disk", Warning) => (Severity::Warning, "The disk at PLACE is running out of space", &[]),
+        // On the first machine, the store itself reports this.
+        ("disk", Failure) if check.node.is_some() => (Critical, "The disk is full", &[Apps, Writes]),
+        ("disk", Warning) if check.node.is_some() => {
+            (Severity::Warning, "The disk is running out of space", &[])
+        }
         ("disk-forecast", Warning) => (Severity::Warning, "The disk at PLACE will soon be full", &[]),
         ("docker-disk", Failure) => (Error, "Docker's disk is full", &[Apps]),
         ("docker-disk", Warning) => (Severity::Warning, "Docker's disk is running out of space", &[]),
@@ -213,11 +240,12 @@ fn finding_of_check(check: &Check) -> Option<Finding> {
         severity,
         advice: capitalize(&check.next),
         affects: check.affects.clone(),
-        machine_wide: ["docker-disk", "disk-writes"].contains(&check.name.as_str()),
+        node: check.node.clone(),
+        machine_wide: ["disk", "docker-disk", "disk-writes"].contains(&check.name.as_str()),
         blocks: blocks.to_vec(),
-        ..describe(&title.replace("PLACE", &check.subject), &check.message)
+        ..describe(&title_on(check.node.as_deref(), title.replace("PLACE", &check.subject)), &check.message)
     };
-    Some(Finding { name: name(&check.name, &check.subject), status, delay: CHECK_DELAY, is_crash: false })
+    Some(Finding { name: name_of_check(check), status, delay: CHECK_DELAY, is_crash: false })
 }
 
 /// Both texts may contain what people or apps have written.

@@ -185,8 +185,9 @@ impl<'a> WritableApp<'a> {
     async fn measure(&self, plan: &mut UpdatePlan) {
         let paths = plan.change.paths_of(DataClass::State);
         let is_copied = !paths.is_empty() && !plan.change.images.is_empty() && plan.is_update();
-        let Some(machine) = self.access.state().machine.as_ref().filter(|_| is_copied) else { return };
-        let estimate = machine.backends.snapshots.measure(self.stored.uid(), &paths);
+        let backends = super::placed::find_backends(&self.access, self.stored.node());
+        let Some(backends) = backends.ok().filter(|_| is_copied) else { return };
+        let estimate = backends.snapshots.measure(self.stored.uid(), &paths);
         if let Ok(Ok(estimate)) = tokio::time::timeout(MEASURE_TIMEOUT, estimate).await {
             (plan.snapshot_bytes, plan.free_bytes) = (Some(estimate.data_bytes), Some(estimate.free_bytes));
             plan.change.problems.extend(estimate.shortage().map(|message| Problem::new("", message)));

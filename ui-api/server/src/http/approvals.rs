@@ -3,8 +3,9 @@
 use axum::Json;
 use axum::body::Bytes;
 use axum::http::StatusCode;
-use hearth_agent_client::approvals::Approval;
+use hearth_agent_client::approvals::{Approval, how_to_approve_on};
 use hearth_backends::BackendError;
+use hearth_meta::node::MAIN;
 use hearth_wire::ApiError;
 
 use super::state::Authorized;
@@ -15,6 +16,14 @@ pub(super) async fn create(Authorized(access): Authorized, body: Bytes) -> Resul
     let Ok(Json(Approval { grants, password: Some(password) })) = Json::from_bytes(&body) else {
         return Err(ApiError::bad_request("expected the fields grants and password"));
     };
+    let store = access.store();
+    let elsewhere = grants
+        .iter()
+        .filter_map(|grant| store.by_uid(&grant.uid))
+        .find(|it| !store.on_node(MAIN).is_in_view(it));
+    if let Some(object) = elsewhere {
+        return Err(ApiError::new(StatusCode::CONFLICT, "Conflict", how_to_approve_on(object.node())));
+    }
     let Some(mirror) = access.state().mirror() else {
         return Err(ApiError::bad_request("this server has no agent, so its grants need no approval"));
     };

@@ -1,24 +1,39 @@
 //! Serves the report of [`crate::diagnose::disk_usage`]. The disk is measured only on request.
 
 use axum::Json;
-use axum::http::StatusCode;
+use axum::http::{StatusCode, Uri};
 use hearth_api::usage::DiskUsage;
+use hearth_meta::node::MAIN;
 use hearth_wire::ApiError;
 
+use super::placed;
 use super::state::Authorized;
 use crate::diagnose::disk_usage::describe;
 
-/// `GET /hearth/v1/disk`
-pub(super) async fn show(Authorized(access): Authorized) -> Result<Json<DiskUsage>, ApiError> {
+/// `GET /hearth/v1/disk?node=NAME`
+pub(super) async fn show(Authorized(access): Authorized, uri: Uri) -> Result<Json<DiskUsage>, ApiError> {
     let Some(machine) = &access.state().machine else { return Err(ApiError::path_not_found()) };
     let unavailable = |error| {
         let message = format!("the disk cannot be measured: {error}");
         ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "ServiceUnavailable", message)
     };
-    let uses = match &machine.agent {
-        Some(agent) => agent.disk_usage().await,
-        None => hearth_linux::disk_usage::measure(access.store().data_dir()).await,
+    let (store, node) = (access.store(), placed::requested_node(&access, &uri)?);
+    let backends = placed::backends(&access, &node)?;
+    let (agent, capacity) = if node == MAIN {
+        (machine.agent.clone(), crate::capacity::of_disk(store))
+    } else {
+        let readings = machine.joined.find_readings(store, &node).await;
+        (
+            machine.joined.find(&node).and_then(|it| it.agent),
+            readings.as_ref().and_then(crate::capacity::disk_in),
+        )
     };
-    let usage = describe(uses.map_err(unavailable)?, access.store(), &*machine.backends.instance_files).await;
+    let uses = match agent {
+        Some(agent) => agent.disk_usage().await,
+        None if node == MAIN => hearth_linux::disk_usage::measure(store.data_dir()).await,
+        // A fake machine has no files.
+        None => Ok(Vec::new()),
+    };
+    let usage = describe(uses.map_err(unavailable)?, capacity, store, &*backends.instance_files).await;
     usage.map(Json).map_err(unavailable)
 }

@@ -14,6 +14,7 @@ use serde::Deserialize;
 use serde_json::{Value, json};
 
 use super::logs::unavailable;
+use super::placed;
 use super::state::{ServerAccess, ServerAuthorizer};
 
 #[derive(Clone, Copy, Debug, Deserialize)]
@@ -140,15 +141,15 @@ impl DriftDecision<'_> {
                 "it does not exist any more, so there is nothing to accept; to agree, delete the object";
             return Err(self.invalid(&[Problem::new("spec", message)]));
         }
-        let state = self.access.state();
-        let accepted = match state.mirror_of(&object.kind) {
+        let accepted = match placed::mirror_of(self.access, object) {
             Some(mirror) => Some(
                 mirror
                     .accept_changes(object, differences)
                     .await
                     .map_err(|error| unavailable(&error.to_string()))?,
             ),
-            None => state.engine.as_ref().and_then(|engine| engine.accept_changes(object, differences)),
+            None => placed::engine_of(self.access, object)
+                .and_then(|engine| engine.accept_changes(object, differences)),
         };
         let accepted = accepted.ok_or_else(|| {
             self.failure(WriteError::Conflict("no controller of its kind runs on this server".into()))

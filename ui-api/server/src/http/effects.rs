@@ -6,10 +6,11 @@ use std::pin::Pin;
 use std::time::Duration;
 
 use hearth_engine::controller::{PreviewedStep, Unavailable};
-use hearth_engine::{Engine, Object, Store, WriteError, WriteOptions};
+use hearth_engine::{Object, Store, WriteError, WriteOptions};
 use hearth_kinds::App;
 use serde_json::Value;
 
+use super::placed;
 use super::state::ServerAccess;
 
 /// An App writes its dependents, which write nothing themselves.
@@ -22,12 +23,11 @@ const DATA_DIRECTORY: &str = "data directory";
 /// # Errors
 /// If a backend is unavailable, so that the effects are unknown.
 pub(super) async fn of(access: &ServerAccess, object: &Object) -> Result<Vec<String>, Unavailable> {
-    let Some(engine) = &access.state().engine else { return Ok(Vec::new()) };
-    if let Some(mirror) = access.state().mirror_of(&object.kind) {
+    if let Some(mirror) = placed::mirror_of(access, object) {
         let steps = mirror.preview(object).await.map_err(|error| Unavailable(error.to_string()))?;
         return Ok(own_effects(object, &steps).into_iter().map(|effect| effect.description).collect());
     }
-    let preview = Preview { store: access.store(), engine };
+    let preview = Preview { store: access.store(), access };
     let effects = tokio::time::timeout(TIMEOUT, preview.effects_of(object, 0)).await;
     let mut effects = effects
         .unwrap_or_else(|_| Err(Unavailable(format!("no answer within {} seconds", TIMEOUT.as_secs()))))?;
@@ -66,7 +66,7 @@ impl Effect {
 
 struct Preview<'a> {
     store: &'a Store,
-    engine: &'a Engine,
+    access: &'a ServerAccess,
 }
 
 /// Boxed, since previews of owners and dependents call each other.
@@ -75,7 +75,8 @@ type EffectsFuture<'a> = Pin<Box<dyn Future<Output = Result<Vec<Effect>, Unavail
 impl Preview<'_> {
     fn effects_of<'a>(&'a self, object: &'a Object, depth: usize) -> EffectsFuture<'a> {
         Box::pin(async move {
-            let steps = match self.engine.preview(object).await {
+            let Some(engine) = placed::engine_of(self.access, object) else { return Ok(Vec::new()) };
+            let steps = match engine.preview(object).await {
                 Some(steps) => steps?,
                 None => return Ok(Vec::new()),
             };

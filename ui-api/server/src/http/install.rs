@@ -7,13 +7,15 @@ use axum::{Extension, Json};
 use hearth_api::install::{Conflict, ConflictKind, InstallPlan, PlanRequest};
 use hearth_engine::controller::join_problems;
 use hearth_engine::{Object, WriteError};
+use hearth_meta::node::{ANY, MAIN};
 use hearth_meta::{Problem, labels};
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde::de::DeserializeOwned;
 use serde_json::json;
 
 use super::state::{ServerAccess, ServerAuthorizer};
-use super::{effects, originals};
+use super::{effects, originals, placed};
+use crate::apps::install::machines::Candidates;
 use crate::apps::install::moving_in::Move;
 use crate::apps::install::observe::{Observed, Observer};
 use crate::apps::install::source::{self, Source, SourceError};
@@ -92,7 +94,24 @@ fn authorize(
         let message = "only an admin can install from a URL; download the file and install that";
         return Err(ApiError::new(StatusCode::FORBIDDEN, "Forbidden", message));
     }
+    check_node(&request, &access)?;
     Ok((request, access))
+}
+
+fn check_node(request: &PlanRequest, access: &ServerAccess) -> Result<(), ApiError> {
+    let Some(node) = request.node.as_deref().filter(|node| *node != MAIN) else { return Ok(()) };
+    if !access.caller().is_allowed(&right_to_apps("grant", request.namespace())) {
+        return Err(ApiError::new(
+            StatusCode::FORBIDDEN,
+            "Forbidden",
+            "only an admin can choose the machine of an app",
+        ));
+    }
+    if request.import.is_some() || request.upgrade {
+        let message = "cannot be chosen while an app moves in or is updated; use `hearth move` afterwards";
+        return Err(rejection(&[Problem::new("node", message)]));
+    }
+    if node == ANY { Ok(()) } else { placed::check_exists(access, node) }
 }
 
 pub(super) fn parse_body<T: DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
@@ -111,6 +130,7 @@ pub(super) fn observer<'a>(access: &'a ServerAccess, namespace: &'a str) -> Obse
     Observer {
         store: access.store(),
         backends: access.state().machine.as_ref().map(|machine| &machine.backends),
+        joined: placed::joined(access),
         namespace,
         can_grant: access.caller().is_allowed(&right_to_apps("grant", namespace)),
     }
@@ -141,11 +161,16 @@ async fn prepare(
     access: &ServerAccess,
 ) -> Result<(InstallPlan, Observed, Option<Move>), ApiError> {
     let (store, (source, moving)) = (access.store(), load_source(request, access).await?);
-    let observed = observer(access, request.namespace()).observe(&source, request).await;
+    let observer = observer(access, request.namespace());
+    let candidates = Candidates::read(&observer, &source, request).await;
+    let proposal = candidates.propose().filter(|_| request.node.is_none());
+    let request = &PlanRequest { node: request.node.clone().or(proposal.clone()), ..request.clone() };
+    let observed = observer.observe(&source, request).await;
     let mut observed = observed.map_err(|error| unavailable(&error))?;
     observed.installer = person::uid_of_caller(access.caller()).map(|_| access.caller().name.clone());
     moving.iter().for_each(|moving| moving.adjust(&mut observed));
     let mut plan = plan::plan(&source, request, &observed);
+    candidates.add_to(&mut plan, proposal.is_some());
     moving.iter().for_each(|moving| moving.complete(&mut plan, &observed));
     if request.digest.as_ref().is_some_and(|approved| *approved != plan.digest) {
         let message = "the package has changed since its plan was shown; start the installation again";

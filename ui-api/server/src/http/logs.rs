@@ -22,6 +22,7 @@ use tokio_util::sync::CancellationToken;
 use super::state::ServerAuthorizer;
 use crate::diagnose::support::redact::Redactor;
 use crate::log_query::LogQuery;
+use crate::log_query::replicas::ReplicaLog;
 
 /// The most lines in one message of the WebSocket.
 const LINES_PER_EVENT: usize = 200;
@@ -87,6 +88,7 @@ struct ReadableContainer {
     id: String,
     store: Store,
     engine: Arc<dyn Containers>,
+    replicas: Vec<ReplicaLog>,
     closing: CancellationToken,
 }
 
@@ -104,19 +106,26 @@ impl ReadableContainer {
         let (store, state) = (access.store(), access.state());
         let key = Key::of::<Container>(namespace, name);
         let container = store.get(&key).ok_or_else(|| ApiError::not_found(kind, name))?;
-        let engine =
-            state.containers.clone().ok_or_else(|| unavailable("this server has no container engine"))?;
-        let Some(id) = container.status()["containerId"].as_str().map(str::to_owned) else {
+        let engine_of = |node: &str| super::placed::containers(&access, node);
+        let engine = engine_of(container.node()).map_err(|why| unavailable(&why))?;
+        let status = container.typed::<Container>().ok().and_then(|it| it.status).unwrap_or_default();
+        let replicas =
+            status.replicas.iter().filter_map(|it| Some((it.clone(), engine_of(&it.node).ok()?))).collect();
+        let Some(id) = status.container_id.or_else(|| Some(status.replicas.last()?.container_id.clone()))
+        else {
             let message = format!("{key} has not been created yet, so it has no log");
             return Err(ApiError::new(StatusCode::NOT_FOUND, "NotFound", message));
         };
-        Ok(Self { key, id, store: store.clone(), engine, closing: state.closing.clone() })
+        Ok(Self { key, id, store: store.clone(), engine, replicas, closing: state.closing.clone() })
     }
 
     async fn read(self, query: &str) -> Result<BoxStream<'static, Result<String, BackendError>>, ApiError> {
         let query = LogQuery::parse(query, self.store.clock().now()).map_err(ApiError::bad_request)?;
         let redactor = if query.redact { self.redactor() } else { Redactor::default() };
-        let lines = query.read(&*self.engine, &self.id).await.map_err(|error| self.unavailable(&error))?;
+        let lines = match self.replicas.as_slice() {
+            [] => query.read(&*self.engine, &self.id).await.map_err(|error| self.unavailable(&error))?,
+            replicas => query.read_replicas(replicas).await,
+        };
         let text = lines.map_ok(move |line| redactor.without_known_secrets(&query.format(&line)));
         Ok(text.take_until(self.closing.cancelled_owned()).boxed())
     }

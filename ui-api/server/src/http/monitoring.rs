@@ -11,6 +11,7 @@ use axum::response::{IntoResponse, Response};
 use hearth_engine::diagnostics::Diagnostics;
 use serde_json::{Value, json};
 
+use super::placed;
 use super::state::{Authorized, ProbeState, ServerAccess};
 use crate::VERSION;
 use crate::manifests::ManifestsStatus;
@@ -36,8 +37,30 @@ pub(super) async fn controllers(Authorized(access): Authorized) -> Json<Value> {
     Json(json!({ "controllers": diagnostics(&access) }))
 }
 
-fn diagnostics(access: &ServerAccess) -> Vec<Diagnostics> {
-    access.state().engine.as_ref().map(|engine| engine.diagnostics()).unwrap_or_default()
+#[derive(serde::Serialize)]
+struct ControllerReport {
+    /// Only for a joined machine.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    node: Option<String>,
+    #[serde(flatten)]
+    diagnostics: Diagnostics,
+}
+
+impl ControllerReport {
+    fn labels(&self) -> String {
+        let node = self.node.as_ref().map(|node| format!(",node=\"{node}\"")).unwrap_or_default();
+        format!("controller=\"{}\"{node}", self.diagnostics.controller)
+    }
+}
+
+fn diagnostics(access: &ServerAccess) -> Vec<ControllerReport> {
+    let reports = placed::engines(access).into_iter().flat_map(|(node, engine)| {
+        engine
+            .diagnostics()
+            .into_iter()
+            .map(move |diagnostics| ControllerReport { node: node.clone(), diagnostics })
+    });
+    reports.collect()
 }
 
 /// All metrics in the text format of Prometheus.
@@ -87,6 +110,11 @@ pub(super) async fn metrics(Authorized(access): Authorized) -> Response {
                 &counter.samples,
             );
         }
+    }
+    let is_up = |node: String| (format!("node=\"{node}\""), u64::from(!placed::is_silent(&access, &node)));
+    let joined = Vec::from_iter(placed::joined(&access).list().into_keys().map(is_up));
+    if !joined.is_empty() {
+        metric(&mut text, "hearth_machine_up", "gauge", "Whether a joined machine answers", &joined);
     }
     hearth_meta::former_names::add_to_metrics(&mut text);
     ([(CONTENT_TYPE, "text/plain; version=0.0.4")], text).into_response()
@@ -151,10 +179,10 @@ const CONTROLLER_METRICS: [ControllerMetric; 8] = [
     }),
 ];
 
-fn controller_metrics(text: &mut String, diagnostics: &[Diagnostics]) {
+fn controller_metrics(text: &mut String, diagnostics: &[ControllerReport]) {
     for (name, kind, help, read) in CONTROLLER_METRICS.iter().filter(|_| !diagnostics.is_empty()) {
         let samples: Vec<(String, u64)> =
-            diagnostics.iter().map(|one| (format!("controller=\"{}\"", one.controller), read(one))).collect();
+            diagnostics.iter().map(|one| (one.labels(), read(&one.diagnostics))).collect();
         metric(text, name, kind, help, &samples);
     }
 }

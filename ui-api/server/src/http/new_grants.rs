@@ -6,7 +6,9 @@ use hearth_engine::Object;
 use hearth_engine::controller::Unavailable;
 use hearth_kinds::folder::{STANDARD_FOLDERS, split_reference};
 use hearth_kinds::permissions::Permissions;
+use hearth_kinds::placement::desired_node;
 
+use super::placed;
 use super::state::ServerAccess;
 
 fn permissions(app: Option<&Object>) -> Permissions {
@@ -24,8 +26,17 @@ pub(super) async fn conflicts(
     old: Option<&Object>,
     new: &Object,
 ) -> Result<Vec<String>, Unavailable> {
-    let Some(machine) = &access.state().machine else { return Ok(Vec::new()) };
-    let (store, host, key) = (access.store(), &*machine.backends.host, new.key());
+    if access.state().machine.is_none() {
+        return Ok(Vec::new());
+    }
+    let node = desired_node(&new.to_value()).to_owned();
+    // On another machine, every grant is new.
+    let old = old.filter(|old| desired_node(&old.to_value()) == node);
+    if permissions(old) == permissions(Some(new)) {
+        return Ok(Vec::new());
+    }
+    let backends = placed::find_backends(access, &node).map_err(Unavailable)?;
+    let (store, host, key) = (&access.store().on_node(&node), &*backends.host, new.key());
     let (old, mut added) = (permissions(old), permissions(Some(new)));
     added.ports.retain(|grant| !old.ports.contains(grant));
     added.devices.retain(|grant| !old.devices.contains(grant));

@@ -16,6 +16,7 @@ use http::StatusCode;
 use serde::Deserialize;
 use serde_json::{Value, json};
 
+use super::placed;
 use super::state::Authorized;
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Deserialize)]
@@ -39,8 +40,10 @@ struct DecisionRequest {
 pub(super) async fn decide(Authorized(access): Authorized, body: Bytes) -> Result<Json<Value>, ApiError> {
     let request: DecisionRequest = serde_json::from_slice(&body)
         .map_err(|error| ApiError::bad_request(format!("the request body is invalid: {error}")))?;
-    let all = access.state().engine.as_ref().map(|engine| engine.orphans()).unwrap_or_default();
-    let orphans = all.into_iter().find(|orphans| orphans.kind == request.kind);
+    let all = placed::engines(&access).into_iter().flat_map(|(_, engine)| engine.orphans());
+    // Each machine has its own sets.
+    let orphans =
+        all.filter(|it| it.kind == request.kind).min_by_key(|it| find_set(it, &request.set).is_none());
     let set = orphans.as_ref().and_then(|orphans| find_set(orphans, &request.set));
     let Some(set) = set.cloned() else { return Err(set_changed_error(&request, orphans.as_ref())) };
     let options = access.write_options(false);

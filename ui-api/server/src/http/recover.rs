@@ -13,15 +13,17 @@ use hearth_api::recover::{
 use hearth_engine::{Query, Store, WriteOptions};
 use hearth_kinds::{App, SYSTEM, Volume};
 use hearth_meta::Reason;
+use hearth_meta::node::MAIN;
 use hearth_wire::ApiError;
 use serde::Deserialize;
 use serde_json::json;
 
 use super::pause_warnings::describe;
+use super::placed;
 use super::state::{Authorized, ServerAccess};
 use crate::auth::tokens;
 use crate::machine::MachineAccess;
-use crate::recover::adopt::{Adoption, system_resources};
+use crate::recover::adopt::{Adoption, is_there, system_resources};
 use crate::recover::delete_data::delete_data;
 use crate::recover::inventory::{Inventory, qualified_name, read_inventory};
 use crate::recover::restore::has_secret;
@@ -37,7 +39,8 @@ pub(super) async fn status(Authorized(access): Authorized) -> Json<RecoveryStatu
 
 async fn recovery_status(access: &ServerAccess) -> RecoveryStatus {
     let (store, state) = (access.store(), access.state());
-    let controllers = state.engine.as_ref().map(|engine| engine.diagnostics()).unwrap_or_default();
+    let engines = placed::engines(access);
+    let controllers = Vec::from_iter(engines.iter().flat_map(|(_, engine)| engine.diagnostics()));
     let orphans = controllers.into_iter().filter(|it| it.orphans > 0 || it.breaker.is_some());
     let copies = store.copy_status();
     let status = RecoveryStatus {
@@ -47,7 +50,7 @@ async fn recovery_status(access: &ServerAccess) -> RecoveryStatus {
         orphans: orphans
             .map(|it| OrphanCount { kind: it.kind.into(), orphans: it.orphans, breaker: it.breaker })
             .collect(),
-        questions: state.engine.iter().flat_map(|engine| engine.orphans()).map(|it| json!(it)).collect(),
+        questions: engines.iter().flat_map(|(_, engine)| engine.orphans()).map(|it| json!(it)).collect(),
         paused: hearth_engine::pause::active_pauses(store).iter().map(describe).collect(),
         volumes: lost_volumes(store),
         secrets: missing_secrets(store),
@@ -57,7 +60,7 @@ async fn recovery_status(access: &ServerAccess) -> RecoveryStatus {
         ..RecoveryStatus::default()
     };
     let Some(machine) = &state.machine else { return status };
-    match read_inventory(&machine.backends, &machine.naming).await {
+    let mut status = match read_inventory(&machine.backends, &machine.naming).await {
         Ok(inventory) => RecoveryStatus {
             foreign: Some(foreign(store, &inventory)),
             instances: Some(instances(store, &inventory)),
@@ -66,7 +69,64 @@ async fn recovery_status(access: &ServerAccess) -> RecoveryStatus {
             ..status
         },
         Err(error) => RecoveryStatus { unavailable: Some(error.to_string()), ..status },
+    };
+    for (node, inventory) in
+        read_inventories(access, placed::joined(access).list().into_keys().collect()).await
+    {
+        match inventory {
+            Ok(found) => {
+                status.instances.get_or_insert_default().extend(instances(&store.on_node(&node), &found))
+            }
+            Err(why) => {
+                status.unavailable_machines.push(format!("The state of {node} is unavailable: {why}"))
+            }
+        }
     }
+    status
+}
+
+async fn read_inventories(
+    access: &ServerAccess,
+    nodes: Vec<String>,
+) -> Vec<(String, Result<Inventory, String>)> {
+    let Some(machine) = &access.state().machine else { return Vec::new() };
+    let reads = nodes.into_iter().map(|node| async move {
+        let inventory = match placed::find_backends(access, &node) {
+            Ok(backends) => {
+                read_inventory(&backends, &machine.naming).await.map_err(|error| error.to_string())
+            }
+            Err(why) => Err(why),
+        };
+        (node, inventory)
+    });
+    futures::future::join_all(reads).await
+}
+
+/// The items by their machine. Without any, only the first machine is meant: the others are not trusted that far.
+async fn locate(
+    access: &ServerAccess,
+    items: Vec<String>,
+) -> Result<BTreeMap<String, Vec<String>>, ApiError> {
+    let joined = Vec::from_iter(placed::joined(access).list().into_keys());
+    if joined.is_empty() || items.is_empty() {
+        return Ok([(MAIN.to_owned(), items)].into());
+    }
+    let inventories = read_inventories(access, [vec![MAIN.to_owned()], joined].concat()).await;
+    let mut located = BTreeMap::<_, Vec<_>>::new();
+    for item in items {
+        let read = inventories.iter().filter_map(|(node, found)| Some((node.as_str(), found.as_ref().ok()?)));
+        let nodes =
+            Vec::from_iter(read.filter(|it| is_there(access.store(), *it, &item)).map(|(node, _)| node));
+        if nodes.len() > 1 {
+            let message = format!(
+                "{item} is on {}; name its uid, or disconnect the machine with the older copy",
+                nodes.join(" and ")
+            );
+            return Err(ApiError::new(StatusCode::CONFLICT, "Conflict", message));
+        }
+        located.entry(nodes.first().copied().unwrap_or(MAIN).to_owned()).or_default().push(item);
+    }
+    Ok(located)
 }
 
 /// Resources of other servers by lineage, which Hearth never changes.
@@ -106,6 +166,7 @@ fn instances(store: &Store, inventory: &Inventory) -> Vec<UnownedInstance> {
             lineage: record.and_then(|record| record.lineage.clone()),
             folders: instance.data_dirs.iter().map(|data_dir| data_dir.data_dir.path.clone()).collect(),
             unreadable: unreadable.cloned(),
+            node: store.joined_node().map(str::to_owned),
         }
     };
     without.map(shown).collect()
@@ -167,9 +228,7 @@ pub(super) async fn accept(Authorized(access): Authorized) -> Response {
     if let Err(error) = access.store().accept(&access.caller().audit_name()).await {
         return (StatusCode::INTERNAL_SERVER_ERROR, error.to_string()).into_response();
     }
-    if let Some(engine) = &access.state().engine {
-        engine.reconcile_all();
-    }
+    placed::engines(&access).iter().for_each(|(_, engine)| engine.reconcile_all());
     Json(recovery_status(&access).await).into_response()
 }
 
@@ -181,21 +240,28 @@ pub(super) struct AdoptRequest {
 }
 
 /// `POST /hearth/v1/recover/adopt`
-pub(super) async fn adopt(Authorized(access): Authorized, Json(request): Json<AdoptRequest>) -> Response {
-    let Some(MachineAccess { backends, naming, .. }) = &access.state().machine else {
-        return (StatusCode::NOT_FOUND, "this server has no machine").into_response();
+pub(super) async fn adopt(
+    Authorized(access): Authorized,
+    Json(request): Json<AdoptRequest>,
+) -> Result<Response, ApiError> {
+    let Some(MachineAccess { naming, .. }) = &access.state().machine else {
+        return Ok((StatusCode::NOT_FOUND, "this server has no machine").into_response());
     };
-    let options = WriteOptions { source: "adopt".into(), ..access.write_options(false) };
-    let adoption = Adoption { store: access.store(), backends, naming, options };
-    let report = match adoption.run(&request.items).await {
-        Ok(report) => report,
-        Err(reason) => return (StatusCode::SERVICE_UNAVAILABLE, reason).into_response(),
-    };
-    if let Some(engine) = &access.state().engine {
-        engine.reconcile_all();
+    let mut all = AdoptionReport { adopted: Vec::new(), refused: Vec::new(), missing: Vec::new() };
+    for (node, items) in &locate(&access, request.items).await? {
+        let options = WriteOptions { source: "adopt".into(), ..access.write_options(false) };
+        let backends = &placed::backends(&access, node)?;
+        let adoption = Adoption { store: access.store(), node, backends, naming, options };
+        let report = match adoption.run(items).await {
+            Ok(report) => report,
+            Err(reason) => return Ok((StatusCode::SERVICE_UNAVAILABLE, reason).into_response()),
+        };
+        all.adopted.extend(report.adopted);
+        all.refused.extend(report.refused.into_iter().map(|(item, reason)| RefusedItem { item, reason }));
+        all.missing.extend(report.missing);
     }
-    let refused = report.refused.into_iter().map(|(item, reason)| RefusedItem { item, reason }).collect();
-    Json(AdoptionReport { adopted: report.adopted, refused, missing: report.missing }).into_response()
+    placed::engines(&access).iter().for_each(|(_, engine)| engine.reconcile_all());
+    Ok(Json(all).into_response())
 }
 
 /// `DELETE /hearth/v1/recover/instances/UID`. It goes on if the client leaves.
@@ -204,10 +270,12 @@ pub(super) async fn delete_instance(
     Path(uid): Path<String>,
 ) -> Result<StatusCode, ApiError> {
     let deletion = tokio::spawn(async move {
-        let MachineAccess { backends, naming, .. } =
+        let node = &locate(&access, vec![uid.clone()]).await?.into_keys().next().unwrap_or_default();
+        let backends = &placed::backends(&access, node)?;
+        let MachineAccess { naming, .. } =
             access.state().machine.as_ref().ok_or_else(ApiError::path_not_found)?;
         let options = WriteOptions { source: "adopt".into(), ..access.write_options(false) };
-        delete_data(Adoption { store: access.store(), backends, naming, options }, &uid).await
+        delete_data(Adoption { store: access.store(), node, backends, naming, options }, &uid).await
     });
     deletion.await.map_err(|error| ApiError::internal(error.to_string()))?.map(|()| StatusCode::NO_CONTENT)
 }

@@ -29,6 +29,7 @@ use crate::auth::sign_in::{
 };
 use crate::auth::tickets::{self, Tickets};
 use crate::certificates::web_authority::{self, WebAuthority};
+use crate::machine::links::Links;
 use crate::paths;
 
 /// Every path, behind authentication. Handlers that are not resources take [`Authorized`](super::state::Authorized), which
@@ -38,7 +39,7 @@ pub(super) fn router(
     authorizer: ServerAuthorizer,
     store: Store,
     authenticator: Authenticator,
-    sign_in: SignInState,
+    (sign_in, links): (SignInState, Option<Links>),
     data_dir: &Path,
 ) -> Router {
     let probe_state = ProbeState { store: store.clone(), closing: api.shutdown.clone() };
@@ -62,7 +63,10 @@ pub(super) fn router(
     let own_authentication = sign_in_endpoints()
         .with_state(sign_in.clone())
         .route("/hearth/v1/live", get(live::connect))
-        .with_state(live);
+        .with_state(live)
+        // A joined machine proves its key inside the upgraded connection.
+        .route("/hearth/v1/machines/{name}/link", get(super::joining::connect))
+        .with_state((links, authenticator.limits.clone()));
     let tickets = Tickets::default();
     let endpoints = own_endpoints()
         .layer(from_fn(former_names::translate))
@@ -185,9 +189,11 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/backup-targets/{name}/key", post(backup_targets::enter_key))
         .route("/hearth/v1/backup-targets/{name}/key/show", post(backup_targets::show_key))
         .route("/hearth/v1/backup-targets/{name}/key/confirm", post(backup_targets::confirm_key))
+        .route("/hearth/v1/machines/{name}/recover", post(super::machine_recovery::recover))
         // The object has only the hash of the code's password.
         .route("/hearth/v1/backup-spaces/{name}/code", post(super::backup_spaces::create_code))
         // Drives are read on request, and the secrets of a Disk are in no object.
+        .route(hearth_api::machines::PATH, get(super::machine_list::list))
         .route(hearth_api::storage::PATH, get(super::storage::show))
         .route("/hearth/v1/storage/erase", post(super::storage::erase::create))
         .route("/hearth/v1/storage/disks/{name}/unlock", post(super::storage::unlock))
@@ -201,6 +207,7 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
 fn machine_endpoints() -> Router<ServerAuthorizer> {
     Router::new()
         .route(hearth_api::machine::PATH, get(super::machine::show))
+        .route("/hearth/v1/machines/{name}/token", post(super::joining::create_token))
         .route("/hearth/v1/machine/power", post(super::machine::shut_down))
         .route("/hearth/v1/machine/network-changes/{name}/confirm", post(super::machine::confirm))
         .route(hearth_api::machine::UPDATES_PATH, get(super::machine_updates::show))

@@ -5,7 +5,6 @@ use std::sync::Arc;
 use axum::extract::FromRequestParts;
 use axum::http::request::Parts;
 use hearth_agent_client::mirror::Mirror;
-use hearth_agent_client::mirror::copy::is_run_by_agent;
 use hearth_backends::Containers;
 use hearth_engine::{Engine, Store};
 use hearth_wire::{Access, AccessRequest, ApiError, Authorizer, Caller};
@@ -18,6 +17,7 @@ use crate::apps::catalog::Catalog;
 use crate::diagnose::doctor::ClockReading;
 use crate::health::Issues;
 use crate::machine::MachineAccess;
+use crate::machine::links::Links;
 use crate::manifests::ManifestsFolder;
 use crate::notifications::Notifier;
 use crate::usage::UsageHistory;
@@ -29,6 +29,7 @@ pub(super) struct ServerState {
     pub(super) engine: Option<Engine>,
     pub(super) manifests: Option<ManifestsFolder>,
     pub(super) machine: Option<MachineAccess>,
+    pub(super) links: Option<Links>,
     pub(super) catalog: Catalog,
     pub(super) issues: Issues,
     pub(super) usage: UsageHistory,
@@ -45,11 +46,6 @@ pub(super) struct ServerState {
 impl ServerState {
     pub(super) fn mirror(&self) -> Option<&Mirror> {
         self.machine.as_ref()?.mirror.as_ref()
-    }
-
-    /// The mirror, if the controller of this kind runs in the agent.
-    pub(super) fn mirror_of(&self, kind: &str) -> Option<&Mirror> {
-        self.mirror().filter(|_| is_run_by_agent(kind))
     }
 }
 

@@ -5,7 +5,7 @@ use std::time::Duration;
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::Path;
-use axum::http::StatusCode;
+use axum::http::{StatusCode, Uri};
 use axum::response::Response;
 use hearth_api::storage::{DiskKey, Drive, DriveCondition, MountedDisk, Partition, Storage};
 use hearth_backends::disks::{AttachedDrive, DiskContents};
@@ -15,8 +15,10 @@ use hearth_controllers::backups::request_reconcile;
 use hearth_controllers::erasure::needed_file_systems;
 use hearth_engine::{Key, Query, Store};
 use hearth_kinds::Disk;
+use hearth_meta::node::MAIN;
 use hearth_wire::ApiError;
 
+use super::placed;
 use super::state::{Authorized, ServerAccess};
 use crate::auth::sign_in::{invalid, uncached};
 use crate::backups::api_error;
@@ -26,17 +28,22 @@ pub(super) mod erase;
 /// A dying drive must not hide the others.
 const DETAIL_TIMEOUT: Duration = Duration::from_secs(5);
 
-fn backends(access: &ServerAccess) -> Result<&Backends, ApiError> {
-    access.state().machine.as_ref().map(|machine| &machine.backends).ok_or_else(ApiError::path_not_found)
+fn node_of_disk(access: &ServerAccess, name: &str) -> String {
+    access.store().get(&Key::of::<Disk>("", name)).as_ref().map_or(MAIN, |disk| disk.node()).to_owned()
+}
+
+fn backends_of_disk(access: &ServerAccess, name: &str) -> Result<Backends, ApiError> {
+    placed::backends(access, &node_of_disk(access, name))
 }
 
 async fn unless_slow<T>(call: impl Future<Output = Result<T, BackendError>>) -> Option<T> {
     tokio::time::timeout(DETAIL_TIMEOUT, call).await.ok()?.ok()
 }
 
-/// `GET /hearth/v1/storage`
-pub(super) async fn show(Authorized(access): Authorized) -> Result<Json<Storage>, ApiError> {
-    let (backends, store) = (backends(&access)?, access.store());
+/// `GET /hearth/v1/storage?node=NAME`
+pub(super) async fn show(Authorized(access): Authorized, uri: Uri) -> Result<Json<Storage>, ApiError> {
+    let node = placed::requested_node(&access, &uri)?;
+    let (backends, store) = (&placed::backends(&access, &node)?, &access.store().on_node(&node));
     let survey = async |name: String| {
         let DiskContents { space, directories } = unless_slow(backends.disks.survey(&name)).await??;
         Some(MountedDisk { name, free_bytes: space.free_bytes, total_bytes: space.total_bytes, directories })
@@ -127,7 +134,7 @@ pub(super) async fn unlock(
     body: Bytes,
 ) -> Result<StatusCode, ApiError> {
     let (uuid, body) = (find_uuid(&access, &name)?, read_key(&body)?);
-    match backends(&access)?.disk_keys.unlock(&uuid, &body.key).await.map_err(api_error)? {
+    match backends_of_disk(&access, &name)?.disk_keys.unlock(&uuid, &body.key).await.map_err(api_error)? {
         true => Ok(mount_now(&access, &name).await),
         false => Err(invalid("key", "this is neither the passphrase nor the recovery key of the disk")),
     }
@@ -138,7 +145,7 @@ pub(super) async fn show_key(
     Authorized(access): Authorized,
     Path(name): Path<String>,
 ) -> Result<Response, ApiError> {
-    let key = backends(&access)?
+    let key = backends_of_disk(&access, &name)?
         .disk_keys
         .show_recovery_key(&find_uuid(&access, &name)?)
         .await
@@ -154,7 +161,11 @@ pub(super) async fn confirm_key(
     body: Bytes,
 ) -> Result<StatusCode, ApiError> {
     let (uuid, DiskKey { key, passphrase }) = (find_uuid(&access, &name)?, read_key(&body)?);
-    match backends(&access)?.disk_keys.confirm_recovery_key(&uuid, &key, passphrase.as_deref()).await {
+    match backends_of_disk(&access, &name)?
+        .disk_keys
+        .confirm_recovery_key(&uuid, &key, passphrase.as_deref())
+        .await
+    {
         Ok(true) => Ok(mount_now(&access, &name).await),
         Ok(false) => Err(invalid("key", "these are not the last two groups of the key")),
         Err(BackendError::Rejected(message)) => Err(invalid("passphrase", &message)),

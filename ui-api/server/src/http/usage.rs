@@ -12,8 +12,10 @@ use hearth_api::usage::ContainerUsage;
 use hearth_backends::containers::Usage;
 use hearth_engine::{Object, Query};
 use hearth_kinds::Container;
+use hearth_meta::node::MAIN;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 
+use super::placed;
 use super::state::ServerAuthorizer;
 
 /// Concurrent requests to Docker.
@@ -45,6 +47,10 @@ pub(super) async fn list(
     let objects = access.store().list(&Query { namespace, ..Query::of::<Container>() }).items;
     let mut running = Vec::new();
     for object in objects {
+        if object.node() != MAIN {
+            running.extend(object.status()["containerId"].as_str().map(|id| (object.clone(), id.to_owned())));
+            continue;
+        }
         let name = machine
             .naming
             .backend_name(object.metadata.namespace.as_deref().unwrap_or_default(), object.name());
@@ -55,9 +61,13 @@ pub(super) async fn list(
                 .map(|container| (object, container.id.clone())),
         );
     }
+    let access = &access;
     let read = running.into_iter().map(|(object, id)| async move {
-        let usage = containers.usage(&id).await;
-        describe(&object, usage.map_err(|error| error.to_string()), clock.elapsed())
+        let usage = match placed::find_backends(access, object.node()) {
+            Ok(backends) => backends.containers.usage(&id).await.map_err(|error| error.to_string()),
+            Err(why) => Err(why),
+        };
+        describe(&object, usage, clock.elapsed())
     });
     let items: Vec<Option<ContainerUsage>> =
         futures::stream::iter(read).buffered(CONCURRENCY).collect().await;

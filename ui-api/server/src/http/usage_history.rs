@@ -10,6 +10,7 @@ use hearth_kinds::App;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde::Deserialize;
 
+use super::placed;
 use super::state::{Authorized, ServerAuthorizer};
 use crate::resource::kind_by_name;
 
@@ -28,12 +29,17 @@ fn read(parsed: Parsed) -> Result<Selection, ApiError> {
     parsed.map(|parameters| parameters.0).map_err(|error| ApiError::bad_request(error.body_text()))
 }
 
-/// `GET /hearth/v1/usage/machine?period=PERIOD`
+/// `GET /hearth/v1/usage/machine?period=PERIOD&node=NAME`
 pub(super) async fn show_machine(
     Authorized(access): Authorized,
+    uri: axum::http::Uri,
     parsed: Parsed,
 ) -> Result<Json<MachineUsage>, ApiError> {
-    Ok(Json(access.state().usage.of_machine(read(parsed)?.period, access.store().clock().now())))
+    let node = placed::requested_node(&access, &uri)?;
+    access.state().usage.refresh(access.store(), &placed::joined(&access), &node).await;
+    Ok(Json(
+        access.state().usage.on_node(&node).of_machine(read(parsed)?.period, access.store().clock().now()),
+    ))
 }
 
 /// `GET /hearth/v1/usage/apps?period=PERIOD&namespace=NAMESPACE&name=NAME`. The caller needs the right to list the apps.

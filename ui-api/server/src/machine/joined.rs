@@ -5,9 +5,11 @@ use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 
 use hearth_agent_client::Client;
 use hearth_agent_client::mirror::Mirror;
+use hearth_agent_client::mirror::readings::Readings;
 use hearth_backends::{BackendError, Backends};
 use hearth_controllers::machines::{Machines, not_joined};
-use hearth_engine::Engine;
+use hearth_controllers::silence::Silence;
+use hearth_engine::{Engine, Store};
 use hearth_meta::node::MAIN;
 
 /// Provides the backends of a joined machine: over its link, or those of a simulation.
@@ -17,11 +19,18 @@ pub trait Connector: Send + Sync {
     /// # Errors
     /// If something that it needs on this machine cannot be created.
     fn connect(&self, node: &str) -> anyhow::Result<(Backends, Option<Client>)>;
+
+    /// Backends that also reach a machine whose version is too distant for anything but an update, if those are others.
+    fn connect_for_updates(&self, _node: &str) -> Option<Backends> {
+        None
+    }
 }
 
 #[derive(Clone)]
 pub struct JoinedMachine {
     pub backends: Backends,
+    /// See [`Connector::connect_for_updates`].
+    pub updates: Backends,
     pub agent: Option<Client>,
     pub mirror: Option<Mirror>,
     /// Runs the controllers of the objects on it.
@@ -41,6 +50,17 @@ impl JoinedMachines {
         self.lock().clone()
     }
 
+    /// What a machine has last reported about itself; `None` while it is silent. One without an agent is read now.
+    pub(crate) async fn find_readings(&self, store: &Store, node: &str) -> Option<Readings> {
+        let machine = self.find(node).filter(|_| Silence::find(store, node).is_none())?;
+        match machine.mirror.as_ref().map(Mirror::state) {
+            Some(state) => {
+                state.heartbeat.filter(|_| state.problem.is_none())?.readings.map(|readings| *readings)
+            }
+            None => Some(Readings::read(&machine.backends, store.data_dir(), &**store.clock()).await),
+        }
+    }
+
     /// These and the first machine, which has the given backends.
     pub fn with_main(&self, main: Backends) -> Arc<dyn Machines> {
         Arc::new(AllMachines { main, joined: self.clone() })
@@ -48,6 +68,14 @@ impl JoinedMachines {
 
     pub(crate) fn lock(&self) -> MutexGuard<'_, BTreeMap<String, JoinedMachine>> {
         self.0.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+}
+
+/// Fails at once for a machine that is known to be silent.
+pub(crate) fn reach(machines: &dyn Machines, store: &Store, node: &str) -> Result<Backends, BackendError> {
+    match Silence::find(store, node) {
+        Some(silence) => Err(BackendError::Unavailable(silence.to_string())),
+        None => machines.backends(node),
     }
 }
 

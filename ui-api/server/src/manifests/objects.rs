@@ -122,8 +122,8 @@ pub(super) fn parse_files(contents: FolderContents, store: &Store) -> Declaratio
         }
     }
     declarations.objects.sort_by_key(|declared| match declared.key.kind.as_str() {
-        // Namespaces and Secrets first, since other objects refer to them.
-        "Namespace" => 0,
+        // Namespaces, Machines and Secrets first, since other objects refer to them.
+        "Namespace" | "Machine" => 0,
         "Secret" => 1,
         _ => 2,
     });

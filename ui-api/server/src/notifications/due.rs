@@ -123,7 +123,7 @@ fn for_member(issue: &HealthIssueStatus, namespace: &str) -> Option<HealthIssueS
     }
     let title = match affects.first() {
         Some(first) => format!("{} is affected by a problem that Hearth shows to the admins", first.name),
-        None if issue.machine_wide && !issue.blocks.is_empty() => issue.title.clone(),
+        None if issue.machine_wide && issue.node.is_none() && !issue.blocks.is_empty() => issue.title.clone(),
         None => return None,
     };
     let (common, advice) = (CommonStatus::default(), String::new());

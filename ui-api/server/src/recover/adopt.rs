@@ -16,8 +16,10 @@ use hearth_controllers::naming::Naming;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Store, WriteError, WriteOptions};
 use hearth_kinds::{SYSTEM, Volume};
+use hearth_meta::node::MAIN;
 
 use super::inventory::{Inventory, ManagedResource, qualified_name, read_inventory};
+use super::joined;
 use super::restore::restore;
 
 /// Names Hearth's own resources in a request.
@@ -70,6 +72,8 @@ pub fn system_resources(store: &Store, inventory: &Inventory) -> Vec<(Key, Strin
 /// Adopts resources into a store.
 pub struct Adoption<'a> {
     pub store: &'a Store,
+    /// The machine of the backends.
+    pub node: &'a str,
     pub backends: &'a Backends,
     pub naming: &'a Naming,
     pub options: WriteOptions,
@@ -129,6 +133,10 @@ impl Adoption<'_> {
                 existing.uid()
             ));
         }
+        let (record, left_out) = match self.node {
+            MAIN => (app.record.clone(), None),
+            node => joined::confine(self.store, app.record, node)?,
+        };
         let resources = || inventory.resources.iter().filter(|resource| resource.owner_uid == app.uid);
         // Before the objects exist, so that no reconcile treats their resources as foreign.
         for lineage in resources().map(|resource| resource.lineage.as_str()).collect::<BTreeSet<_>>() {
@@ -141,8 +149,12 @@ impl Adoption<'_> {
             unrecorded.filter_map(|resource| Some((resource.key.clone()?, resource.uid.clone()))).collect();
         let own = inventory.instances.iter().filter(|instance| instance.name == app.uid);
         uids.extend(own.flat_map(|instance| instance.unrecorded_volumes()));
+        if self.node != MAIN {
+            uids.retain(|(part, _)| part.namespace == key.namespace);
+            uids.extend(joined::database_parts(self.store, inventory, self.node));
+        }
         self.store.reserve_uids(uids).await.map_err(|error| error.to_string())?;
-        Ok(restore(self.store, app.record, &self.options).await?.problems)
+        Ok(restore(self.store, &record, &self.options).await?.problems.into_iter().chain(left_out).collect())
     }
 
     async fn adopt_lineage(&self, lineage: &str) -> Result<(), String> {
@@ -176,9 +188,11 @@ impl Adoption<'_> {
     }
 
     async fn adopt_volume(&self, name: &str) -> Result<(), String> {
-        let (namespace, name) = name.split_once('/').unwrap_or((hearth_kinds::HOUSEHOLD, name));
-        let key = Key::of::<Volume>(namespace, name);
+        let key = volume_key(name);
         let object = self.store.get(&key).ok_or_else(|| format!("{key} does not exist; create it first"))?;
+        if object.node() != self.node {
+            return Err(format!("{key} is on the machine {}, which cannot be read", object.node()));
+        }
         let volume: Volume = object.typed()?;
         let data_dir = DataDir { instance: volume.spec.instance.clone(), path: volume.spec.path.clone() };
         let path = format!("{}/data/{}", data_dir.instance, data_dir.path);
@@ -214,6 +228,22 @@ impl AdoptionReport {
             Err(reason) => self.refused.push((item.to_owned(), reason)),
         }
     }
+}
+
+/// Whether an item of a request names something on this machine.
+pub fn is_there(store: &Store, (node, inventory): (&str, &Inventory), item: &str) -> bool {
+    match item.strip_prefix("volume/") {
+        Some(name) => store.on_node(node).get(&volume_key(name)).is_some(),
+        None => {
+            item != SYSTEM_RESOURCES
+                && adoptable_apps(store, inventory).chunks(1).any(|app| find(app, item).is_ok())
+        }
+    }
+}
+
+fn volume_key(name: &str) -> Key {
+    let (namespace, name) = name.split_once('/').unwrap_or((hearth_kinds::HOUSEHOLD, name));
+    Key::of::<Volume>(namespace, name)
 }
 
 /// Finds an app by uid, name or `namespace/name`.

@@ -42,8 +42,14 @@ impl Observers {
             usage: self.usage.clone(),
             issues: self.issues.clone(),
         };
-        let sampler = Sampler::new(store.clone(), self.machine.backends.clone(), self.usage.clone());
+        let sampler = Sampler::new(
+            store.clone(),
+            self.machine.backends.clone(),
+            self.machine.joined.clone(),
+            self.usage.clone(),
+        );
         let updater = MachineUpdater {
+            joined: self.machine.joined.clone(),
             store: store.clone(),
             backends: self.machine.backends.clone(),
             time_zone: self.time_zone.clone(),

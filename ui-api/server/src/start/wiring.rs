@@ -2,14 +2,17 @@
 
 use std::sync::Arc;
 
+use futures::FutureExt;
 use hearth_agent_client::Client;
 use hearth_agent_client::mirror::Mirror;
 use hearth_backends::{Backends, Containers};
 use hearth_controllers::app::{Findings, INSTALL_SLOTS};
 use hearth_controllers::catalog_source::{CatalogCopies, CatalogSourceController};
+use hearth_controllers::container::WithReplicas;
 use hearth_controllers::domain::DomainController;
 use hearth_controllers::import::ImportController;
 use hearth_controllers::machine::{CheckApproval, OwnPorts};
+use hearth_controllers::relocation::MoveController;
 use hearth_controllers::{
     AppController, ContainerController, ImageController, Naming, NetworkController, RouteController,
     SnapshotController, UserController, VolumeController,
@@ -64,6 +67,10 @@ impl Controllers {
         }
     }
 
+    pub fn services(&self) -> Arc<dyn hearth_backends::Services> {
+        self.backends.services.clone()
+    }
+
     pub fn engine(&self) -> Engine {
         self.engine.clone()
     }
@@ -116,8 +123,9 @@ pub async fn start_controllers(
     }
     let findings = Findings::default();
     let joined = JoinedMachines::default();
-    let mut engine = build_engine(store, &backends, config, findings.clone());
+    let mut engine = build_engine(store, &backends, &joined, config, findings.clone());
     engine.add(CatalogSourceController::new(catalog));
+    engine.add(MoveController::new(store.clone(), joined.with_main(backends.clone())));
     let bundle = Bundle::new(config);
     bundle.apply(store).await?;
     let stop = CancellationToken::new();
@@ -131,17 +139,26 @@ pub async fn start_controllers(
     let mirroring = mirror.clone().map(|mirror| tokio::spawn(mirror.run(stop.clone())));
     let supervisor = Supervisor {
         store: store.clone(),
+        of_main: backends.clone(),
         machines: joined.clone(),
         connector,
         findings: findings.clone(),
         config: config.clone(),
     };
-    let updater = Updater::new(store.clone(), backends.clone(), findings, config);
+    let updater = Updater::new(store.clone(), backends.clone(), joined.clone(), findings, config);
+    let swarm = hearth_controllers::swarm::keep_formed(
+        store.clone(),
+        joined.with_main(backends.clone()),
+        |name, error| {
+            tracing::warn!(name, %error, "cannot keep a machine in the swarm");
+        },
+    );
     let running = [
         controllers,
         bundle,
         tokio::spawn(supervisor.run(stop.clone())),
         tokio::spawn(updater.run(stop.clone())),
+        tokio::spawn(stop.clone().run_until_cancelled_owned(swarm).map(drop)),
     ]
     .into_iter()
     .chain(folder)
@@ -151,17 +168,23 @@ pub async fn start_controllers(
 }
 
 /// Creates the engine with the controllers of the machine, except those that an agent runs.
-fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: Findings) -> Engine {
+fn build_engine(
+    store: &Store,
+    backends: &Backends,
+    joined: &JoinedMachines,
+    config: &Config,
+    findings: Findings,
+) -> Engine {
     let (main, pool) = (store.on_node(MAIN), config.network_pool);
     let mut engine = Engine::new(main.clone(), store.epoch().unsigned_abs());
-    add_app_controllers(&mut engine, &main, backends, config, findings);
+    add_app_controllers(&mut engine, &main, (backends, backends), Some(joined), config, findings);
     let routes = RouteController::new(store.clone(), backends.proxy.clone(), backends.host.clone(), pool);
     let routes = routes.with_http_port(config.edge_http_port);
     engine.add(match config.fake {
         true => routes,
         false => routes.with_dashboard(dashboard_hosts(), API_SOCKET_IN_CONTAINER),
     });
-    hearth_controllers::shared_databases::add_controllers(&mut engine, store);
+    hearth_controllers::shared_databases::add_database_controller(&mut engine, store);
     engine.add(ImportController { store: store.clone(), backends: backends.clone() });
     engine.add(DomainController::new(store.clone(), backends, config.edge_https_port));
     engine.add(UserController::new(store.clone(), backends.accounts.clone()));
@@ -169,7 +192,8 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
     hearth_controllers::backups::add_controllers(
         &mut engine,
         store,
-        backends,
+        (backends, joined.with_main(backends.clone())),
+        Naming::new(&config.name_prefix),
         files,
         app_settings::load_time_zone(config),
     );
@@ -179,11 +203,12 @@ fn build_engine(store: &Store, backends: &Backends, config: &Config, findings: F
     engine
 }
 
-/// Adds the controllers of the apps on one machine, whose view of the store is given.
+/// Adds the controllers of the apps on one machine, whose view of the store is given. Only the first has `workers`.
 pub(super) fn add_app_controllers(
     engine: &mut Engine,
     store: &Store,
-    backends: &Backends,
+    (backends, of_main): (&Backends, &Backends),
+    workers: Option<&JoinedMachines>,
     config: &Config,
     findings: Findings,
 ) {
@@ -198,11 +223,17 @@ pub(super) fn add_app_controllers(
         naming.clone(),
         pool,
     ));
-    engine.add(ContainerController::new(store.clone(), backends.clone(), naming));
+    let single = ContainerController::new(store.clone(), backends.clone(), naming);
+    match workers {
+        Some(workers) => engine.add(WithReplicas { single, machines: workers.with_main(backends.clone()) }),
+        None => engine.add(single),
+    }
     // An app may call those of other machines.
-    let apps = AppController::new(store.on_all_nodes(), backends);
+    let apps =
+        AppController::new(store.on_all_nodes(), backends).with_packages(of_main.instance_files.clone());
     let apps = apps.with_settings(app_settings::load(config)).with_findings(findings);
     engine.add_with_slots(apps, INSTALL_SLOTS);
+    hearth_controllers::shared_databases::add_server_controller(engine, store);
 }
 
 /// Adds the controllers that an agent would run, for a machine that has none.

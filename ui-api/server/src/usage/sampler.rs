@@ -3,15 +3,17 @@
 use std::collections::BTreeMap;
 use std::time::Duration;
 
-use hearth_api::usage::{Capacity, Metric};
+use hearth_api::usage::Metric;
 use hearth_backends::Backends;
 use hearth_backends::sensors::{Counters, Load};
 use hearth_engine::{Query, Store};
 use hearth_kinds::{App, Container};
 use hearth_meta::Timestamp;
+use hearth_meta::node::MAIN;
 use tokio_util::sync::CancellationToken;
 
 use super::{MACHINE, UsageHistory};
+use crate::machine::joined::JoinedMachines;
 use crate::used_disks;
 
 /// The first graph should not take a minute.
@@ -27,14 +29,20 @@ pub(crate) struct Sampler {
     store: Store,
     backends: Backends,
     history: UsageHistory,
-    /// With its time on the monotonic clock.
-    last: Option<(Duration, Load)>,
+    joined: JoinedMachines,
+    /// By machine, with its time on the monotonic clock of that machine.
+    last: BTreeMap<String, (Duration, Load)>,
 }
 
 impl Sampler {
-    pub(crate) fn new(store: Store, backends: Backends, history: UsageHistory) -> Self {
+    pub(crate) fn new(
+        store: Store,
+        backends: Backends,
+        joined: JoinedMachines,
+        history: UsageHistory,
+    ) -> Self {
         history.load(store.data_dir());
-        Self { store, backends, history, last: None }
+        Self { store, backends, history, joined, last: BTreeMap::new() }
     }
 
     pub(crate) async fn run(mut self, stop: CancellationToken) {
@@ -62,11 +70,33 @@ impl Sampler {
     }
 
     async fn sample_load(&mut self) {
+        let mut earlier = std::mem::take(&mut self.last);
+        let ids = Vec::from_iter(self.list_running(MAIN).into_values().flatten());
+        let clock = self.store.clock().clone();
+        // A minute that cannot be read is a gap. The checks say why.
+        if let Some(Ok(load)) = clock.timeout(READ_TIMEOUT, self.backends.sensors.load(&ids)).await {
+            self.history.set_load(Some(&load));
+            self.last.insert(MAIN.to_owned(), (clock.elapsed(), load));
+        }
+        for node in self.joined.list().into_keys() {
+            self.history.refresh(&self.store, &self.joined, &node).await;
+            let readings = self.joined.find_readings(&self.store, &node).await;
+            self.last.extend(readings.and_then(|it| Some((node, (it.at, it.load.ok()?)))));
+        }
+        for (node, (at, load)) in &self.last {
+            if let Some((before_at, before)) = earlier.remove(node) {
+                self.record_load(node, (&before, load), at.saturating_sub(before_at).as_secs_f32());
+            }
+        }
+    }
+
+    /// The IDs of the running containers of a machine, by the UID of their app.
+    fn list_running(&self, node: &str) -> BTreeMap<String, Vec<String>> {
+        let store = self.store.on_node(node);
         let mut containers = BTreeMap::<String, Vec<String>>::new();
-        containers.extend(
-            self.store.list(&Query::of::<App>()).items.iter().map(|app| (app.uid().into(), Vec::new())),
-        );
-        for container in self.store.list(&Query::of::<Container>()).items {
+        containers
+            .extend(store.list(&Query::of::<App>()).items.iter().map(|app| (app.uid().into(), Vec::new())));
+        for container in store.list(&Query::of::<Container>()).items {
             let id = container.status()["containerId"]
                 .as_str()
                 .filter(|_| container.status()["state"] == "running");
@@ -74,19 +104,14 @@ impl Sampler {
                 of_app.extend(id.map(str::to_owned));
             }
         }
-        let (ids, clock) = (Vec::from_iter(containers.values().flatten().cloned()), self.store.clock());
-        // A minute that cannot be read is a gap. The checks say why.
-        let load = clock.timeout(READ_TIMEOUT, self.backends.sensors.load(&ids)).await.and_then(Result::ok);
-        let before = std::mem::replace(&mut self.last, load.map(|load| (clock.elapsed(), load)));
-        let Some((at, load)) = &self.last else { return };
-        let total_bytes = load.memory_total_bytes;
-        let memory = load.machine.memory_bytes.map(|used| total_bytes.saturating_sub(used));
-        self.history.lock().memory = memory.map(|free_bytes| Capacity { free_bytes, total_bytes });
-        self.history.lock().processors = Some(load.processors);
-        let Some(((earlier, before), now)) = before.zip(self.find_time()) else { return };
-        let seconds = at.saturating_sub(earlier).as_secs_f32();
-        self.history.record(MACHINE, sum([(Some(&before.machine), &load.machine)], seconds), now);
-        for (app, ids) in containers {
+        containers
+    }
+
+    fn record_load(&self, node: &str, (before, load): (&Load, &Load), seconds: f32) {
+        let Some(now) = self.find_time() else { return };
+        let subject = self.history.on_node(node).subject(MACHINE);
+        self.history.record(&subject, sum([(Some(&before.machine), &load.machine)], seconds), now);
+        for (app, ids) in self.list_running(node) {
             let pairs =
                 ids.iter().filter_map(|id| Some((before.containers.get(id), load.containers.get(id)?)));
             let idle = [(Some(&IDLE), &IDLE)].into_iter().filter(|_| ids.is_empty());
@@ -97,18 +122,21 @@ impl Sampler {
     async fn sample_disks(&self) {
         let disks =
             self.store.clock().timeout(READ_TIMEOUT, used_disks::list(&self.store, &self.backends)).await;
-        let Some((Ok(disks), now)) = disks.zip(self.find_time()) else { return };
-        let disks = Vec::from_iter(disks.into_iter().filter_map(|disk| {
-            let space = disk.space.ok()?;
-            Some((
-                disk.mount_point,
-                Capacity { free_bytes: space.free_bytes, total_bytes: space.total_bytes },
-            ))
-        }));
-        for (mount_point, capacity) in &disks {
-            self.history.record(mount_point, [(Metric::UsedBytes, capacity.used_bytes() as f32)], now);
+        let Some(now) = self.find_time() else { return };
+        let mut nodes = Vec::from_iter(self.joined.list().into_keys());
+        if let Some(Ok(disks)) = disks {
+            self.history.set_disks(disks);
+            nodes.push(MAIN.to_owned());
         }
-        self.history.lock().disks = disks;
+        for view in nodes.iter().map(|node| self.history.on_node(node)) {
+            for (mount_point, capacity) in view.levels().disks {
+                view.record(
+                    &view.subject(&mount_point),
+                    [(Metric::UsedBytes, capacity.used_bytes() as f32)],
+                    now,
+                );
+            }
+        }
     }
 
     fn find_time(&self) -> Option<Timestamp> {
@@ -119,8 +147,9 @@ impl Sampler {
     async fn save(&self) {
         let Some(now) = self.find_time().filter(|_| self.store.low_disk_space().is_none()) else { return };
         let (history, store) = (self.history.clone(), self.store.clone());
-        let is_in_use =
-            |subject: &str| subject == MACHINE || subject.starts_with('/') || store.by_uid(subject).is_some();
+        let is_in_use = |subject: &str| {
+            subject == MACHINE || subject.contains(['/', ':']) || store.by_uid(subject).is_some()
+        };
         history.lock().subjects.retain(|subject, _| is_in_use(subject));
         if let Ok(Err(error)) = tokio::task::spawn_blocking(move || history.save(store.data_dir(), now)).await
         {

@@ -3,6 +3,7 @@
 use std::sync::Arc;
 
 use hearth_api::overview::{Diagnosis, Overview};
+use hearth_controllers::silence::Silence;
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
 use hearth_meta::{Reason, ReasonClass};
@@ -72,6 +73,25 @@ fn unavailable_docker_is_one_issue() {
 }
 
 #[test]
+fn causes_of_different_machines_stay_apart() {
+    let causes = [
+        ("a", "main", "AgentUnavailable"),
+        ("b", "attic", "BackendUnavailable"),
+        ("c", "attic", "ApprovalRequired"),
+    ];
+    let containers = causes.map(|(name, node, reason)| {
+        let mut container = object("Container", name, "Degraded", reason);
+        container["metadata"]["labels"] = json!({ "hearth.dev/node": node });
+        container["spec"]["hostNetwork"] = true.into();
+        container
+    });
+    let issues = overview(&containers).issues;
+    assert_eq!(issues[1].title, "Docker does not answer (on attic)");
+    assert_eq!(issues[2].advice, "Run `sudo hearth agent approve` on the machine attic");
+    assert!(issues[2].fixes.iter().all(|fix| fix.id != "Approve"), "it would ask for a password");
+}
+
+#[test]
 fn failure_is_not_hidden_by_deeper_work() {
     let starting = object("Container", "web", "Progressing", "Starting");
     let (waiting, job) = (app("b", &[&starting]), object("Container", "job", "Failed", "JobFailed"));
@@ -123,6 +143,19 @@ fn offers_migration_only_where_it_is_possible() {
     }
 }
 
+fn examples_on_joined_machine() -> [Overview; 2] {
+    let cause = container("NeedsYou", "ApprovalRequired");
+    let objects = [app("jellyfin", &[&cause]), cause].map(|mut object| {
+        object["metadata"]["labels"] = json!({ "hearth.dev/node": "attic" });
+        Arc::new(Object::from_value(object).unwrap())
+    });
+    let silence = Silence { node: "attic".into(), since: Some("2030-01-01T18:00:00Z".into()) };
+    [Vec::new(), vec![silence]].map(|silent_machines| {
+        let server = ServerConditions { silent_machines, ..ServerConditions::default() };
+        summarize(&objects.iter().cloned().collect(), &server, &Caller::cluster_admin("admin"))
+    })
+}
+
 /// One overview for each reason that is not normal.
 fn examples() -> Vec<Overview> {
     let reasons = Reason::ALL.iter().filter(|reason| reason.class() != ReasonClass::Normal);
@@ -168,6 +201,7 @@ fn examples() -> Vec<Overview> {
         .chain(servers)
         .chain(updates)
         .chain(homes)
+        .chain(examples_on_joined_machine())
         .collect()
 }
 

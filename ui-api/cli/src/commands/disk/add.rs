@@ -9,7 +9,7 @@ use http::Method;
 use serde_json::json;
 
 use super::follow::until_mounted;
-use super::{DiskName, KINDS_PATH, list};
+use super::{DiskName, KINDS_PATH, OnMachine, list};
 use crate::client::{Client, JSON};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
@@ -25,6 +25,8 @@ pub(super) struct Add {
     /// A device or a UUID that `hearth disk list` shows. For a mirror, name either drive.
     #[arg(value_name = "DEVICE")]
     device: String,
+    #[command(flatten)]
+    machine: OnMachine,
 }
 
 /// Make several disks appear as one.
@@ -54,6 +56,8 @@ pub(super) struct Erase {
     /// Encrypt it with LUKS2.
     #[arg(long)]
     encrypt: bool,
+    #[command(flatten)]
+    machine: OnMachine,
     /// Only show what would be erased; change nothing.
     #[arg(long)]
     dry_run: bool,
@@ -78,13 +82,14 @@ async fn create(name: &str, spec: DiskSpec, client: &Client) -> Result<(), Failu
     Ok(())
 }
 
-fn not_listed(what: &str) -> Failure {
-    Failure::new(Exit::NotFound, format!("{what} is not among the drives of the server"))
-        .hint("see `hearth disk list`")
+fn not_listed(what: &str, machine: &OnMachine) -> Failure {
+    let place = machine.node.as_deref().unwrap_or("the server");
+    Failure::new(Exit::NotFound, format!("{what} is not among the drives of {place}"))
+        .hint(format!("see `hearth disk list{}`", machine.flag()))
 }
 
-pub(super) async fn add(Add { disk, device }: Add, client: &Client, out: &Output) -> Outcome {
-    let (name, drives) = (disk.name()?, list::load(client).await?.drives);
+pub(super) async fn add(Add { disk, device, machine }: Add, client: &Client, out: &Output) -> Outcome {
+    let (name, drives) = (disk.name()?, list::load(&machine, client).await?.drives);
     let named = drives.iter().flat_map(|drive| {
         let is_named = |it: &&storage::Partition| {
             drive.device == device || it.device == device || it.uuid.as_ref() == Some(&device)
@@ -98,13 +103,18 @@ pub(super) async fn add(Add { disk, device }: Add, client: &Client, out: &Output
     match (uuids.as_slice(), named.iter().find_map(|it| it.disk.as_ref())) {
         (_, Some(added)) if added == name => {}
         ([uuid], _) => {
-            create(name, DiskSpec { uuid: Some(uuid.clone()), ..DiskSpec::default() }, client).await?
+            create(
+                name,
+                DiskSpec { uuid: Some(uuid.clone()), node: machine.node.clone(), ..DiskSpec::default() },
+                client,
+            )
+            .await?
         }
         ([], Some(other)) => {
             return Err(Failure::new(Exit::Conflict, format!("{device} is the disk {other} already")));
         }
         ([], None) if named.is_empty() && drives.iter().all(|it| it.device != device) => {
-            return Err(not_listed(&device));
+            return Err(not_listed(&device, &machine));
         }
         ([], None) => {
             let failure =
@@ -119,7 +129,7 @@ pub(super) async fn add(Add { disk, device }: Add, client: &Client, out: &Output
         }
     }
     until_mounted(&disk, client, out).await?;
-    let mounted = list::load(client).await?.disks.into_iter().find(|it| it.name == name);
+    let mounted = list::load(&machine, client).await?.disks.into_iter().find(|it| it.name == name);
     let first = mounted
         .and_then(|it| it.directories.into_iter().next())
         .map(|it| format!("/{it}"))
@@ -132,11 +142,15 @@ pub(super) async fn add(Add { disk, device }: Add, client: &Client, out: &Output
 }
 
 pub(super) async fn combine(Combine { disk, parts }: Combine, client: &Client, out: &Output) -> Outcome {
+    let mut node = None;
     for part in &parts {
-        client.get_existing(&DiskName { name: part.clone() }.target(client)?).await?;
+        node =
+            OnMachine::of(&client.get_existing(&DiskName { name: part.clone() }.target(client)?).await?).node;
     }
     match client.find(&disk.target(client)?).await? {
-        None => create(disk.name()?, DiskSpec { combine: parts, ..DiskSpec::default() }, client).await?,
+        None => {
+            create(disk.name()?, DiskSpec { combine: parts, node, ..DiskSpec::default() }, client).await?
+        }
         Some(existing) => {
             let mut all = existing["spec"]["combine"].as_array().cloned().unwrap_or_default();
             all.extend(Vec::from_iter(parts.into_iter().map(Into::into).filter(|part| !all.contains(part))));
@@ -147,7 +161,7 @@ pub(super) async fn combine(Combine { disk, parts }: Combine, client: &Client, o
 }
 
 pub(super) async fn erase(
-    Erase { disk, devices, encrypt, dry_run }: Erase,
+    Erase { disk, devices, encrypt, machine, dry_run }: Erase,
     client: &Client,
     out: &Output,
 ) -> Outcome {
@@ -156,14 +170,20 @@ pub(super) async fn erase(
         return Err(failure
             .hint(format!("choose another name, or continue with `hearth disk mount {}`", disk.name()?)));
     }
-    let drives = find_erasable(&devices, None, client).await?;
+    let drives = find_erasable(&devices, None, &machine, client).await?;
     if dry_run {
         return preview(&drives, out);
     }
     let drives = confirm(&drives, out).await?;
     send(
         &disk,
-        EraseRequest { disk: disk.name()?.into(), drives, encrypted: encrypt, replacement: false },
+        EraseRequest {
+            disk: disk.name()?.into(),
+            drives,
+            encrypted: encrypt,
+            replacement: false,
+            node: machine.node,
+        },
         client,
         out,
     )
@@ -177,15 +197,21 @@ pub(super) async fn replace(
     client: &Client,
     out: &Output,
 ) -> Outcome {
-    client.get_existing(&disk.target(client)?).await?;
-    let drives = find_erasable(&[device], Some(disk.name()?), client).await?;
+    let machine = OnMachine::of(&client.get_existing(&disk.target(client)?).await?);
+    let drives = find_erasable(&[device], Some(disk.name()?), &machine, client).await?;
     if dry_run {
         return preview(&drives, out);
     }
     let drives = confirm(&drives, out).await?;
     send(
         &disk,
-        EraseRequest { disk: disk.name()?.into(), drives, encrypted: false, replacement: true },
+        EraseRequest {
+            disk: disk.name()?.into(),
+            drives,
+            encrypted: false,
+            replacement: true,
+            node: machine.node,
+        },
         client,
         out,
     )
@@ -202,11 +228,13 @@ async fn send(disk: &DiskName, request: EraseRequest, client: &Client, out: &Out
 async fn find_erasable(
     devices: &[String],
     mirror: Option<&str>,
+    machine: &OnMachine,
     client: &Client,
 ) -> Result<Vec<Drive>, Failure> {
-    let drives = list::load(client).await?.drives;
+    let drives = list::load(machine, client).await?.drives;
     let find = |device: &String| {
-        let drive = drives.iter().find(|drive| drive.device == *device).ok_or_else(|| not_listed(device))?;
+        let drive =
+            drives.iter().find(|drive| drive.device == *device).ok_or_else(|| not_listed(device, machine))?;
         match drive.obstacle.as_ref().filter(|_| mirror.is_none() || drive.former_mirror.as_deref() != mirror)
         {
             Some(obstacle) => Err(Failure::usage(obstacle)),

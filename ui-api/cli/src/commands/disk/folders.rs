@@ -11,7 +11,7 @@ use http::Method;
 use serde_json::{Value, json};
 
 use super::super::power::patch_as_manifest;
-use super::DiskName;
+use super::{DiskName, OnMachine};
 use crate::client::{Client, JSON, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
@@ -30,8 +30,11 @@ pub(super) struct NewFolder {
     /// Name of the Folder.
     name: String,
     /// The name of a disk, or the path of a directory on one.
-    #[arg(value_name = "DISK|PATH")]
-    place: String,
+    #[arg(value_name = "DISK|PATH", required_unless_present = "node")]
+    place: Option<String>,
+    /// Create it on this machine, beside Hearth's own data. A disk has its machine already.
+    #[arg(long, value_name = "MACHINE")]
+    node: Option<String>,
 }
 
 /// Move a folder or an app's data to a disk.
@@ -73,22 +76,17 @@ async fn until_ready(target: &Target, client: &Client, out: &Output) -> Outcome 
 }
 
 /// A Folder would wait for it for ever.
-async fn check_mounted(name: &str, client: &Client) -> Result<(), Failure> {
+async fn check_mounted(name: &str, client: &Client) -> Result<OnMachine, Failure> {
     let disk = client.get_existing(&DiskName { name: name.into() }.target(client)?).await?;
     let unmounted = || {
         Failure::new(Exit::Unhealthy, format!("the disk {name} is not mounted"))
             .hint(format!("run `hearth disk mount {name}`"))
     };
-    disk["status"]["mountPoint"].is_string().then_some(()).ok_or_else(unmounted)
+    disk["status"]["mountPoint"].is_string().then(|| OnMachine::of(&disk)).ok_or_else(unmounted)
 }
 
-pub(super) async fn create_folder(
-    NewFolder { name, place }: NewFolder,
-    client: &Client,
-    out: &Output,
-) -> Outcome {
-    let (target, place) = (folder(&name, client.namespace())?, place.trim_end_matches('/'));
-    let (disk, spec) = match split_path(place) {
+async fn spec_on_disk(place: &str, client: &Client) -> Result<Value, Failure> {
+    let (disk, mut spec) = match split_path(place) {
         Some((disk, _)) => (disk, json!({ "path": place })),
         None if place.contains('/') => {
             return Err(Failure::usage(format!("{place} is on no disk of Hearth"))
@@ -96,7 +94,25 @@ pub(super) async fn create_folder(
         }
         None => (place, json!({ "storage": place })),
     };
-    check_mounted(disk, client).await?;
+    if let Some(node) = check_mounted(disk, client).await?.node {
+        spec["node"] = node.into();
+    }
+    Ok(spec)
+}
+
+pub(super) async fn create_folder(
+    NewFolder { name, place, node }: NewFolder,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
+    let target = folder(&name, client.namespace())?;
+    let mut spec = match place {
+        Some(place) => spec_on_disk(place.trim_end_matches('/'), client).await?,
+        None => json!({}),
+    };
+    if let Some(node) = node {
+        spec["node"] = node.into();
+    }
     create(&target, spec, client).await?;
     out.record(&target, "created");
     let goal = Goal::Summary(Summary::Ready);
@@ -152,12 +168,9 @@ async fn ensure_data_folder(
     if client.find(&new).await?.is_none() {
         // Otherwise its files would first move to the disk of Hearth's own data.
         let storage = app.status.as_ref().and_then(|status| status.storage.as_ref());
-        create(
-            &new,
-            json!({ "description": format!("Files of {}", target.name), "storage": storage }),
-            client,
-        )
-        .await?;
+        let node = app.status.as_ref().and_then(|status| status.node.as_ref());
+        let description = format!("Files of {}", target.name);
+        create(&new, json!({ "description": description, "storage": storage, "node": node }), client).await?;
     }
     let mut all = app.spec.data.clone();
     let declared = all.extract_if(.., |it| plain(&it.path) == data.path).next().map(|it| it.path);

@@ -2,21 +2,23 @@
 
 use hearth_api::storage::{Drive, Partition, Storage};
 use hearth_kinds::Disk;
+use hearth_meta::node::{MAIN, node_of};
 use serde_json::json;
 
-use super::{KINDS_PATH, size};
+use super::{KINDS_PATH, OnMachine, size};
 use crate::client::{Client, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::output::table::Table;
 
-pub(super) async fn load(client: &Client) -> Result<Storage, Failure> {
-    parse_answer(&client.get(hearth_api::storage::PATH).await?)
+pub(super) async fn load(machine: &OnMachine, client: &Client) -> Result<Storage, Failure> {
+    parse_answer(&client.get(&machine.path(hearth_api::storage::PATH)).await?)
 }
 
-pub(super) async fn run(client: &Client, out: &Output) -> Outcome {
-    let storage = load(client).await?;
-    let disks: Vec<Disk> = parse_answer(&client.get(&format!("{KINDS_PATH}/disks")).await?["items"])?;
+pub(super) async fn run(machine: &OnMachine, client: &Client, out: &Output) -> Outcome {
+    let storage = load(machine, client).await?;
+    let mut disks: Vec<Disk> = parse_answer(&client.get(&format!("{KINDS_PATH}/disks")).await?["items"])?;
+    disks.retain(|disk| node_of(&disk.metadata) == machine.node.as_deref().unwrap_or(MAIN));
     out.answer(json!({ "items": disks, "space": storage.disks, "drives": storage.drives }));
     let mut table = Table::new(&["DISK", "STATUS", "LAYOUT", "FREE", "ON", "WHY"]);
     for Disk { metadata, spec, status } in disks {
@@ -43,7 +45,8 @@ pub(super) async fn run(client: &Client, out: &Output) -> Outcome {
     }
     storage.drives.iter().flat_map(describe).for_each(|line| out.line(&line));
     if storage.drives.iter().any(|drive| drive.obstacle.is_none()) {
-        out.note("keep the files on a drive with `hearth disk add NAME DEVICE`, or erase it with `hearth disk erase NAME DEVICE`");
+        let flag = machine.flag();
+        out.note(&format!("keep the files on a drive with `hearth disk add NAME DEVICE{flag}`, or erase it with `hearth disk erase NAME DEVICE{flag}`"));
     }
     Ok(Exit::Done)
 }

@@ -32,6 +32,11 @@ pub(super) async fn run(words: &[String], folder: &Path, client: &Client, out: &
     };
     let target =
         Target::new(find_kind("app")?, client.namespace(), word.strip_prefix("app/").unwrap_or(word));
+    // The same paths on this machine would be another copy, or nothing.
+    if let Some(node) = client.get_existing(&target).await?["status"]["node"].as_str() {
+        let failure = Failure::new(Exit::Rejected, format!("the data of {target} is on the machine {node}"));
+        return Err(failure.hint(format!("first run `hearth move {} main`", target.name)));
+    }
     // Finds what cannot be exported while the app still runs.
     let project =
         Project::of(&load_parts(&target, client).await?).map_err(|why| Failure::new(Exit::Rejected, why))?;

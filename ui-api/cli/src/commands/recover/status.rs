@@ -16,6 +16,7 @@ pub(super) fn server_lines(status: &RecoveryStatus) -> Vec<String> {
     lines.extend(
         status.unavailable.iter().map(|why| format!("The state of the machine is unavailable: {why}")),
     );
+    lines.extend(status.unavailable_machines.iter().cloned());
     lines.extend(status.disk.iter().map(|error| format!("Disk: {error}")));
     lines.extend(match (&status.copies.failing, &status.copies.newest) {
         (Some(why), _) => Some(format!("Automatic copies of the store: the last one failed: {why}")),
@@ -82,6 +83,13 @@ fn instances(status: &RecoveryStatus, next: &mut Vec<(String, &'static str)>) ->
     let mut lines = Vec::new();
     for instance in status.instances.iter().flatten() {
         let data = format!("{} data directories in instances/{}", instance.folders.len(), instance.name);
+        let place =
+            instance.node.as_ref().map_or("this machine".into(), |node| format!("the machine {node}"));
+        let data = if instance.node.is_some() && (instance.deleted || instance.app.is_none()) {
+            format!("{data} of {place}")
+        } else {
+            data
+        };
         lines.push(match (&instance.app, &instance.unreadable) {
             (_, Some(why)) => format!("Unreadable app instance: {why}; {data}"),
             (Some(app), _) if instance.deleted => {
@@ -93,7 +101,7 @@ fn instances(status: &RecoveryStatus, next: &mut Vec<(String, &'static str)>) ->
             }
             (Some(app), _) => {
                 next.push((format!("hearth recover adopt app/{app}"), "take over the app"));
-                format!("App {app} exists on this machine but not in this store: {data}")
+                format!("App {app} exists on {place} but not in this store: {data}")
             }
             (None, None) => format!("Data that belongs to no app: {data}"),
         });

@@ -145,6 +145,11 @@ impl Grants<'_> {
         let name = folder.split('/').next().unwrap_or_default();
         let obstacle =
             (!self.observed.folders.contains(name)).then(|| format!("There is no folder called {name} yet"));
+        let distant = self
+            .observed
+            .distant_folders
+            .get(name)
+            .map(|node| format!("The folder {name} is on the machine {node}"));
         let access = match access {
             package::FolderAccess::Read => FolderAccess::Read,
             package::FolderAccess::Write => FolderAccess::Write,
@@ -152,7 +157,17 @@ impl Grants<'_> {
         let warning = format!("It does not start until there is a folder called {name}.");
         let grant = FolderGrant { folder, service, path, access };
         let alone = Permissions { folders: vec![grant], ..Permissions::default() };
-        self.add(format!("folder:{}", request.folder), alone, (need, &reason), obstacle);
+        // The store would refuse the app with it, so only a person's decision grants it.
+        let id = format!("folder:{}", request.folder);
+        if let Some(distant) = distant {
+            let is_news = need != Need::Optional && self.observed.installed.is_none();
+            self.warnings.extend(is_news.then(|| {
+                format!("{distant}, so the app does not get it. Grant it a folder of its own machine.")
+            }));
+            self.add(id, alone, (Need::Optional, &reason), Some(distant));
+            return;
+        }
+        self.add(id, alone, (need, &reason), obstacle);
         self.warn_if_hindered(|_| warning);
     }
 

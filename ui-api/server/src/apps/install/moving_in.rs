@@ -16,6 +16,7 @@ use hearth_kinds::{Folder, FolderSpec, Import, Power};
 use hearth_meta::Problem;
 use hearth_meta::labels::IMPORTED_BY;
 use hearth_meta::name::check_slug;
+use hearth_meta::node::MAIN;
 use kube::ResourceExt;
 use serde_json::{Value, json};
 
@@ -232,7 +233,7 @@ fn should_adopt(
 
 /// The Folder that has this path already, or else a new one.
 fn folder_name(store: &Store, request: &PlanRequest, app: &str, path: &str) -> String {
-    let folders = store.list(&Query::of::<Folder>().in_namespace(request.namespace())).items;
+    let folders = store.on_node(MAIN).list(&Query::of::<Folder>().in_namespace(request.namespace())).items;
     let own =
         folders.iter().find(|folder| folder.spec()["path"] == path).map(|folder| folder.name().to_owned());
     own.unwrap_or_else(|| {
@@ -283,7 +284,8 @@ impl Move {
         for MovedDirectory { path, folder, .. } in self.directories {
             let Some(name) = folder else { continue };
             let description = Some(format!("Files of {}", plan.app.name_any()));
-            let mut folder = Folder::new(&name, FolderSpec { description, path: Some(path), storage: None });
+            let mut folder =
+                Folder::new(&name, FolderSpec { description, path: Some(path), ..FolderSpec::default() });
             folder.metadata.namespace = Some(namespace.clone());
             if store.get(&Key::of::<Folder>(&namespace, &name)).is_none() {
                 store.create(Object::from_typed(&folder), options).await?;

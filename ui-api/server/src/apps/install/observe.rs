@@ -12,9 +12,10 @@ use hearth_engine::controller::spec_hash;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::folder::STANDARD_FOLDERS;
-use hearth_kinds::permissions::{PortGrant, Protocol, port_claim};
+use hearth_kinds::permissions::{PortGrant, Protocol, port_claim_on};
 use hearth_kinds::{App, AppSpec, Folder, HOUSEHOLD};
 use hearth_meta::labels;
+use hearth_meta::node::{ANY, MAIN};
 
 use super::Package;
 use super::grants::{main_port_grant, port_grant};
@@ -22,6 +23,7 @@ use super::plan::{package_label, requested_name};
 use super::source::Source;
 use crate::capacity;
 use crate::credentials::hex;
+use crate::machine::joined::{JoinedMachines, reach};
 use crate::recover::inventory::{Instance, read_instances};
 
 #[derive(Default)]
@@ -48,6 +50,8 @@ pub(crate) struct Observed {
     /// The devices of the machine, by the path or pattern that requests them.
     pub(super) devices: BTreeMap<String, Vec<String>>,
     pub(super) folders: BTreeSet<String>,
+    /// The machine of each Folder that is not on that of the app.
+    pub(super) distant_folders: BTreeMap<String, String>,
     /// The other apps with pages that the app could be granted to call.
     pub(super) apps: BTreeSet<String>,
     pub(super) memory: Option<Capacity>,
@@ -91,8 +95,9 @@ impl Observed {
 
 pub(crate) struct Observer<'a> {
     pub(crate) store: &'a Store,
-    /// `None` for a server without a machine.
+    /// Those of the first machine; `None` for a server without a machine.
     pub(crate) backends: Option<&'a Backends>,
+    pub(crate) joined: JoinedMachines,
     pub(crate) namespace: &'a str,
     pub(crate) can_grant: bool,
 }
@@ -102,14 +107,21 @@ impl Observer<'_> {
         let package = &source.package.file.spec;
         let name = self.usable_name("App", requested_name(source, request), |_| request.upgrade);
         let installed = self.store.get(&self.key("App", &name)).filter(|_| request.upgrade);
+        let requested = request.node.as_deref().filter(|node| *node != ANY);
+        let node = &installed.as_deref().map(Object::node).or(requested).unwrap_or(MAIN).to_owned();
+        let backends =
+            self.backends.map(|main| reach(&*self.joined.with_main(main.clone()), self.store, node));
+        let backends = backends.transpose().map_err(|error| anyhow::anyhow!("{}", error.message()))?;
+        let (memory, disk) = self.read_capacity(node).await;
         let mut observed = Observed {
             name,
             installed: installed.and_then(|app| Some(app.typed::<App>().ok()?.spec)),
             generated: generate_secrets(package)?,
             can_grant: self.can_grant,
             folders: self.folders(),
-            memory: capacity::of_memory(),
-            disk: capacity::of_disk(self.store),
+            distant_folders: self.distant_folders(node),
+            memory,
+            disk,
             ..Observed::default()
         };
         if self.can_grant {
@@ -121,12 +133,14 @@ impl Observer<'_> {
             observed.apps =
                 apps.iter().map(|app| app.name().to_owned()).filter(|name| *name != observed.name).collect();
         }
-        if !request.upgrade {
-            self.observe_kept_data(source, &mut observed).await?;
+        if let Some(backends) = backends.as_ref().filter(|_| !request.upgrade) {
+            self.observe_kept_data(source, backends, &mut observed).await?;
         }
         self.observe_secret(source, &mut observed)?;
-        if let Some(backends) = self.backends.filter(|_| self.can_grant) {
-            self.observe_ports(package, backends, &mut observed).await.context("checking the ports")?;
+        if let Some(backends) = backends.as_ref().filter(|_| self.can_grant) {
+            self.observe_ports(package, (node, backends), &mut observed)
+                .await
+                .context("checking the ports")?;
             for device in &package.permissions.devices {
                 let found = backends.host.find_devices(&device.path).await.context("listing devices")?;
                 observed.devices.insert(device.path.clone(), found.into_iter().map(|it| it.path).collect());
@@ -135,8 +149,29 @@ impl Observer<'_> {
         Ok(observed)
     }
 
-    async fn observe_kept_data(&self, source: &Source, observed: &mut Observed) -> anyhow::Result<()> {
-        let Some(backends) = self.backends else { return Ok(()) };
+    /// Memory and disk.
+    async fn read_capacity(&self, node: &str) -> (Option<Capacity>, Option<Capacity>) {
+        if node == MAIN {
+            return (capacity::of_memory(), capacity::of_disk(self.store));
+        }
+        let Some(readings) = self.joined.find_readings(self.store, node).await else { return (None, None) };
+        (readings.load.as_ref().ok().and_then(capacity::memory_in), capacity::disk_in(&readings))
+    }
+
+    fn distant_folders(&self, node: &str) -> BTreeMap<String, String> {
+        let places = self.folders().into_iter().map(|name| {
+            let folder = hearth_controllers::folder::find_folder(self.store, self.namespace, &name);
+            (name, folder.as_deref().map_or(MAIN, Object::node).to_owned())
+        });
+        places.filter(|(_, place)| place != node).collect()
+    }
+
+    async fn observe_kept_data(
+        &self,
+        source: &Source,
+        backends: &Backends,
+        observed: &mut Observed,
+    ) -> anyhow::Result<()> {
         let mut instances = read_instances(backends).await.context("searching for data of removed apps")?;
         let app = self.key("App", &observed.name);
         // A person must not get the data of an earlier person of the same name.
@@ -195,16 +230,17 @@ impl Observer<'_> {
     async fn observe_ports(
         &self,
         package: &PackageSpec,
-        backends: &Backends,
+        (node, backends): (&str, &Backends),
         observed: &mut Observed,
     ) -> anyhow::Result<()> {
+        let store = &self.store.on_node(node);
         let (app, host) = (self.key("App", &observed.name), &*backends.host);
         let grants: Vec<PortGrant> =
             package.permissions.ports.iter().map(port_grant).chain(main_port_grant(package)).collect();
         let mut own: BTreeSet<_> = grants.iter().map(|grant| (grant.host_port, grant.protocol)).collect();
         for mut grant in grants {
             let port = (grant.host_port, grant.protocol);
-            let Some(problem) = check_port(self.store, host, &grant, &app).await? else { continue };
+            let Some(problem) = check_port(store, host, &grant, &app).await? else { continue };
             let Some(mut next_free) = problem.free_port else {
                 observed.port_warnings.insert(port, problem.message);
                 continue;
@@ -212,10 +248,10 @@ impl Observer<'_> {
             // Apps often request ports that follow each other.
             while !own.insert((next_free, grant.protocol)) {
                 grant.host_port = next_free.checked_add(1).context("no higher port is free")?;
-                let problem = check_port(self.store, host, &grant, &app).await?;
+                let problem = check_port(store, host, &grant, &app).await?;
                 next_free = problem.and_then(|problem| problem.free_port).unwrap_or(grant.host_port);
             }
-            let holder = self.store.holder(&port_claim(port.0, port.1, ""));
+            let holder = self.store.holder(&port_claim_on(node, port.0, port.1, ""));
             let holder = holder.map_or_else(|| "another program".into(), |app| format!("app/{}", app.name()));
             observed.taken_ports.insert(port, TakenPort { holder, next_free });
         }

@@ -35,6 +35,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         migration_deadline_seconds: package.migration_deadline_seconds.map(i64::from),
         data: package.data.iter().map(|data| app_data(data, observed.earlier_spec())).collect(),
         storage: request.storage.clone().or_else(|| observed.earlier_spec()?.storage.clone()),
+        node: request.node.clone().filter(|node| node != hearth_meta::node::MAIN),
         needed_files: package.needed_files.clone(),
         hooks: package.hooks.iter().map(app_hook).collect(),
         ..AppSpec::default()
@@ -86,6 +87,7 @@ pub(crate) fn plan(source: &Source, request: &PlanRequest, observed: &Observed) 
         conflicts: name_conflict(source, request, observed).into_iter().chain(grants.conflicts).collect(),
         first_sign_in,
         directories: Vec::new(),
+        machines: Vec::new(),
         problems: [values.problems, grants.problems, kept_data].concat(),
     }
 }

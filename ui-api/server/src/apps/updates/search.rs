@@ -137,7 +137,7 @@ impl Updater {
         let Some((image, pattern)) = followed else { return Ok(Vec::new()) };
         let listing = async {
             let credentials = find_credentials(&self.store, &pull_secrets(app), &image)?;
-            self.backends.images.list_tags(&image, credentials.as_ref()).await
+            self.backends_of(app)?.images.list_tags(&image, credentials.as_ref()).await
         };
         let tags = listing.await.map_err(|error| format!("{image}: {}", describe(error)))?;
         Ok(tags.into_iter().filter(|tag| match_tag(pattern, tag).is_some()).collect())
@@ -178,7 +178,7 @@ impl Updater {
             return Err(BackendError::Failed("the registries answered too slowly".into()));
         }
         let credentials = find_credentials(&self.store, &pull_secrets(app), &image.reference)?;
-        let (images, credentials) = (&self.backends.images, credentials.as_ref());
+        let (images, credentials) = (&self.backends_of(app)?.images, credentials.as_ref());
         // The registry's image of that name could be a stranger's.
         if self.may_be_built_here(&image.reference)
             && !images.is_published(&image.reference, &image.digest, credentials).await?
@@ -243,8 +243,13 @@ impl Updater {
         let Some(source) = versions::find_newer(packages, app, tags) else { return Ok(None) };
         let namespace = &app.namespace().unwrap_or_default();
         // Without decisions, the plan lists requests but grants none.
-        let observer =
-            Observer { store: &self.store, backends: Some(&self.backends), namespace, can_grant: true };
+        let observer = Observer {
+            store: &self.store,
+            backends: Some(&self.backends),
+            joined: self.joined.clone(),
+            namespace,
+            can_grant: true,
+        };
         let plan = upgrade::prepare(&observer, &source, app, &PlanRequest::default()).await?;
         let message = match upgrade::find_warning(&source, app) {
             Some(warning) => Some(warning.to_owned()),

@@ -54,7 +54,7 @@ async fn read_space(file_systems: &dyn FileSystems, path: &str) -> Result<DiskSp
     Ok(DiskSpace { free_bytes: found.free_bytes, total_bytes: found.total_bytes })
 }
 
-fn check_docker_space(root: &Path, space: Result<DiskSpace, BackendError>) -> Check {
+pub(super) fn check_docker_space(root: &Path, space: Result<DiskSpace, BackendError>) -> Check {
     match space {
         Ok(space) if space.is_low() => {
             let message = format!("{}: no image can be pulled", describe(root, space));

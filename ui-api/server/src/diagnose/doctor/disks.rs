@@ -2,7 +2,7 @@
 
 use hearth_api::doctor::Check;
 use hearth_backends::sensors::{Drive, DriveHealth};
-use hearth_backends::{Backends, Sensors};
+use hearth_backends::{BackendError, Backends, Sensors};
 use hearth_engine::Store;
 use hearth_meta::Timestamp;
 
@@ -16,7 +16,15 @@ use crate::used_disks::{self, Role, UsedDisk};
 const MIN_DAYS_LEFT: f32 = 14.0;
 
 pub(super) async fn check_disks(store: &Store, backends: &Backends, usage: &UsageHistory) -> Vec<Check> {
-    let disks = match with_timeout(used_disks::list(store, backends)).await {
+    check_listed(with_timeout(used_disks::list(store, backends)).await, store, usage)
+}
+
+pub(super) fn check_listed(
+    disks: Result<Vec<UsedDisk>, BackendError>,
+    store: &Store,
+    usage: &UsageHistory,
+) -> Vec<Check> {
+    let disks = match disks {
         Ok(disks) => disks,
         Err(error) => return vec![unreadable("disks", &error)],
     };

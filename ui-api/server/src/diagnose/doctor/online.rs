@@ -73,5 +73,8 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
     checks.extend(objects::check_pauses(store));
     checks.extend(objects::check_reach(store));
     checks.extend(parts.engine.into_iter().flat_map(objects::check_orphans));
+    if let Some(machine) = parts.machine {
+        checks.extend(super::joined::check_all(store, &machine.joined, parts.usage).await);
+    }
     checks
 }

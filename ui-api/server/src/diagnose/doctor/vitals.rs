@@ -44,7 +44,7 @@ pub(super) fn unreadable(parts: &str, error: &BackendError) -> Check {
 }
 
 fn check_memory(vitals: &Vitals) -> Check {
-    let available = vitals.memory_available_bytes * 100 / vitals.memory_total_bytes.max(1);
+    let available = vitals.memory_available_bytes.saturating_mul(100) / vitals.memory_total_bytes.max(1);
     let message = match vitals.memory_stall_percent {
         Some(stall) if stall > MAX_STALL_PERCENT => {
             format!("all programs have waited for memory during {stall:.0} % of the last five minutes")

@@ -5,6 +5,7 @@ use std::iter::successors;
 use std::sync::Arc;
 
 use hearth_engine::Object;
+use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason, ReasonClass, Summary};
 use serde::Deserialize;
 
@@ -94,6 +95,13 @@ impl Objects {
     fn causes_of(&self, object: &Object) -> Vec<ObjectRef> {
         let is_fine = |summary| matches!(summary, Summary::Ready | Summary::Paused);
         if summary_of(object).is_some_and(is_fine) {
+            return Vec::new();
+        }
+        // What its dependents say is from before its machine could no longer be read.
+        if object.kind == "App"
+            && object.node() != MAIN
+            && reason_of(object) == Some(Reason::BackendUnavailable)
+        {
             return Vec::new();
         }
         let blockers = Vec::<ObjectRef>::deserialize(&object.status()["blockedBy"]).unwrap_or_default();

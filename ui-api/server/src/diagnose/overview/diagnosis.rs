@@ -7,6 +7,7 @@ use hearth_meta::quantity::parse_bytes;
 use hearth_meta::{ObjectRef, Reason, Summary};
 
 use super::causes::{needs_person, reason_of, summary_of};
+use super::machines::{approving_machine, is_on_joined_machine};
 use super::{is_system, text};
 use crate::resource::Target;
 
@@ -18,12 +19,15 @@ pub fn diagnose(object: &Object) -> Option<Diagnosis> {
         (Reason::BackendUnavailable, "MdnsName") => Diagnosis::NamesUnavailable,
         (Reason::BackendUnavailable, "Share") => Diagnosis::SambaUnavailable,
         (reason @ (Reason::ObserveOnly | Reason::Paused), _) => Diagnosis::Status(reason),
+        (Reason::ApprovalRequired, _) if approving_machine(object).is_some() => Diagnosis::ApprovalOnMachine,
         (_, "HomeNetwork")
             if needs_person(object) && !Diagnosis::Status(reason_of(object)?).is_about_agent() =>
         {
             Diagnosis::PortsUnguarded
         }
-        (_, "Container") if is_system(object) && needs_person(object) => Diagnosis::ProxyDown,
+        (_, "Container") if is_system(object) && needs_person(object) && !is_on_joined_machine(object) => {
+            Diagnosis::ProxyDown
+        }
         _ if message.ends_with("used too much memory") => Diagnosis::OutOfMemory,
         (Reason::ImagePullFailed, _)
             if message.contains("manifest unknown") || message.contains("not found") =>
@@ -51,6 +55,10 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
         Diagnosis::PortsUnguarded => {
             "Check that `iptables -t mangle -S` and `ip6tables -t mangle -S` work as root"
         }
+        Diagnosis::MachineUnreachable => {
+            "Check its power and its network; if it is lost, see `hearth machine recover --help`"
+        }
+        Diagnosis::ApprovalOnMachine => "Run `sudo hearth agent approve`",
         Diagnosis::CheckFailed => "Ask an admin",
         Diagnosis::ServerPaused => "Resume with `hearth resume --all`",
         Diagnosis::NamespacePaused => "Resume with `hearth resume KIND/NAME`",

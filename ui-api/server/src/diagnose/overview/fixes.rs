@@ -32,6 +32,7 @@ impl Situation<'_> {
     pub(super) fn fixes(&self, diagnosis: Diagnosis) -> Vec<Fix> {
         let fixes = match diagnosis {
             Diagnosis::OutOfMemory => vec![self.more_memory(), self.logs()],
+            Diagnosis::ApprovalOnMachine => vec![self.configure()],
             Diagnosis::ImageUnknown => vec![self.configure(), self.retry()],
             Diagnosis::ProxyDown | Diagnosis::PortsUnguarded => vec![self.retry()],
             Diagnosis::ReachUndecided => vec![
@@ -47,6 +48,7 @@ impl Situation<'_> {
             | Diagnosis::ServerPaused
             | Diagnosis::NamespacePaused
             | Diagnosis::CheckFailed
+            | Diagnosis::MachineUnreachable
             | Diagnosis::UpgradeFailed => Vec::new(),
             Diagnosis::Status(reason) => self.candidates(reason),
         };
@@ -73,7 +75,7 @@ impl Situation<'_> {
             | R::AgentUnavailable | R::AgentRefused
             | R::BackupKeyRequired | R::BackupKeyUnconfirmed | R::BackupFailed | R::BackupOverdue | R::RestoreFailed
             | R::DiskMissing | R::DiskUnusable | R::DiskLocked | R::DiskKeyUnconfirmed | R::MirrorDegraded | R::MirrorDamaged | R::EraseFailed | R::ImportFailed
-            | R::NetworkUnconfirmed | R::NetworkReverted
+            | R::NetworkUnconfirmed | R::NetworkReverted | R::MoveFailed | R::CopyLeftBehind
             // Nothing is wrong, or it only takes time.
             | R::InSync | R::AllServicesHealthy | R::Stopped | R::Ejected | R::Completed | R::Applying | R::Pulling | R::Starting
             | R::DependencyNotReady | R::WaitingForInstallSlot | R::Removing => Vec::new(),

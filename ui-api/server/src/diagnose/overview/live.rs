@@ -2,9 +2,10 @@
 
 use hearth_agent_client::mirror::Mirror;
 use hearth_api::overview::Overview;
-use hearth_engine::{Key, Store, pause};
-use hearth_kinds::HealthIssue;
+use hearth_controllers::silence::Silence;
+use hearth_engine::{Key, Query, Store, pause};
 use hearth_kinds::core::Namespace;
+use hearth_kinds::{HealthIssue, Machine};
 use hearth_wire::{AccessRequest, Caller};
 
 use super::{ServerConditions, summarize};
@@ -34,6 +35,12 @@ pub(crate) fn read(
         disk_space_warning: store.disk_space_warning().map(redact),
         pauses,
         open_issues,
+        silent_machines: store
+            .list(&Query::of::<Machine>())
+            .items
+            .iter()
+            .filter_map(|it| Silence::of(it))
+            .collect(),
         failed_upgrade: held.map(|held| format!("Hearth {} failed: {}", held.version, held.reason)),
     };
     let objects = store.all().into_iter().filter(|object| can_read(&object.key())).collect();

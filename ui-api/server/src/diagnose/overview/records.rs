@@ -67,14 +67,19 @@ fn record_of(stored: &HealthIssue) -> Option<IssueRecord> {
 fn issue_of_check(status: &HealthIssueStatus, objects: &Objects, caller: &Caller) -> Option<Issue> {
     let named = status.affects.iter().filter_map(|reference| objects.find(reference));
     let affected = Vec::from_iter(named.filter(|_| !status.machine_wide).map(|object| subject_of(&[object])));
-    let is_stopped = !status.blocks.is_empty() && (status.machine_wide || !affected.is_empty());
-    let issue = Issue {
+    let is_used = status
+        .node
+        .as_ref()
+        .is_none_or(|node| objects.iter().any(|it| it.kind == "App" && it.node() == node));
+    let is_stopped = !status.blocks.is_empty() && (status.machine_wide && is_used || !affected.is_empty());
+    let mut issue = Issue {
         severity: if status.severity >= IssueSeverity::Error { Severity::Failed } else { Severity::Degraded },
         params: params([("check", status.check.clone())]),
         title: status.title.clone(),
         affected,
         ..new_issue(Diagnosis::CheckFailed, String::new())
     };
+    issue.params.extend(status.node.clone().map(|node| ("machine".to_owned(), node)));
     if !caller.is_allowed(&AccessRequest::path("get", "/hearth/v1/doctor")) {
         return is_stopped.then_some(issue);
     }

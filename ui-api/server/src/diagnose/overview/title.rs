@@ -1,5 +1,6 @@
 //! The English sentence of a root cause, for notifications and the command line.
 
+use super::machines::{machine_of, title_on};
 use hearth_api::overview::{Diagnosis, Issue, Severity};
 use hearth_meta::Reason;
 
@@ -11,6 +12,9 @@ pub(super) fn of(issue: &Issue) -> String {
     let first = folder.or_else(|| issue.affected.first()?.chain.first()).or(issue.cause.as_ref());
     let name = first.map_or("The server", |link| link.label.as_ref().unwrap_or(&link.object.name));
     let sentence = match issue.reason {
+        D::MachineUnreachable => {
+            return format!("The machine {} does not answer", machine_of(issue).unwrap_or(name));
+        }
         D::OutOfMemory => "NAME has too little memory",
         D::DockerUnavailable => "Docker does not answer",
         D::ProxyDown => "Apps cannot be opened",
@@ -51,9 +55,11 @@ pub(super) fn of(issue: &Issue) -> String {
         D::Status(Reason::NetworkUnconfirmed) => "The new address of the server must be confirmed",
         D::Status(Reason::NetworkReverted) => "The server has its former address again",
         D::Status(Reason::ImportFailed) => "NAME could not move in",
+        D::Status(Reason::MoveFailed) => "An app could not move to another machine",
+        D::Status(Reason::CopyLeftBehind) => "A machine has an old copy of an app",
         D::Status(Reason::DeviceMissing) => "A device of NAME is not plugged in",
         D::Status(Reason::Drifted) => "NAME was changed outside Hearth",
-        D::Status(Reason::ApprovalRequired) => "NAME waits for an approval",
+        D::ApprovalOnMachine | D::Status(Reason::ApprovalRequired) => "NAME waits for an approval",
         D::Status(Reason::BackupFailed) => "The backup to NAME has failed",
         D::Status(Reason::BackupOverdue) => "The backup to NAME is overdue",
         D::Status(Reason::BackupTargetUnavailable) => "Backups cannot reach NAME",
@@ -66,5 +72,5 @@ pub(super) fn of(issue: &Issue) -> String {
             Severity::Degraded => "NAME has a problem",
         },
     };
-    sentence.replace("NAME", name)
+    title_on(machine_of(issue), sentence.replace("NAME", name))
 }

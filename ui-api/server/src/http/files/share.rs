@@ -17,6 +17,7 @@ use hearth_engine::{Key, Object, Query};
 use hearth_kinds::folder::split_reference;
 use hearth_kinds::{Folder, Share, User};
 use hearth_meta::labels;
+use hearth_meta::node::MAIN;
 use hearth_wire::{AccessRequest, ApiError, Caller};
 use serde_json::Value;
 
@@ -56,7 +57,7 @@ fn find_right(access: &ServerAccess, share: &Object) -> Option<ShareRight> {
 
 fn find_folder(access: &ServerAccess, share: &Share) -> Option<Arc<Object>> {
     let namespace = share.metadata.namespace.as_deref()?;
-    access.store().get(&Key::of::<Folder>(namespace, split_reference(&share.spec.folder).0))
+    access.store().on_node(MAIN).get(&Key::of::<Folder>(namespace, split_reference(&share.spec.folder).0))
 }
 
 pub(super) fn list(access: &ServerAccess) -> Vec<FileShare> {

@@ -14,6 +14,7 @@ use futures::StreamExt;
 use hearth_backends::containers::Usage;
 use hearth_engine::{Object, Query};
 use hearth_kinds::Container;
+use hearth_meta::node::MAIN;
 use hearth_meta::resource::Column;
 use hearth_meta::{KindInfo, Scope, Timestamp};
 use hearth_wire::{ApiError, Caller, ComputedObjects, serve_computed};
@@ -21,6 +22,7 @@ use serde_json::{Value, json};
 
 use super::{age, nodes, pods};
 use crate::capacity;
+use crate::http::placed;
 use crate::http::state::{ServerAccess, ServerAuthorizer};
 
 const GROUP: &str = "metrics.k8s.io";
@@ -136,7 +138,7 @@ async fn pod_metrics(access: &ServerAccess, path: &str) -> Result<Vec<Object>, A
         (name.is_empty() || object.name() == name).then_some((object, id))
     });
     let read = running.map(|(object, id)| async move {
-        let used = usage_of(access, &id).await?;
+        let used = usage_of(access, object.node(), &id).await?;
         Ok(used.map(|used| of_pod(&object, used, access.store().clock().now())))
     });
     let read: Vec<Result<_, String>> = futures::stream::iter(read).buffered(CONCURRENCY).collect().await;
@@ -155,8 +157,18 @@ async fn pod_metrics(access: &ServerAccess, path: &str) -> Result<Vec<Object>, A
 
 async fn node_metrics(access: &ServerAccess) -> Result<Vec<Object>, ApiError> {
     let now = access.store().clock().now();
-    let used = usage_of(access, MACHINE).await.map_err(|reason| usage_unavailable(&reason))?;
-    Ok(used.map(|used| of_node(used, now)).into_iter().collect())
+    let used = usage_of(access, MAIN, MACHINE).await.map_err(|reason| usage_unavailable(&reason))?;
+    let joined = placed::joined(access).list().into_keys().filter_map(|node| {
+        let usage = access.state().usage.on_node(&node).of_machine(Default::default(), now);
+        let nanocores = (crate::usage::find_processors_used(&usage)? * 1e9) as u128;
+        let used = ResourceUse {
+            nanocores,
+            memory_bytes: usage.memory?.used_bytes(),
+            window: Duration::from_mins(1),
+        };
+        Some(of_node(&node, used, now))
+    });
+    Ok(used.map(|used| of_node(MAIN, used, now)).into_iter().chain(joined).collect())
 }
 
 fn usage_unavailable(reason: &str) -> ApiError {
@@ -165,7 +177,7 @@ fn usage_unavailable(reason: &str) -> ApiError {
 }
 
 /// The use since the last reading; `None` if the container does not run.
-async fn usage_of(access: &ServerAccess, of: &str) -> Result<Option<ResourceUse>, String> {
+async fn usage_of(access: &ServerAccess, node: &str, of: &str) -> Result<Option<ResourceUse>, String> {
     let meter = &access.state().meter;
     let clock = access.store().clock();
     // More than two readings, since another request may have recorded one within the last second.
@@ -173,7 +185,7 @@ async fn usage_of(access: &ServerAccess, of: &str) -> Result<Option<ResourceUse>
         if attempt > 0 {
             clock.sleep_until(clock.elapsed() + MIN_WINDOW).await;
         }
-        let Some(reading) = read(access, of).await? else { return Ok(None) };
+        let Some(reading) = read(access, node, of).await? else { return Ok(None) };
         if let Some(used) = meter.record(of, reading) {
             return Ok(Some(used));
         }
@@ -181,13 +193,13 @@ async fn usage_of(access: &ServerAccess, of: &str) -> Result<Option<ResourceUse>
     Ok(None)
 }
 
-async fn read(access: &ServerAccess, of: &str) -> Result<Option<Reading>, String> {
+async fn read(access: &ServerAccess, node: &str, of: &str) -> Result<Option<Reading>, String> {
     if of == MACHINE {
         return read_machine(access)
             .map(Some)
             .ok_or_else(|| "/proc/stat or /proc/meminfo cannot be read".to_owned());
     }
-    let containers = access.state().containers.as_ref().ok_or("this server has no machine")?;
+    let containers = placed::containers(access, node)?;
     let usage = containers.usage(of).await.map_err(|error| error.to_string())?;
     let at = access.store().clock().elapsed();
     let reading = |usage: Usage| Reading { at, cpu_time: usage.cpu_time, memory_bytes: usage.memory_bytes };
@@ -231,10 +243,10 @@ fn of_pod(container: &Object, used: ResourceUse, now: Timestamp) -> Object {
     }))
 }
 
-fn of_node(used: ResourceUse, now: Timestamp) -> Object {
+fn of_node(node: &str, used: ResourceUse, now: Timestamp) -> Object {
     object(json!({
         "apiVersion": "metrics.k8s.io/v1beta1", "kind": "NodeMetrics",
-        "metadata": { "name": nodes::name() },
+        "metadata": { "name": nodes::name_of(node) },
         "timestamp": now, "window": window(used), "usage": usage(used),
     }))
 }

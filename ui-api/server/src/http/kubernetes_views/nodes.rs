@@ -1,4 +1,4 @@
-//! The machine as the only Node, with what Docker and the agent report about it.
+//! Each machine as a Node, with what Docker and the agent report about it.
 //!
 //! Unknown fields are omitted, or empty if clients require them. There are no change notifications, so watches poll.
 //!
@@ -16,6 +16,7 @@ use hearth_agent_client::mirror::AgentState;
 use hearth_backends::containers::EngineInfo;
 use hearth_engine::{Key, Object};
 use hearth_kinds::core::Namespace;
+use hearth_meta::node::MAIN;
 use hearth_meta::resource::Column;
 use hearth_meta::{KindInfo, Scope, Time, Timestamp, labels};
 use hearth_wire::{AccessRequest, ApiError, Caller, ComputedObjects, serve_computed};
@@ -24,6 +25,8 @@ use serde_json::{Value, json};
 use super::{age, core};
 use crate::VERSION;
 use crate::http::state::{ServerAccess, ServerAuthorizer};
+
+mod joined;
 
 /// Docker counts as unavailable if it takes longer.
 const TIMEOUT: Duration = Duration::from_secs(3);
@@ -56,11 +59,24 @@ pub(in super::super) fn kind() -> KindInfo {
 }
 
 /// The name of the Node, which is the hostname.
-pub(super) fn name() -> String {
+fn name() -> String {
     let system = rustix::system::uname();
     let name = system.nodename().to_string_lossy().to_lowercase();
     let is_name = !name.is_empty() && name.chars().all(|c| c.is_ascii_alphanumeric() || "-.".contains(c));
     if is_name { name } else { DEFAULT_NAME.to_owned() }
+}
+
+/// The Node of a joined machine has the name of its Machine, unless the first one has that as its hostname.
+pub(super) fn name_of(node: &str) -> String {
+    match name() {
+        own if node == MAIN => own,
+        own if node == own => format!("{node}.joined"),
+        _ => node.to_owned(),
+    }
+}
+
+async fn list(access: &ServerAccess) -> Vec<Object> {
+    [vec![node(access).await], joined::list(access).await].concat()
 }
 
 /// `/api/v1/nodes` and `/api/v1/nodes/NAME`.
@@ -73,10 +89,10 @@ pub(in super::super) async fn serve(
     let kind = kind();
     let path = uri.path().trim_start_matches("/api/v1/").trim_end_matches('/');
     let access = authorizer.authorize(&caller, &access_request(&kind, path, &uri)?)?;
-    let objects = vec![node(&access).await];
+    let objects = list(&access).await;
     let updates = stream::unfold(access.clone(), async |access| {
         access.store().clock().sleep(POLL_INTERVAL).await;
-        Some((vec![node(&access).await], access))
+        Some((list(&access).await, access))
     });
     let current = ComputedObjects { kind: &kind, cells, objects, updates: Some(updates.boxed()), comparable };
     serve_computed(&access, current, path, (&uri, &headers), access.state().closing.clone())

@@ -88,8 +88,7 @@ pub(in super::super) async fn stream(
     let container = container.ok_or_else(|| ApiError::not_found(&kind, &name))?;
     let requested = PodLogOptions::read(&parameters, store.clock().now())?;
     check_name(&container, &requested)?;
-    let backends = access.state().containers.as_ref();
-    let backends = backends.ok_or_else(|| unavailable("this server has no container engine".to_owned()))?;
+    let backends = &crate::http::placed::containers(&access, container.node()).map_err(unavailable)?;
     let own = pods::container_name(&container);
     let not_started = || {
         let reason = text(&container.status()["message"]);

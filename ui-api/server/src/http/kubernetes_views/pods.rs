@@ -81,7 +81,7 @@ fn body(name: &str, container: &Container) -> Map<String, Value> {
     let state = State::of(container, &status);
     let is_ready = state.phase == "Running" && status.common.summary == Some(Summary::Ready);
     let spec = json!({
-        "nodeName": nodes::name(),
+        "nodeName": nodes::name_of(hearth_meta::node::node_of(&container.metadata)),
         "restartPolicy": match container.spec.restart {
             Restart::UnlessStopped => "Always",
             Restart::OnFailure => "OnFailure",

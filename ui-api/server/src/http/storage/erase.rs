@@ -10,12 +10,14 @@ use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError};
 use hearth_kinds::{Disk, DiskSpec, Erasure, ErasureSpec};
 use hearth_meta::labels::API_VERSION;
+use hearth_meta::node::MAIN;
 use hearth_meta::{OwnerReference, Reason};
 use hearth_wire::ApiError;
 
-use super::{backends, find_uuid};
+use super::{find_uuid, node_of_disk};
 use crate::auth::sign_in::{internal, invalid};
 use crate::backups::api_error;
+use crate::http::placed;
 use crate::http::state::{Authorized, ServerAccess};
 use crate::resource::kind_by_name;
 
@@ -24,18 +26,24 @@ pub(in crate::http) async fn create(
     Authorized(access): Authorized,
     body: Bytes,
 ) -> Result<StatusCode, ApiError> {
-    let Json(EraseRequest { disk: name, drives, encrypted, replacement }) =
+    let Json(EraseRequest { disk: name, drives, encrypted, replacement, node }) =
         Json::from_bytes(&body).map_err(|error| ApiError::bad_request(error.body_text()))?;
-    let (store, uuid) = (access.store(), if replacement { find_uuid(&access, &name)? } else { new_uuid()? });
-    let attached = backends(&access)?.disks.list_drives().await.map_err(api_error)?;
+    let machine = node.filter(|_| !replacement).unwrap_or_else(|| node_of_disk(&access, &name));
+    let node = Some(machine.clone()).filter(|node| node != MAIN);
+    let (store, uuid) = (
+        &access.store().on_node(&machine),
+        if replacement { find_uuid(&access, &name)? } else { new_uuid()? },
+    );
+    let attached = placed::backends(&access, &machine)?.disks.list_drives().await.map_err(api_error)?;
     let in_use = needed_file_systems(store, replacement.then_some(&uuid));
     for (index, confirmed) in drives.iter().enumerate() {
         find_confirmed(&attached, confirmed, &in_use)
             .map_err(|problem| invalid(&format!("drives[{index}]"), &problem))?;
     }
-    let disk = Disk::new(&name, DiskSpec { uuid: Some(uuid.clone()), ..DiskSpec::default() });
+    let disk =
+        Disk::new(&name, DiskSpec { uuid: Some(uuid.clone()), node: node.clone(), ..DiskSpec::default() });
     let mut erasure =
-        Erasure::new(&name, ErasureSpec { disk: name.clone(), uuid, drives, encrypted, replacement });
+        Erasure::new(&name, ErasureSpec { disk: name.clone(), uuid, drives, encrypted, replacement, node });
     let disk = match store.get(&Key::of::<Disk>("", &name)).filter(|_| replacement) {
         Some(mirror) if mirror.status()["reason"] == Reason::MirrorDegraded.as_str() => {
             remove_earlier_attempt(&access, &name).await?;

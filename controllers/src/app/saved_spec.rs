@@ -1,0 +1,45 @@
+//! Limits a spec that was read back from an app's instance folder.
+
+use hearth_kinds::app::AppValue;
+use hearth_kinds::{App, AppSpec};
+use hearth_meta::node::{MAIN, node_of};
+
+/// An earlier spec never moves the app. A joined machine could have written it, and so must not gain another Secret,
+/// address or app by it.
+pub(super) fn confine(saved: &mut AppSpec, app: &App) {
+    let current = &app.spec;
+    saved.node.clone_from(&current.node);
+    if node_of(&app.metadata) == MAIN {
+        return;
+    }
+    let secret = |value: &AppValue| Some(value.value_from.as_ref()?.secret_key_ref.name.clone());
+    let own = Vec::from_iter(current.values.iter().filter_map(secret));
+    saved.values.retain(|value| secret(value).is_none_or(|name| own.contains(&name)));
+    saved.permissions.apps.retain(|name| current.permissions.apps.contains(name));
+    saved.image_pull_secrets.clone_from(&current.image_pull_secrets);
+    saved.host_names.clone_from(&current.host_names);
+    (saved.slug, saved.web_port) = (current.slug.clone(), current.web_port);
+}
+
+#[cfg(test)]
+mod tests {
+    use serde_json::json;
+
+    use super::{App, AppSpec, confine};
+
+    #[test]
+    fn joined_machine_gains_no_secret_by_a_saved_spec() {
+        let spec = |secrets: &[&str]| {
+            let value =
+                |name| json!({ "name": name, "valueFrom": { "secretKeyRef": { "name": name, "key": "a" } } });
+            serde_json::from_value::<AppSpec>(json!({ "values": Vec::from_iter(secrets.iter().map(value)) }))
+                .unwrap()
+        };
+        let (mut app, mut saved) = (App::new("notes", spec(&["own"])), spec(&["own", "other"]));
+        confine(&mut saved, &app);
+        assert_eq!(saved.values.len(), 2);
+        hearth_meta::node::set_node(&mut app.metadata, "attic");
+        confine(&mut saved, &app);
+        assert_eq!(saved, app.spec);
+    }
+}

@@ -1,0 +1,60 @@
+//! [`Silence`]: a joined machine of which nothing is known.
+
+use std::fmt;
+
+use hearth_engine::{Key, Object, Store};
+use hearth_kinds::Machine;
+use hearth_meta::Reason;
+use hearth_meta::node::MAIN;
+
+#[derive(Clone, Debug, PartialEq)]
+pub struct Silence {
+    pub node: String,
+    /// `None` if it has not joined yet.
+    pub since: Option<String>,
+}
+
+impl Silence {
+    pub fn find(store: &Store, node: &str) -> Option<Self> {
+        Self::of(&*store.get(&Key::of::<Machine>("", node))?)
+    }
+
+    /// Either its link is down, or its agent does not answer over the link.
+    pub fn of(machine: &Object) -> Option<Self> {
+        let status = machine.status();
+        let mut conditions = status["conditions"].as_array().into_iter().flatten();
+        let since = match status["connection"].as_str() {
+            _ if machine.name() == MAIN => return None,
+            Some("Invited") => None,
+            Some("Disconnected") => status["disconnectedAt"].as_str(),
+            _ if status["reason"] == Reason::AgentUnavailable.as_str() => {
+                conditions.find(|it| it["type"] == "Ready")?["lastTransitionTime"].as_str()
+            }
+            _ => return None,
+        };
+        Some(Self { node: machine.name().to_owned(), since: since.map(str::to_owned) })
+    }
+
+    pub(crate) fn has_changed(old: &Object, new: &Object) -> bool {
+        Self::of(old) != Self::of(new)
+    }
+
+    /// The message of each App on it.
+    pub fn describe_apps(&self) -> String {
+        match &self.since {
+            Some(since) => {
+                format!("Not known since {since}, because the machine {} does not answer", self.node)
+            }
+            None => format!("Waiting for the machine {} to join", self.node),
+        }
+    }
+}
+
+impl fmt::Display for Silence {
+    fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
+        match &self.since {
+            Some(since) => write!(f, "the machine {} has not answered since {since}", self.node),
+            None => write!(f, "the machine {} has not joined yet", self.node),
+        }
+    }
+}

@@ -1,0 +1,116 @@
+//! What people may put on which machine. An app, its Folders and its Disk are on the same one.
+//!
+//! Only what a request changes is checked, so that an app can always be stopped. A Folder or a Disk that does not exist
+//! yet is waited for.
+
+use hearth_meta::node::{ANY, MAIN, node_of_value};
+use hearth_meta::resource::ListObjects;
+use serde_json::Value;
+
+use crate::HOUSEHOLD;
+use crate::disk::split_path;
+use crate::folder::split_reference;
+
+/// A manifest that says nothing of machines must not move data back, and neither may a member.
+pub(crate) fn keep_node(new: &mut Value, old: Option<&Value>) {
+    let stored = old.and_then(|old| old["spec"].get("node"));
+    if let Some(node) = stored.filter(|_| new["spec"].is_object() && new["spec"]["node"].is_null()) {
+        new["spec"]["node"] = node.clone();
+    }
+}
+
+/// The machine that an object should be on.
+pub fn desired_node(object: &Value) -> &str {
+    match object["spec"]["node"].as_str() {
+        Some(ANY) => MAIN,
+        declared => declared.unwrap_or_else(|| node_of_value(object)),
+    }
+}
+
+pub(crate) fn check_app(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    if new["spec"]["node"] == ANY {
+        return None;
+    }
+    let node = desired_node(new);
+    let old = old.filter(|old| desired_node(old) == node);
+    if old.is_none() && node != MAIN && list("Import").iter().any(|import| is_moving_in(import, new)) {
+        return Some(format!(
+            "spec.node: the app is still moving in on {MAIN}; wait for that, or delete its Import"
+        ));
+    }
+    check_machine(node, list).filter(|_| old.is_none()).or_else(|| {
+        let (what, other) = find_misplaced(new, old, list)?;
+        Some(format!(
+            "the {what} is on the machine {other}, so an app on {node} cannot use it; put the app on {other}, or let it \
+             use only folders and disks of {node}"
+        ))
+    })
+}
+
+/// An Import copies into the app's directories on the first machine.
+fn is_moving_in(import: &Value, app: &Value) -> bool {
+    let (plan, metadata) = (&import["spec"]["plan"], &app["metadata"]);
+    plan["app"] == metadata["name"]
+        && plan["namespace"] == metadata["namespace"]
+        && import["status"]["phase"] != "Done"
+}
+
+/// For a Folder, a Disk or an Erasure.
+pub(crate) fn check_storage(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    let node = node_of_value(new);
+    let declared = new["spec"]["node"].as_str().unwrap_or(node);
+    if old.is_some() && declared != node {
+        return Some(format!("spec.node: is immutable ({node:?}); create another one on {declared}"));
+    }
+    check_machine(declared, list).filter(|_| old.is_none()).or_else(|| {
+        let (what, other) = find_misplaced(new, old, list)?;
+        Some(format!("the {what} is on the machine {other}, and this is on {node}; choose a disk of {node}"))
+    })
+}
+
+/// For the kinds that only the first machine serves.
+pub(crate) fn check_on_main(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String> {
+    let ((what, other), kind) = (find_misplaced(new, old, list)?, new["kind"].as_str().unwrap_or_default());
+    Some(format!(
+        "the {what} is on the machine {other}, but a {kind} works only on {MAIN}; choose one that is there"
+    ))
+}
+
+fn check_machine(node: &str, list: ListObjects<'_>) -> Option<String> {
+    let is_usable = |machine: &Value| {
+        machine["metadata"]["name"] == node && machine["metadata"]["deletionTimestamp"].is_null()
+    };
+    (node != MAIN && !list("Machine").iter().any(is_usable)).then(|| {
+        format!("spec.node: this home has no machine {node:?}; `hearth machine list` shows the names")
+    })
+}
+
+/// A newly named Folder or Disk that is on another machine, and that machine.
+fn find_misplaced(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<(String, String)> {
+    let earlier = old.map(references).unwrap_or_default();
+    references(new).into_iter().filter(|it| !earlier.contains(it)).find_map(|(kind, name)| {
+        let mut named = list(kind);
+        named.retain(|object| object["metadata"]["name"] == name);
+        let find = |namespace: &Value| named.iter().find(|it| it["metadata"]["namespace"] == *namespace);
+        let found =
+            [&new["metadata"]["namespace"], &HOUSEHOLD.into(), &Value::Null].into_iter().find_map(find)?;
+        let node = node_of_value(found);
+        (node != desired_node(new)).then(|| (format!("{} {name}", kind.to_lowercase()), node.to_owned()))
+    })
+}
+
+/// Kind and name of the Folders and Disks in a spec. A path on a Disk names that Disk.
+fn references(object: &Value) -> Vec<(&'static str, &str)> {
+    fn items(list: &Value) -> impl Iterator<Item = &Value> {
+        list.as_array().into_iter().flatten()
+    }
+    let spec = &object["spec"];
+    let mounts = items(&spec["permissions"]["folders"]).chain(items(&spec["data"])).chain([spec]);
+    let places = mounts.map(|mount| &mount["folder"]).chain(items(&spec["folders"])).chain([&spec["path"]]);
+    let places = places.filter_map(Value::as_str).map(|place| match split_path(place) {
+        Some((disk, _)) => ("Disk", disk),
+        None => ("Folder", split_reference(place).0),
+    });
+    let disks = items(&spec["combine"]).chain([&spec["storage"], &spec["disk"]]).filter_map(Value::as_str);
+    places.chain(disks.map(|name| ("Disk", name))).collect()
+}

@@ -1,0 +1,51 @@
+//! `GET /hearth/v1/machines`: every machine of the home, with its health, its usage and its apps.
+
+use hearth_meta::ObjectRef;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::usage::{Capacity, DiskLevel};
+
+pub const PATH: &str = "/hearth/v1/machines";
+
+/// The machine `main` is the first of the list. A figure that cannot be read now is absent.
+#[derive(Clone, Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct ListedMachine {
+    pub name: String,
+    pub connection: MachineConnection,
+    /// Since when nothing is known of it and of its apps.
+    pub disconnected_at: Option<String>,
+    /// The version of Hearth that it runs, or ran last.
+    pub version: Option<String>,
+    pub address: Option<String>,
+    pub health: MachineHealth,
+    /// What is wrong with it or with something on it, each in one English sentence. The worst is first.
+    pub issues: Vec<String>,
+    pub processors: Option<u32>,
+    /// In the last minute. 1 is one processor that is always busy.
+    pub processors_used: Option<f32>,
+    pub memory: Option<Capacity>,
+    /// That of Hearth's data is first.
+    pub disks: Vec<DiskLevel>,
+    pub apps: Vec<ObjectRef>,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum MachineConnection {
+    /// It has not used its token yet.
+    #[default]
+    Invited,
+    Connected,
+    Disconnected,
+}
+
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum MachineHealth {
+    Good,
+    Warning,
+    /// Something on it does not work.
+    Failing,
+    #[default]
+    Unknown,
+}

@@ -1,0 +1,67 @@
+//! What is taken from the record of an app on a joined machine. That machine may have written anything into it.
+
+use hearth_controllers::app::Record;
+use hearth_engine::{Key, Store};
+use hearth_kinds::core::Secret;
+use hearth_kinds::{App, SYSTEM};
+use hearth_meta::node::set_node;
+use serde_json::json;
+
+use super::inventory::Inventory;
+
+/// The App's controller declares the other parts again.
+const KEPT_KINDS: [&str; 5] = ["Container", "Network", "Revision", "Snapshot", "Volume"];
+
+/// The record without what reaches beyond its machine, and a sentence if it had any of that.
+///
+/// # Errors
+/// If the machine would learn a Secret that may be another's.
+pub(super) fn confine(
+    store: &Store,
+    record: &Record,
+    node: &str,
+) -> Result<(Record, Option<String>), String> {
+    let (key, mut spec) = (record.app.key(), record.app.typed::<App>()?.spec);
+    if key.namespace == SYSTEM {
+        return Err(format!("no app of a joined machine is adopted into the namespace {SYSTEM}"));
+    }
+    let names = record.secrets().into_iter().map(|(name, _)| name);
+    let mut names = names.chain(spec.image_pull_secrets.iter().map(|secret| secret.name.clone()));
+    let is_foreign = |name: &String| {
+        *name != format!("{}-secrets", key.name)
+            && store.get(&Key::of::<Secret>(&key.namespace, name)).is_some()
+    };
+    if let Some(name) = names.find(is_foreign) {
+        return Err(format!(
+            "the machine {node} would get the Secret {name}; if that belongs to this app, export and delete it, adopt \
+             the app, and apply the Secret again"
+        ));
+    }
+    spec.node = Some(node.to_owned());
+    let recorded = spec.clone();
+    (spec.exposure, spec.host_names, spec.permissions.apps) = Default::default();
+    let left_out =
+        (spec != recorded).then(|| format!("{key}: set its exposure, hostNames and permissions.apps again"));
+    let mut record = record.clone();
+    record.app.body.insert("spec".into(), json!(spec));
+    record.app.body.remove("status");
+    record.app.metadata.owner_references = None;
+    record
+        .app
+        .metadata
+        .labels
+        .iter_mut()
+        .for_each(|all| all.retain(|name, _| name == hearth_meta::labels::PACKAGE));
+    set_node(&mut record.app.metadata, node);
+    record
+        .children
+        .retain(|child| KEPT_KINDS.contains(&child.kind.as_str()) && child.spec()["node"].is_null());
+    Ok((record, left_out))
+}
+
+/// Key and uid of the parts of this machine's database servers that have no object. They hold the data of its apps.
+pub(super) fn database_parts(store: &Store, inventory: &Inventory, node: &str) -> Vec<(Key, String)> {
+    let mut parts = super::adopt::system_resources(store, inventory);
+    parts.retain(|(key, _)| key.name.trim_end_matches("-accounts").ends_with(&format!("-on-{node}")));
+    parts
+}
