@@ -3,9 +3,10 @@
 //! - `target` connects a BackupTarget, schedules its Backups and restore tests, and says whether the home is safe.
 //! - `backup` and `restore` are procedures: series of phases that `procedure` drives and records in the status.
 //! - `description` is what an item holds besides its data, and `home` which objects belong to the item `home`.
+//! - `joined`, `relay` and `lost` are for items on other machines than the first.
 
 use std::collections::BTreeMap;
-use std::sync::Arc;
+use std::sync::{Arc, Mutex};
 
 use hearth_backends::Backends;
 use hearth_backends::repositories::Target;
@@ -14,17 +15,24 @@ use hearth_kinds::core::Secret;
 use hearth_kinds::{BackupTarget, SYSTEM};
 use k8s_openapi::jiff::tz::TimeZone;
 
+use crate::Naming;
+use crate::machines::Machines;
 use crate::typed::ResourceExt;
 
 mod backup;
 mod description;
 mod home;
+mod joined;
+mod lost;
 mod procedure;
+mod relay;
 mod restore;
 mod target;
 mod waits;
 
 pub use home::request_reconcile;
+pub use joined::find_outage;
+pub use lost::{LostItem, list_lost};
 use procedure::ProcedureController;
 
 /// The server's own files that belong to the home, such as the certificate authority that phones trust.
@@ -40,18 +48,30 @@ pub trait HomeFiles: Send + Sync {
 #[derive(Clone)]
 struct Home {
     store: Store,
+    /// Those of the first machine, unless it comes from [`Home::on`].
     backends: Backends,
+    machines: Arc<dyn Machines>,
+    naming: Naming,
+    sealed: Arc<Mutex<Option<relay::Sealed>>>,
     files: Arc<dyn HomeFiles>,
 }
 
 pub fn add_controllers(
     engine: &mut Engine,
     store: &Store,
-    backends: &Backends,
+    (backends, machines): (&Backends, Arc<dyn Machines>),
+    naming: Naming,
     files: Arc<dyn HomeFiles>,
     time_zone: TimeZone,
 ) {
-    let home = Home { store: store.clone(), backends: backends.clone(), files };
+    let home = Home {
+        store: store.clone(),
+        backends: backends.clone(),
+        machines,
+        naming,
+        sealed: Arc::default(),
+        files,
+    };
     engine.add(target::TargetController::new(home.clone(), time_zone));
     engine.add(ProcedureController::new(backup::BackupProcedure(home.clone())));
     engine.add(ProcedureController::new(restore::RestoreProcedure(home)));

@@ -51,7 +51,7 @@ pub enum Work {
     Upload { target: Target, label: ItemLabel, source: Source },
     /// Removes the old backups of these items of one home.
     Prune { target: Target, home: String, items: Vec<String>, keep: Retention },
-    /// Removes the local copies of all apps but these.
+    /// Removes the local copies but those of these instances, and of these owners of a [`BackupTree::Kept`].
     RemoveCopies { except: Vec<String> },
     /// Reads back a share of the repository.
     Check { target: Target, percent: i32 },
@@ -71,6 +71,14 @@ pub enum Work {
     /// Gives people their passwords back, if their account exists for the same User and has none.
     /// `restore` is the UID of the Restore, which needs an approval.
     RestorePasswords { from: Saved, restore: String },
+    /// Fills [`BackupTree::Fetched`] with these data directories, for a joined machine.
+    Fetch { from: Saved, paths: Vec<String> },
+    /// Fills [`BackupTree::Fetched`] with the files that are missing in a [`BackupTree::Kept`], or differ there.
+    FetchFiles { from: Saved, owner: String, path: String, selection: Selection },
+    /// Ends like [`Work::Download`], with the directories of [`BackupTree::Received`].
+    AcceptDownload { id: SnapshotId, paths: Vec<String> },
+    /// Ends like [`Work::RestoreFiles`], with the files of [`BackupTree::Received`].
+    AcceptFiles { into: Destination, keep_changed_as: Option<String> },
 }
 
 impl Work {
@@ -90,6 +98,10 @@ impl Work {
             Self::RemoveDownload => "remove-download",
             Self::RestoreFiles { .. } => "restore-files",
             Self::RestorePasswords { .. } => "restore-passwords",
+            Self::Fetch { .. } => "fetch",
+            Self::FetchFiles { .. } => "fetch-files",
+            Self::AcceptDownload { .. } => "accept-download",
+            Self::AcceptFiles { .. } => "accept-files",
         }
     }
 
@@ -101,12 +113,16 @@ impl Work {
             | Self::Check { target, .. } => Some(target),
             Self::Describe { from }
             | Self::Download { from, .. }
+            | Self::Fetch { from, .. }
+            | Self::FetchFiles { from, .. }
             | Self::RestoreFiles { from, .. }
             | Self::RestorePasswords { from, .. } => Some(&from.target),
             Self::Copy { .. }
             | Self::RemoveCopies { .. }
             | Self::DescribeAgain { .. }
             | Self::Exchange { .. }
+            | Self::AcceptDownload { .. }
+            | Self::AcceptFiles { .. }
             | Self::RemoveDownload => None,
         }
     }
@@ -139,6 +155,38 @@ pub enum Source {
         live_paths: Vec<String>,
         description: String,
     },
+    /// These [`BackupTree::Kept`]. The owner's other ones are removed.
+    Kept {
+        owner: String,
+        paths: Vec<String>,
+        description: String,
+    },
+}
+
+/// A directory on the way between a joined machine and the first one, which alone reaches the targets.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum BackupTree {
+    /// What apps and people work with.
+    Live(Destination),
+    /// A data directory in the copy that was sealed for this backup.
+    Sealed { data_dir: DataDir, backup: String },
+    /// The first machine's lasting copy of either. The owner is `UID@MACHINE`, and the path of a Folder is empty.
+    Kept { owner: String, path: String },
+    /// What the first machine has read from a target.
+    Fetched,
+    /// The same on a joined machine, on the disk of an instance or else on that of Hearth's data.
+    Received { instance: Option<String> },
+}
+
+impl BackupTree {
+    /// # Errors
+    /// Unless it may be this end of a copy. No copy writes to live data.
+    pub fn check_end(&self, is_destination: bool) -> Result<(), BackendError> {
+        match matches!(self, Self::Kept { .. } | Self::Received { .. }) == is_destination {
+            true => Ok(()),
+            false => Err(BackendError::Rejected("a backup copies no data in that direction".into())),
+        }
+    }
 }
 
 /// An item in a repository.
@@ -148,11 +196,17 @@ pub struct Saved {
     pub snapshot: String,
 }
 
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
 pub enum Destination {
     Folder(FolderRef),
     /// It gets what the item has at the same path.
     DataDir(DataDir),
+}
+
+impl Destination {
+    pub fn data_dir(&self) -> Option<&DataDir> {
+        if let Self::DataDir(data_dir) = self { Some(data_dir) } else { None }
+    }
 }
 
 /// Which files of a [`Destination`] are restored.

@@ -27,7 +27,7 @@ use hearth_meta::{CommonStatus, Reason};
 use super::description::Description;
 use super::procedure::{Halt, Phase, Procedure};
 use super::waits::{is_stopped, not_stopped, wait_for_stop, wait_for_target};
-use super::{Home, find_target, home};
+use super::{Home, find_target, home, joined, lost, relay};
 use crate::app::databases::find_unsaved;
 use crate::folder::{find_problem, folder_ref};
 use crate::typed::ResourceExt;
@@ -75,6 +75,9 @@ impl Procedure for BackupProcedure {
 
     fn wait(&self, desired: &Desired<Backup>, run: &Run) -> Option<Wait> {
         let store = &self.0.store;
+        if joined::is_cut_off(store, run) {
+            return None;
+        }
         if run.phase != RunPhase::Pending {
             return wait_for_stop(store, run, &desired.object.reference(), desired.now)
                 .or_else(|| app::wait_for_hook(store, desired, run));
@@ -167,8 +170,28 @@ impl BackupProcedure {
         ))
     }
 
+    fn find_machine(&self, item: &mut ItemStatus) -> Result<Home, Halt> {
+        let Some(object) = joined::find_object(&self.0.store, &item.item) else { return Ok(self.0.clone()) };
+        let machine = self.0.place(item, object.node())?;
+        if let Some(lost) = object.annotation(lost::RECOVERING_FROM) {
+            return Err(format!("It does not have all of its files from {lost} yet; restore it").into());
+        }
+        // Both would write to the first machine's copy.
+        let restores_it = |restore: Arc<Object>| {
+            let is_copy = restore.spec()["test"] == true || restore.spec()["as"].is_string();
+            !is_copy
+                && joined::current_item(&restore)
+                    .is_some_and(|it| it.item == item.item && joined::is_downloading(&it))
+        };
+        match item.node.is_some() && unfinished::<Restore>(&self.0.store).any(restores_it) {
+            true => Err("It is being restored".to_owned().into()),
+            false => Ok(machine),
+        }
+    }
+
     async fn back_up_item(&self, backup: &Backup, upload: Upload, phase: &mut Phase<'_>) -> Result<(), Halt> {
         let absent = || "It does not exist".to_owned();
+        let machine = self.find_machine(&mut phase.item)?;
         let source = match phase.item.item.parse()? {
             Item::Home => {
                 let mut description = home::describe(&self.0)?;
@@ -179,8 +202,12 @@ impl BackupProcedure {
                 let object = self.0.store.get(&Key::of::<Folder>(&namespace, &name)).ok_or_else(absent)?;
                 let (folder, description) =
                     (object.typed::<Folder>()?, Description::new([&*object], [].into()).render());
-                let observed =
-                    self.0.backends.folders.inspect(&folder_ref(&folder), &BTreeSet::new()).await?;
+                let observed = machine
+                    .backends
+                    .folders
+                    .inspect(&folder_ref(&folder), &BTreeSet::new())
+                    .await
+                    .map_err(Halt::of_item)?;
                 match find_problem(&folder, &observed) {
                     Some(problem) => return Err(problem.message.into()),
                     None if observed.state == FolderState::Absent => return Err(absent().into()),
@@ -205,7 +232,8 @@ impl BackupProcedure {
                 if app::run_hook(&app.typed()?, backup, &mut phase.item) {
                     return Ok(());
                 }
-                match copy_state(AppContents::read(&self.0, &app).await?, backup, phase).await? {
+                let contents = AppContents::read(&machine, &app).await.map_err(Halt::of_item)?;
+                match copy_state(contents, backup, phase).await? {
                     Some(source) => source,
                     None => return Ok(()),
                 }
@@ -235,12 +263,21 @@ impl BackupProcedure {
                 .flatten()
                 .any(|it| it.as_str().map(str::parse) == Some(Ok(item.clone())))
         };
-        let apps = store.list(&Query::of::<App>()).items;
-        let included =
-            apps.iter().filter(|app| !targets.iter().all(|target| is_excluded(&item_of(app), target)));
-        phase
-            .complete(Work::RemoveCopies { except: included.map(|app| app.uid().to_owned()).collect() })
-            .await?;
+        let mut included = relay::apps_and_folders(store);
+        included.retain(|it| !targets.iter().all(|target| is_excluded(&item_of(it), target)));
+        // A restore on a joined machine may use a copy of an item that is not there yet.
+        let is_restoring = unfinished::<Restore>(store).any(|it| has_begun(&it));
+        if !is_restoring || self.0.list_joined().is_empty() {
+            phase
+                .complete(Work::RemoveCopies {
+                    except: included.iter().map(|it| relay::copy_name(it)).collect(),
+                })
+                .await?;
+        }
+        let on = |node: &str| {
+            included.iter().filter(|it| it.node() == node).map(|it| it.uid().to_owned()).collect()
+        };
+        relay::clean_up(&self.0, Lane::Backup, |node| Work::RemoveCopies { except: on(node) }).await;
         let is_full = phase.run.failure.as_ref().is_some_and(|failure| failure.starts_with(TARGET_FULL));
         // A restore takes no lock, so nothing may be removed meanwhile.
         if !settings.spec.append_only
@@ -319,9 +356,8 @@ fn note_upload(phase: &mut Phase<'_>, report: Report) -> Result<(), Halt> {
     Err(format!("Some files could not be read and are missing from the backup, such as {first}").into())
 }
 
-fn all_items(store: &Store) -> BTreeSet<Item> {
-    let objects =
-        [Query::of::<App>(), Query::of::<Folder>()].into_iter().flat_map(|query| store.list(&query).items);
+pub(super) fn all_items(store: &Store) -> BTreeSet<Item> {
+    let objects = relay::apps_and_folders(store).into_iter();
     let is_test = |object: &Object| object.metadata.labels.iter().any(|all| all.contains_key(RESTORE_TEST));
     objects
         .filter(|it| !it.is_terminating() && !is_test(it))
@@ -330,7 +366,7 @@ fn all_items(store: &Store) -> BTreeSet<Item> {
         .collect()
 }
 
-fn item_of(object: &Object) -> Item {
+pub(super) fn item_of(object: &Object) -> Item {
     let Key { namespace, name, .. } = object.key();
     if object.is::<App>() { Item::App { namespace, name } } else { Item::Folder { namespace, name } }
 }

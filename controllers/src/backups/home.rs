@@ -11,7 +11,8 @@ use hearth_engine::{Key, Object, Query, Store, WriteError};
 use hearth_kinds::core::{Event, Namespace, Secret};
 use hearth_kinds::registry::Entry;
 use hearth_kinds::{
-    App, BackupTarget, Container, Folder, HomeNetwork, Image, Restore, SYSTEM, Share, Token, User, Volume,
+    App, BackupTarget, Container, DatabaseServer, Folder, HomeNetwork, Image, Restore, SYSTEM, Share, Token,
+    User, Volume,
 };
 use hearth_meta::Summary;
 use hearth_meta::labels::{OWNER_UID, RECONCILE_REQUESTED_AT};
@@ -74,6 +75,8 @@ pub(super) async fn restore(
     if crate::home_network::is_hosted(store) {
         objects.retain(|object| !object.is::<Share>());
     }
+    // Its first app creates it again, once it is known which data it has on that machine.
+    objects.retain(|object| !object.is::<DatabaseServer>() || object.node() == hearth_meta::node::MAIN);
     // Its disk may not be mounted yet, and its mount point must stay empty.
     for target in objects.iter_mut().filter(|it| it.is::<BackupTarget>() && it.spec().is_object()) {
         target.body["spec"]["existing"] = true.into();

@@ -8,28 +8,29 @@ use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
 use async_trait::async_trait;
-use hearth_backends::BackendError;
-use hearth_backends::transfers::{Lane, Report, Transfer, Work};
+use hearth_backends::transfers::Lane;
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
     StepError, Unavailable, Wait, Watch, Watches, spec_hash,
 };
-use hearth_engine::{Key, Object, Query, Store, WriteError, WriteOptions};
+use hearth_engine::{Key, Object, Query, Store, WriteOptions};
 use hearth_kinds::backup::{ItemPhase, ItemStatus, Run, RunPhase};
-use hearth_kinds::{App, BackupTarget};
-use hearth_meta::{CommonStatus, Progress, Reason, Resource, SignedDuration, Time, Timestamp, Unit};
+use hearth_kinds::{App, BackupTarget, Machine};
+use hearth_meta::{CommonStatus, Progress, Reason, Resource, SignedDuration, Time, Timestamp};
 use kube::core::object::HasStatus;
 
 use super::Home;
 use super::waits::wait_for_installation;
-use crate::errors::step_error;
 use crate::ready::ready_condition;
+
+mod phase;
+
+pub(super) use phase::{Halt, Phase};
 
 /// Reading the index of a large repository reports no progress.
 const STEP_TIMEOUT: Duration = Duration::from_mins(30);
 /// How long a phase is repeated while a backend is unavailable. A dead disk must not keep the other items from their turn.
 const RETRY_DEADLINE: SignedDuration = SignedDuration::from_mins(15);
-const POLL_INTERVAL: Duration = Duration::from_millis(250);
 
 #[async_trait]
 pub(super) trait Procedure: Send + Sync + 'static {
@@ -49,100 +50,6 @@ pub(super) trait Procedure: Send + Sync + 'static {
     async fn advance(&self, object: &Self::Kind, phase: &mut Phase<'_>) -> Result<(), Halt>;
     /// Removes what a run that was deleted has left.
     async fn abandon(&self, object: &Self::Kind, phase: &mut Phase<'_>) -> Result<(), Halt>;
-}
-
-/// Why a phase ended early.
-pub(super) enum Halt {
-    /// The current item has failed, or the run if it has none.
-    Failed(String),
-    /// No further item is tried.
-    TargetFailed(String),
-    /// The phase is repeated.
-    Retry(StepError),
-}
-
-impl From<String> for Halt {
-    fn from(message: String) -> Self {
-        Self::Failed(message)
-    }
-}
-
-impl From<BackendError> for Halt {
-    fn from(error: BackendError) -> Self {
-        match error {
-            BackendError::Unavailable(_) => Self::Retry(step_error(error)),
-            BackendError::ApprovalRequired(message) => Self::TargetFailed(message),
-            other => Self::Failed(other.message().to_owned()),
-        }
-    }
-}
-
-impl From<WriteError> for Halt {
-    fn from(error: WriteError) -> Self {
-        match error {
-            WriteError::Invalid(_)
-            | WriteError::AlreadyExists(_)
-            | WriteError::Conflict(_)
-            | WriteError::NotFound(_) => Self::Failed(error.to_string()),
-            _ => Self::Retry(StepError::new(Reason::StepFailed, error.to_string())),
-        }
-    }
-}
-
-/// One phase of a run, while its work is done.
-pub(super) struct Phase<'a> {
-    pub(super) run: Run,
-    /// The current item. It is written back to the run.
-    pub(super) item: ItemStatus,
-    home: &'a Home,
-    lane: Lane,
-    progress: Progress,
-    context: &'a StepContext,
-}
-
-impl Phase<'_> {
-    pub(super) fn now(&self) -> Timestamp {
-        self.home.store.clock().now()
-    }
-
-    /// Returns [`Transfer::Done`], [`Transfer::NoRoom`] or [`Transfer::CopyLost`].
-    pub(super) async fn transfer(&self, work: Work) -> Result<Transfer, Halt> {
-        loop {
-            match self.home.backends.transfers.run(self.lane, &work).await? {
-                Transfer::Running(copied) => (self.context.progress)(Progress {
-                    unit: Some(Unit::Bytes),
-                    done: copied.done_bytes.try_into().ok(),
-                    of: copied.total_bytes.try_into().ok().filter(|total| *total > 0),
-                    ..self.progress.clone()
-                }),
-                Transfer::Failed(message) => return Err(Halt::Failed(message)),
-                Transfer::TargetFailed(message) => return Err(Halt::TargetFailed(message)),
-                ended => return Ok(ended),
-            }
-        }
-    }
-
-    /// For work that does not depend on a local copy.
-    pub(super) async fn complete(&self, work: Work) -> Result<Report, Halt> {
-        match self.transfer(work).await? {
-            Transfer::Done(report) => Ok(report),
-            _ => Err(Halt::Failed("the transfer ended without a result".into())),
-        }
-    }
-
-    /// Waits for other controllers. `None` after the time limit.
-    pub(super) async fn wait_for<T>(&self, limit: Duration, find: impl Fn() -> Option<T>) -> Option<T> {
-        let clock = self.home.store.clock();
-        let found = async {
-            loop {
-                match find() {
-                    Some(found) => return found,
-                    None => clock.sleep(POLL_INTERVAL).await,
-                }
-            }
-        };
-        clock.timeout(limit, found).await
-    }
 }
 
 pub(super) struct ProcedureController<P> {
@@ -292,6 +199,14 @@ fn conclude(
     Ok(run)
 }
 
+/// How many items of joined machines have ended. A restore may wait for the backup of one.
+fn count_joined(run: &Object) -> usize {
+    let items = run.status()["items"].as_array().into_iter().flatten();
+    items
+        .filter(|it| it["node"].is_string() && (it["phase"] == "Succeeded" || it["phase"] == "Failed"))
+        .count()
+}
+
 fn unfinished_runs<P: Procedure>(_: &Object, store: &Store) -> Vec<Key> {
     let runs = store.list(&Query::of::<P::Kind>()).items;
     runs.iter().filter(|run| run.status()["finishedAt"].is_null()).map(|run| run.key()).collect()
@@ -308,19 +223,22 @@ impl<P: Procedure> Controller for ProcedureController<P> {
 
     fn watches(&self) -> Watches {
         let runs = ["Backup", "Restore"].map(|kind| {
-            Watch::new(kind, unfinished_runs::<P>)
-                .if_changed(|old, new| old.status()["phase"] != new.status()["phase"])
+            Watch::new(kind, unfinished_runs::<P>).if_changed(|old, new| {
+                old.status()["phase"] != new.status()["phase"] || count_joined(old) != count_joined(new)
+            })
         });
         let apps = Watch::of::<App>(unfinished_runs::<P>).if_changed(|old, new| {
-            ["stoppedFor", "summary", "lastHook"]
+            ["stoppedFor", "summary", "lastHook", "node"]
                 .iter()
                 .any(|field| old.status()[field] != new.status()[field])
         });
+        let machines = Watch::of::<Machine>(unfinished_runs::<P>)
+            .if_changed(|old, new| old.status()["connection"] != new.status()["connection"]);
         Watches {
             owned: Vec::new(),
             related: runs
                 .into_iter()
-                .chain([apps, Watch::of::<BackupTarget>(unfinished_runs::<P>)])
+                .chain([apps, machines, Watch::of::<BackupTarget>(unfinished_runs::<P>)])
                 .collect(),
         }
     }

@@ -22,16 +22,19 @@ use super::backup::{has_begun, unfinished};
 use super::description::Description;
 use super::procedure::{Halt, Phase, Procedure};
 use super::waits::{wait_for_stop, wait_for_target};
-use super::{Home, find_target, home};
+use super::{Home, find_target, home, joined, lost, relay};
 use crate::errors::step_error;
 use crate::typed::ResourceExt;
 
 mod app;
 mod copy;
+mod exchange;
 mod files;
+mod machine;
 mod secrets;
 mod storage;
 mod start;
+mod survivor;
 
 /// The first item of a test.
 pub(super) const REPOSITORY: &str = "repository";
@@ -73,12 +76,22 @@ impl Procedure for RestoreProcedure {
 
     fn wait(&self, desired: &Desired<Restore>, run: &Run) -> Option<Wait> {
         let store = &self.0.store;
+        let current = run.current().map(|(_, item)| item);
+        if current.is_some_and(|item| machine::is_suspended(store, item)) {
+            return None;
+        }
         let pruning = || unfinished::<Backup>(store).find(|it| it.status()["phase"] == "CleaningUp");
         let other =
             if run.phase == RunPhase::Pending { pruning() } else { self.find_earlier(&desired.object) };
+        let other = other.or_else(|| machine::find_prior(store, &desired.object, run));
         match other.map(|other| other.key().reference()) {
             Some(other) => Some(Wait::new(Reason::DependencyNotReady, format!("Waiting for {other} to end"))),
             None if run.phase == RunPhase::Pending => wait_for_target(store, &desired.object.spec.target),
+            None if joined::is_cut_off(store, run)
+                || current.is_some_and(|it| machine::is_elsewhere(store, it)) =>
+            {
+                None
+            }
             None => wait_for_stop(store, run, &desired.object.reference(), desired.now)
                 .or_else(|| start::wait_for_start(store, run, desired.now)),
         }
@@ -92,7 +105,7 @@ impl Procedure for RestoreProcedure {
                 phase.run.phase = RunPhase::Succeeded;
                 return Ok(());
             }
-            (_, ItemPhase::Replacing) => return app::replace(&self.0, restore, phase).await,
+            (_, ItemPhase::Replacing) => return exchange::replace(&self.0, restore, phase).await,
             (_, ItemPhase::Starting) => return start::judge(&self.0.store, restore, phase),
             _ => {}
         }
@@ -126,7 +139,10 @@ impl Procedure for RestoreProcedure {
 impl RestoreProcedure {
     /// The restore whose turn it is instead.
     fn find_earlier(&self, restore: &Restore) -> Option<Arc<Object>> {
-        let begun = unfinished::<Restore>(&self.0.store).filter(|it| has_begun(it));
+        let is_suspended = |it: &Object| {
+            joined::current_item(it).is_some_and(|item| machine::is_suspended(&self.0.store, &item))
+        };
+        let begun = unfinished::<Restore>(&self.0.store).filter(|it| has_begun(it) && !is_suspended(it));
         let first = begun.min_by_key(|it| {
             (it.status()["startedAt"].to_string(), it.status()["items"][0]["since"].is_null(), it.key())
         });
@@ -150,29 +166,36 @@ impl RestoreProcedure {
     }
 
     async fn restore_item(&self, restore: &Restore, from: Saved, phase: &mut Phase<'_>) -> Result<(), Halt> {
-        let work = match phase.item.phase {
-            ItemPhase::Pending => Work::Describe { from: from.clone() },
-            _ => Work::DescribeAgain { snapshot: from.snapshot.clone() },
-        };
-        let text = phase.complete(work).await.map(|report| report.description.unwrap_or_default());
-        let description = match text.and_then(|text| Ok(Description::parse(&text)?)) {
+        let description = match describe(restore, phase).await {
             // Without the home, it is unknown which other items belong to it.
             Err(Halt::Failed(problem)) if phase.item.item == "home" => {
                 return Err(Halt::TargetFailed(problem));
             }
             parsed => parsed?,
         };
+        let on = &machine::choose(&self.0, restore, &description, &mut phase.item)?;
         match phase.item.item.parse()? {
             Item::Home => {
                 self.narrow_items(&description.items, &mut phase.run);
-                home::restore(&self.0, restore, (from, description), phase).await?
+                let restored = home::restore(on, restore, (from, description), phase).await;
+                machine::wait_for_return(&on.store, phase).await;
+                restored?
+            }
+            Item::Folder { .. } if restore.spec.is_whole_home() && phase.item.node.is_some() => {
+                let node = joined::node_of_item(&phase.item);
+                phase.item.message = Some(format!(
+                    "Its files on {node} are left as they are; if any are missing, restore it on its own"
+                ));
             }
             Item::Folder { namespace, name } => {
-                let folder = files::ensure_folder(&self.0, &description, (&namespace, &name), phase).await?;
-                files::restore_folder(folder, restore, from, phase).await?
+                let folder = files::ensure_folder(on, &description, (&namespace, &name), phase).await?;
+                files::restore_folder(folder, restore, from, phase).await?;
+                if restore.spec.paths.is_empty() && phase.item.left_out.is_empty() {
+                    lost::finish_folder(&on.store, &phase.item.item).await?;
+                }
             }
             Item::App { .. } if restore.spec.paths.is_empty() => {
-                return app::prepare(&self.0, restore, (from, description), phase).await;
+                return app::prepare(on, restore, (from, description), phase).await;
             }
             Item::App { namespace, name } => {
                 let app = self.0.store.get(&Key::of::<App>(namespace, name));
@@ -200,8 +223,26 @@ impl RestoreProcedure {
 
     async fn clean_up(&self, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
         phase.complete(Work::RemoveDownload).await?;
+        relay::clean_up(&self.0, Lane::Restore, |_| Work::RemoveDownload).await;
         if restore.spec.test { copy::remove(&self.0, restore, phase).await } else { Ok(()) }
     }
+}
+
+/// The description of the current item. Only its first phase needs the target, unless another restore has run since.
+async fn describe(restore: &Restore, phase: &Phase<'_>) -> Result<Description, Halt> {
+    let snapshot = phase.item.snapshot.clone().unwrap_or_default();
+    let kept = match phase.item.phase {
+        ItemPhase::Pending => None,
+        _ => Some(phase.complete(Work::DescribeAgain { snapshot: snapshot.clone() }).await),
+    };
+    let report = match kept {
+        None | Some(Err(Halt::Failed(_))) => {
+            let (_, target) = find_target(&phase.home.store, &restore.spec.target)?;
+            phase.complete(Work::Describe { from: Saved { target, snapshot } }).await?
+        }
+        Some(kept) => kept?,
+    };
+    Ok(Description::parse(&report.description.unwrap_or_default())?)
 }
 
 /// The items of a restore with their snapshots. `saved` is sorted by time.

@@ -82,6 +82,9 @@ impl TargetController {
                 Transfer::Running(_)
             )
         {}
+        if is_last {
+            super::relay::clean_up(&self.home, Lane::Backup, |_| work.clone()).await;
+        }
         Ok(())
     }
 

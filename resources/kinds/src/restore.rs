@@ -52,6 +52,10 @@ pub struct RestoreSpec {
     /// network and removes it again. With the item `home` it only reads.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub test: bool,
+    /// The Machine that gets the app or the folder instead of its own. If the item exists, and this is no copy and no test,
+    /// its own machine must be cut off.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
 }
 
 /// What happens to a file that was changed after the backup.
@@ -116,6 +120,12 @@ impl Kind for Restore {
         }
         if let Some(Err(message)) = spec.r#as.as_deref().map(check_slug) {
             add("spec.as", &message);
+        }
+        if let Some(Err(message)) = spec.node.as_deref().map(crate::machine::check_name) {
+            add("spec.node", &message);
+        }
+        if spec.node.is_some() && (spec.item == "home" || !spec.paths.is_empty()) {
+            add("spec.node", "needs a whole app or a whole folder as spec.item");
         }
         if spec.paths.len() > MAX_PATHS {
             add("spec.paths", &format!("may have at most {MAX_PATHS} entries; name their directory instead"));

@@ -19,6 +19,7 @@ use crate::updates::ledger::{self, Ledger, NEW, OLD, PHOTOS, STATE};
 mod disks;
 mod failures;
 mod hooks;
+mod machines;
 mod new_machine;
 
 type Running = hearth_simulation::Simulation;
@@ -86,16 +87,20 @@ fn directory(simulation: &Running, app: &str, path: &str) -> DataDir {
     DataDir { instance: simulation.store().get(&key("App", app)).unwrap().uid().into(), path: path.into() }
 }
 
+fn machine_of(simulation: &Running, app: &str) -> hearth_fake::Machine {
+    simulation.machine_of(simulation.store().get(&key("App", app)).unwrap().node())
+}
+
 fn write_notes(simulation: &Running, text: &str) {
     for path in STATE.into_iter().chain([PHOTOS]) {
-        simulation.machine.write_data(&directory(simulation, "ledger", path), NOTE, text);
+        machine_of(simulation, "ledger").write_data(&directory(simulation, "ledger", path), NOTE, text);
     }
 }
 
 /// The note in all State of an app, and the newest version that has run on it.
 fn read_state(simulation: &Running, app: &str) -> (String, char) {
     let read = |path| {
-        let mut files = simulation.machine.read_data(&directory(simulation, app, path));
+        let mut files = machine_of(simulation, app).read_data(&directory(simulation, app, path));
         let starts = files.remove("starts").unwrap_or_default();
         assert!(starts.chars().is_sorted(), "old code ran on newer data: {path} saw {starts}");
         (files.remove(NOTE).unwrap_or_default(), starts.chars().last().unwrap_or('-'))
@@ -149,7 +154,7 @@ fn check_restored(simulation: &mut Running) {
     succeed(simulation, &restore_ledger());
     wait_until_ready(simulation, "ledger");
     assert_eq!(read_state(simulation, "ledger"), ("saved".into(), OLD));
-    let photos = simulation.machine.read_data(&directory(simulation, "ledger", PHOTOS));
+    let photos = machine_of(simulation, "ledger").read_data(&directory(simulation, "ledger", PHOTOS));
     assert_eq!((&*photos[NOTE], &*photos["new"]), ("saved", "photo"));
     assert!(
         photos.iter().any(|(name, text)| name.contains("before-restore") && text == "changed"),

@@ -11,7 +11,7 @@ use crate::manifests::{page, secret, with};
 use crate::settling::settled;
 use crate::simulation::Simulation;
 
-fn user(name: &str, engine: &str, version: i32) -> Value {
+pub(crate) fn user(name: &str, engine: &str, version: i32) -> Value {
     let password = json!({ "secretKeyRef": { "name": "door", "key": "word" } });
     let fields = json!({
         "databases": [{ "name": "db", "engine": engine, "version": version, "password": "WORD" }],

@@ -15,6 +15,7 @@ use crate::machine::Machine;
 use crate::snapshots::SavedDir;
 use crate::state::{State, fingerprint};
 
+pub(crate) mod relay;
 mod transfers;
 
 const DISK_UUID: &str = "3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13";
@@ -35,6 +36,10 @@ pub(crate) struct BackupState {
     download: Option<(String, Directories)>,
     /// With its snapshot.
     description: Option<(String, String)>,
+    /// The copies of the data of joined machines, by their owners.
+    kept: BTreeMap<String, Directories>,
+    /// What was fetched for a joined machine, or what that has received.
+    relayed: Option<Directories>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]

@@ -7,6 +7,7 @@
 //! - `restic` runs the program, and `diagnosis` names the cause of its failures.
 //! - `keys` is what the machine remembers of a target, `target` reaches it, and `disks` finds disks.
 //! - `catalog` reads a repository, `upload` adds to it, and `download` and `merge` restore from it.
+//! - `relay` holds the data of joined machines on its way.
 
 use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
@@ -30,6 +31,7 @@ mod disks;
 mod download;
 pub(crate) mod keys;
 mod merge;
+pub(crate) mod relay;
 mod restic;
 mod target;
 mod upload;
@@ -151,7 +153,7 @@ impl Machine {
             Work::Prune { target, home, items, keep } => {
                 upload::prune(&self.open(target, job)?, home, items, keep)?
             }
-            Work::RemoveCopies { except } => disk.remove_copies(except)?,
+            Work::RemoveCopies { except } => disk.remove_copies(except).and(self.remove_kept(except))?,
             Work::Check { target, percent } => catalog::check(&self.open(target, job)?, *percent)?,
             Work::Describe { from } => {
                 let restic = self.open(&from.target, job)?;
@@ -162,13 +164,31 @@ impl Machine {
                 self.download(&self.open(&from.target, job)?, &from.snapshot, id, paths)?
             }
             Work::Exchange { id, markers, taken_at } => disk.exchange_download(id, markers, taken_at)?,
-            Work::RemoveDownload => {
-                disk.remove_download().and(self.remove_staging()).and(self.remove_description())?
-            }
+            Work::RemoveDownload => disk
+                .remove_download()
+                .and(self.remove_staging())
+                .and(self.remove_description())
+                .and(self.remove_relayed())?,
             Work::RestoreFiles { from, into, selection, keep_changed_as } => {
                 let restic = self.open(&from.target, job)?;
                 report =
                     self.restore_files(&restic, &from.snapshot, into, selection, keep_changed_as.as_deref())?;
+            }
+            Work::Fetch { from, paths } => {
+                let restic = self.open(&from.target, job)?;
+                self.replace_fetched(|tree| self.fetch_whole(&restic, &from.snapshot, paths, tree))?
+            }
+            Work::FetchFiles { from, owner, path, selection } => {
+                report = self.fetch_files(
+                    &self.open(&from.target, job)?,
+                    &from.snapshot,
+                    (owner, path),
+                    selection,
+                )?
+            }
+            Work::AcceptDownload { id, paths } => self.accept_download(id, paths, job)?,
+            Work::AcceptFiles { into, keep_changed_as } => {
+                report = self.accept_files(into, keep_changed_as.as_deref(), job)?
             }
             Work::RestorePasswords { from, .. } => {
                 self.restore_passwords(&self.open(&from.target, job)?, &from.snapshot)?

@@ -103,6 +103,10 @@ fn list_trees(data_dir: &Path) -> Vec<(SpaceUser, PathBuf)> {
         trees.push((SpaceUser::BackupCopy { instance: instance.clone() }, path.join(COPY_DIR)));
         trees.push((SpaceUser::Snapshots { instance }, path.join("snapshots")));
     }
+    for (owner, path) in subdirectories(&instances.join(crate::backups::relay::KEPT_DIR)) {
+        let instance = owner.split('@').next().unwrap_or_default().to_owned();
+        trees.push((SpaceUser::BackupCopy { instance }, path));
+    }
     trees.retain(|(_, path)| path.is_dir());
     trees
 }

@@ -8,7 +8,7 @@ use std::collections::BTreeSet;
 use hearth_backends::BackendError;
 use hearth_backends::folders::{FolderRef, FolderState};
 use hearth_backends::repositories::{RepositoriesRequest, Target};
-use hearth_backends::transfers::{Destination, Source, TransfersRequest, Work};
+use hearth_backends::transfers::{BackupTree, Destination, Source, TransfersRequest, Work};
 use hearth_kinds::{BackupTarget, Restore};
 
 use crate::Agent;
@@ -43,9 +43,15 @@ pub(super) async fn check_transfers(agent: &Agent, request: &TransfersRequest) -
     let target = work.target().map(|target| check_target(agent, target)).transpose()?;
     match work {
         Work::Upload { source: Source::Folder { folder, .. }, .. }
+        | Work::AcceptFiles { into: Destination::Folder(folder), .. }
         | Work::RestoreFiles { into: Destination::Folder(folder), .. } => check_folder(agent, folder).await,
-        Work::Download { id, .. } | Work::Exchange { id, .. } => check_instance(&id.instance),
-        Work::RestoreFiles { into: Destination::DataDir(data_dir), .. } => check_instance(&data_dir.instance),
+        Work::Download { id, .. } | Work::AcceptDownload { id, .. } | Work::Exchange { id, .. } => {
+            check_instance(&id.instance)
+        }
+        Work::AcceptFiles { into: Destination::DataDir(data_dir), .. }
+        | Work::RestoreFiles { into: Destination::DataDir(data_dir), .. } => {
+            check_instance(&data_dir.instance)
+        }
         Work::RestorePasswords { restore, .. } => {
             let is_its_restore = |it: Restore| it.spec.is_whole_home() && Some(it.spec.target) == target;
             let object = agent
@@ -60,9 +66,28 @@ pub(super) async fn check_transfers(agent: &Agent, request: &TransfersRequest) -
         | Work::Prune { .. }
         | Work::RemoveCopies { .. }
         | Work::Check { .. }
+        | Work::Fetch { .. }
+        | Work::FetchFiles { .. }
         | Work::Describe { .. }
         | Work::DescribeAgain { .. }
         | Work::RemoveDownload => Ok(()),
+    }
+}
+
+/// What is fetched comes only from `data/` of an item, which has no password hashes.
+pub(super) async fn check_tree(
+    agent: &Agent,
+    tree: &BackupTree,
+    is_destination: bool,
+) -> Result<(), BackendError> {
+    tree.check_end(is_destination)?;
+    match tree {
+        BackupTree::Live(Destination::Folder(folder)) => check_folder(agent, folder).await,
+        BackupTree::Live(Destination::DataDir(data_dir)) | BackupTree::Sealed { data_dir, .. } => {
+            check_instance(&data_dir.instance)
+        }
+        BackupTree::Received { instance } => instance.as_deref().map_or(Ok(()), check_instance),
+        BackupTree::Kept { .. } | BackupTree::Fetched => Ok(()),
     }
 }
 

@@ -9,25 +9,22 @@
 
 use std::collections::BTreeMap;
 
-use hearth_backends::snapshots::{SnapshotId, SnapshotState};
+use hearth_backends::snapshots::SnapshotId;
 use hearth_backends::transfers::{Destination, Saved, Work};
 use hearth_backends::volumes::{DataDir, DataDirState};
-use hearth_engine::controller::{StepError, content_hash};
+use hearth_engine::controller::content_hash;
 use hearth_engine::{Key, Object, WriteOptions};
 use hearth_kinds::app::DataClass;
-use hearth_kinds::backup::{Item, ItemPhase};
-use hearth_kinds::snapshot::SnapshotReason;
-use hearth_kinds::{App, Restore, Snapshot, SnapshotSpec, SnapshotStatus, Volume};
-use hearth_meta::labels::{APP, OWNER_UID};
-use hearth_meta::{Reason, Time};
+use hearth_kinds::backup::{Item, ItemPhase, ItemStatus};
+use hearth_kinds::{App, Restore, Volume};
+use hearth_meta::node::{ANY, node_of, set_node};
 
-use super::{copy, files, secrets, storage};
-use crate::app::{data_folders, owner, restored};
-use crate::backups::Home;
+use super::{copy, files, machine, secrets, storage, survivor};
+use crate::app::data_folders;
 use crate::backups::description::{Description, SavedDirectory, portable};
+use crate::backups::joined::node_of_item;
 use crate::backups::procedure::{Halt, Phase, write_options};
-use crate::backups::waits::{is_stopped, not_stopped};
-use crate::naming::{child_name, dns_label};
+use crate::backups::{Home, lost};
 use crate::typed::ResourceExt;
 
 type Files = BTreeMap<String, Vec<u8>>;
@@ -49,13 +46,22 @@ pub(super) fn snapshot_id(restore: &Restore, instance: &str) -> SnapshotId {
     SnapshotId { instance: instance.to_owned(), uid: derive_uid(restore, &format!("snapshot of {instance}")) }
 }
 
-fn read(restore: &Restore, item: &str, description: &Description) -> Result<Restored, String> {
+pub(super) fn read(
+    restore: &Restore,
+    status: &ItemStatus,
+    description: &Description,
+) -> Result<Restored, String> {
+    let (item, node) = (&status.item, node_of_item(status));
     let Item::App { namespace, name } = item.parse()? else { return Err(format!("{item} is no app")) };
     let mut app: App = portable(&Object::from_typed(&description.find::<App>()?)).typed()?;
     (app.metadata.name, app.metadata.namespace) = (Some(name), Some(namespace.clone()));
     let restored =
         Restored { app, files: description.files(), secrets: secrets::of(description, &namespace) };
-    if copy::is_copy(restore) { copy::make(restore, restored) } else { Ok(restored) }
+    let mut restored = if copy::is_copy(restore) { copy::make(restore, restored)? } else { restored };
+    let App { metadata, spec, .. } = &mut restored.app;
+    set_node(metadata, node);
+    spec.node = spec.node.take().filter(|it| it == node || it == ANY).or_else(|| status.node.clone());
+    Ok(restored)
 }
 
 /// The phases in which the app still runs.
@@ -65,11 +71,22 @@ pub(super) async fn prepare(
     (from, mut description): (Saved, Description),
     phase: &mut Phase<'_>,
 ) -> Result<(), Halt> {
-    let app = read(restore, &phase.item.item, &description)?.app;
-    if let Some(live) = home.store.get(&Object::from_typed(&app).key()) {
-        let live = live.typed()?;
-        description.keep_files_of(&live);
-        for moved in description.data.extract_if(.., |it| data_folders::find(&live, &it.path).is_some()) {
+    let saved = read(restore, &phase.item, &description)?;
+    let (app, node) = (saved.app.clone(), node_of_item(&phase.item).to_owned());
+    let live = home.store.get(&Object::from_typed(&app).key()).map(|it| it.typed::<App>()).transpose()?;
+    if phase.item.phase == ItemPhase::Pending
+        && !copy::is_copy(restore)
+        && survivor::take_back(home, restore, saved, &mut phase.item).await?
+    {
+        return files::finish(phase);
+    }
+    let lost = live.as_ref().filter(|_| machine::is_recovery(restore));
+    if let Some(lost) = lost {
+        lost::check_app(&home.store, lost, &description, &node).await?;
+    }
+    if let Some(live) = &live {
+        description.keep_files_of(live);
+        for moved in description.data.extract_if(.., |it| data_folders::find(live, &it.path).is_some()) {
             phase.item.message =
                 Some(format!("{} has become a Folder since, which is left as it is", moved.path));
         }
@@ -79,6 +96,10 @@ pub(super) async fn prepare(
         let instance = match home.store.get(&app.key()) {
             Some(_) if copy::is_copy(restore) => {
                 return Err(format!("{} exists; choose another name", app.key()).into());
+            }
+            Some(live) if lost.is_some() => {
+                storage::place(home, live.uid(), live.spec()["storage"].as_str(), phase).await?;
+                live.uid().to_owned()
             }
             Some(live) => live.uid().to_owned(),
             None => {
@@ -108,6 +129,8 @@ pub(super) async fn prepare(
                 .await?;
         }
     }
+    // It may have returned during the download.
+    lost.map(|app| lost::check_is_lost(&home.store, node_of(&app.metadata))).transpose()?;
     // Whether a copy has what it needs shows when it starts.
     phase.item.left_out.retain(|_| !copy::is_copy(restore));
     phase.item.phase = ItemPhase::Replacing;
@@ -138,7 +161,7 @@ async fn check_new(home: &Home, app: Object, description: &Description) -> Resul
 }
 
 /// The marker that a data directory must have. A directory that has lost it gets it back.
-async fn claim(home: &Home, restore: &Restore, data_dir: &DataDir) -> Result<String, Halt> {
+pub(super) async fn claim(home: &Home, restore: &Restore, data_dir: &DataDir) -> Result<String, Halt> {
     let is_its_volume =
         |child: &&std::sync::Arc<Object>| child.is::<Volume>() && child.spec()["path"] == data_dir.path;
     let volume =
@@ -158,128 +181,4 @@ async fn claim(home: &Home, restore: &Restore, data_dir: &DataDir) -> Result<Str
             Err(format!("Its data directory {} cannot be used: {found}; remove that", data_dir.path).into())
         }
     }
-}
-
-/// The phase `Replacing`.
-pub(super) async fn replace(home: &Home, restore: &Restore, phase: &mut Phase<'_>) -> Result<(), Halt> {
-    let id = snapshot_id(restore, phase.item.instance.as_deref().unwrap_or_default());
-    let result = exchange(home, restore, &id, phase).await;
-    if let Err(Halt::Failed(message) | Halt::TargetFailed(message)) = &result
-        && home.store.by_uid(&id.instance).is_some()
-        && matches!(
-            home.backends.snapshots.inspect(&id).await?,
-            Some(SnapshotState::Replacing | SnapshotState::Complete(_))
-        )
-    {
-        // The app must not run on data of another version.
-        return Err(Halt::Retry(StepError::new(Reason::StepFailed, message)));
-    }
-    result?;
-    files::finish(phase)?;
-    // The data of the next app is more urgent than the start of this one.
-    if !restore.spec.is_whole_home() {
-        phase.item.phase = ItemPhase::Starting;
-    }
-    Ok(())
-}
-
-async fn exchange(
-    home: &Home,
-    restore: &Restore,
-    id: &SnapshotId,
-    phase: &mut Phase<'_>,
-) -> Result<(), Halt> {
-    let (store, backends, instance) = (&home.store, &home.backends, &id.instance);
-    let live = store.by_uid(instance).map(|app| app.typed::<App>()).transpose()?;
-    if !is_stopped(store, &phase.item, &restore.reference()) {
-        return Err(not_stopped());
-    }
-    let snapshot = phase.item.snapshot.clone().unwrap_or_default();
-    let mut description = Description::parse(
-        &phase.complete(Work::DescribeAgain { snapshot }).await?.description.unwrap_or_default(),
-    )?;
-    live.iter().for_each(|live| description.keep_files_of(live));
-    let mut restored = read(restore, &phase.item.item, &description)?;
-    restored.app.spec.storage =
-        backends.moves.find_placement(instance).await?.place.disk().map(str::to_owned);
-    let mut files = match &live {
-        Some(_) => restored::in_place(
-            backends.instance_files.load_files(instance).await?.unwrap_or_default(),
-            &restored.files,
-        )?,
-        None => restored::recreated(&restored.app, store.lineage(), restored.files)?,
-    };
-    if !restore.spec.test {
-        restored::request_hook(live.as_ref().unwrap_or(&restored.app), restore.name(), &mut files)?;
-    }
-    let mut markers = BTreeMap::new();
-    for path in replaced_paths(&description, live.as_ref()) {
-        markers
-            .insert(path.clone(), claim(home, restore, &DataDir { instance: instance.clone(), path }).await?);
-    }
-    let (paths, taken_at) =
-        (Vec::from_iter(markers.keys().cloned()), phase.item.since.clone().unwrap_or(Time(phase.now())));
-    phase.complete(Work::Exchange { id: id.clone(), markers, taken_at: taken_at.clone() }).await?;
-    // A copy exists when this phase is repeated, but has replaced nothing.
-    let replaced = live.as_ref().filter(|_| !copy::is_copy(restore));
-    if let Some(snapshot) = replaced.and_then(|app| replaced_data(app, id, paths, taken_at)) {
-        if store.by_uid(&id.uid).is_none() {
-            store.restore(Object::from_typed(&snapshot), &write_options()).await?;
-        }
-        phase.item.message = Some(format!(
-            "The State that it replaced is kept for 7 days, as the snapshot {}",
-            snapshot.name()
-        ));
-    } else if replaced.is_some() {
-        phase.item.message = Some(format!(
-            "The State that it replaced is kept for 7 days, in instances/{instance}/snapshots/{}",
-            id.uid
-        ));
-    }
-    backends.instance_files.save_files(instance, &files).await?;
-    // The Volumes that the App creates must be those that the markers name.
-    let namespace = restored.app.metadata.namespace.clone().unwrap_or_default();
-    let unowned = backends
-        .volumes
-        .list()
-        .await?
-        .into_iter()
-        .filter(|it| it.data_dir.instance == *instance && store.by_uid(&it.marker).is_none());
-    let name = |path: &str| Key::of::<Volume>(&namespace, child_name(restored.app.name(), path));
-    store.reserve_uids(unowned.map(|it| (name(&it.data_dir.path), it.marker)).collect()).await?;
-    if live.is_none() {
-        store.restore(Object::from_typed(&restored.app), &write_options()).await?;
-    }
-    secrets::restore(store, restored.secrets, instance, &mut phase.item).await
-}
-
-/// State that only a newer version has becomes empty, as in a rollback.
-fn replaced_paths(description: &Description, live: Option<&App>) -> Vec<String> {
-    let of_live = live.and_then(|app| app.status.as_ref()).into_iter().flat_map(|status| &status.data);
-    let newer = of_live.filter(|it| {
-        it.class == DataClass::State && description.data.iter().all(|saved| saved.path != it.path)
-    });
-    description.paths(DataClass::State).into_iter().chain(newer.map(|it| it.path.clone())).collect()
-}
-
-/// The Snapshot with which a rollback undoes the restore. An app that never ran has nothing to return to.
-fn replaced_data(app: &App, id: &SnapshotId, paths: Vec<String>, taken_at: Time) -> Option<Snapshot> {
-    let spec = SnapshotSpec {
-        app: app.name().to_owned(),
-        instance: id.instance.clone(),
-        reason: SnapshotReason::BeforeRollback,
-        revision: app.status.as_ref()?.revision.clone()?,
-        paths,
-        restore_from: None,
-    };
-    let mut snapshot =
-        Snapshot::new(&format!("{}-restore-{}", dns_label(app.name(), 44), &id.uid[..8]), spec);
-    snapshot.metadata.namespace.clone_from(&app.metadata.namespace);
-    snapshot.metadata.uid = Some(id.uid.clone());
-    snapshot.metadata.labels = Some(
-        [(APP, app.name()), (OWNER_UID, app.uid())].map(|(name, value)| (name.into(), value.into())).into(),
-    );
-    snapshot.metadata.owner_references = Some(vec![owner(app.name(), app.uid())]);
-    snapshot.status = Some(SnapshotStatus { taken_at: Some(taken_at), ..SnapshotStatus::default() });
-    Some(snapshot)
 }

@@ -11,10 +11,12 @@ use hearth_kinds::app::Permissions;
 use hearth_kinds::{AppSpec, DataPolicy, Power, Restore};
 use hearth_meta::ObjectMeta;
 use hearth_meta::labels::{PACKAGE_VERSION, RESTORE_TEST};
+use hearth_meta::node::MAIN;
 
 use super::app::{Restored, derive_uid, snapshot_id};
 use crate::app::{owner, restored};
 use crate::backups::Home;
+use crate::backups::joined::{find_outage, node_of_item};
 use crate::backups::procedure::{Halt, Phase, write_options};
 use crate::naming::dns_label;
 use crate::typed::ResourceExt;
@@ -68,6 +70,9 @@ pub(super) fn make(
         data_policy: if restore.spec.test { DataPolicy::Delete } else { DataPolicy::Retain },
         ..app.spec
     };
+    // Replicas cannot be cut off from the internet, so a copy runs as single containers.
+    app.spec.node.take_if(|node| node == hearth_meta::node::ANY);
+    app.spec.replicas = None;
     app.spec.data.iter_mut().for_each(|data| data.folder = None);
     app.metadata.annotations.iter_mut().for_each(|all| all.retain(|name, _| name == PACKAGE_VERSION));
     app.metadata.labels =
@@ -78,17 +83,19 @@ pub(super) fn make(
 
 /// Removes the copy of a test, however far it got.
 pub(super) async fn remove(home: &Home, restore: &Restore, phase: &Phase<'_>) -> Result<(), Halt> {
-    let (store, backends, instance) = (&home.store, &home.backends, instance(restore));
+    let (store, instance) = (&home.store, instance(restore));
+    let node = phase.run.items.last().map_or(MAIN, node_of_item);
     if let Some(app) = store.by_uid(&instance) {
         let preconditions = Preconditions { uid: Some(instance.clone()), resource_version: None };
         match store.delete(Deletion { key: app.key(), preconditions }, &write_options()).await {
             Ok(_) | Err(WriteError::NotFound(_)) => {}
             Err(error) => return Err(error.into()),
         }
-        let removed =
-            phase.wait_for(REMOVAL_DEADLINE, || store.by_uid(&instance).is_none().then_some(())).await;
+        let has_ended = || store.by_uid(&instance).is_none() || find_outage(store, node).is_some();
+        let removed = phase.wait_for(REMOVAL_DEADLINE, || has_ended().then_some(())).await;
         removed.ok_or_else(|| format!("{} is still being deleted", app.key()))?;
     }
+    let backends = home.on(node)?.backends;
     backends.snapshots.remove(&snapshot_id(restore, &instance)).await?;
     for left in backends.volumes.list().await?.iter().filter(|it| it.data_dir.instance == instance) {
         backends.volumes.remove(&left.data_dir, &left.marker).await?;

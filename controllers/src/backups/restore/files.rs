@@ -13,16 +13,18 @@ use hearth_kinds::backup::ItemPhase;
 use hearth_kinds::restore::ChangedFiles;
 use hearth_kinds::{Folder, Restore};
 use hearth_meta::Summary;
+use hearth_meta::node::node_of;
 
-use crate::backups::Home;
 use crate::backups::description::Description;
+use crate::backups::joined::node_of_item;
 use crate::backups::procedure::{Halt, Phase, write_options};
+use crate::backups::{Home, lost};
 use crate::folder::{find_problem, folder_ref};
 use crate::typed::ResourceExt;
 
 const FOLDER_DEADLINE: Duration = Duration::from_mins(2);
 
-/// Creates the Folder again if it was deleted, and waits for its directory.
+/// Creates the Folder again if it was deleted or its machine is lost, and waits for its directory.
 pub(super) async fn ensure_folder(
     home: &Home,
     description: &Description,
@@ -30,8 +32,23 @@ pub(super) async fn ensure_folder(
     phase: &Phase<'_>,
 ) -> Result<FolderRef, Halt> {
     let key = Key::of::<Folder>(namespace, name);
+    let node = node_of_item(&phase.item);
+    let elsewhere = home.store.get(&key).filter(|live| live.node() != node);
+    if let Some(live) = &elsewhere {
+        // An attempt that has failed may be repeated with another machine.
+        lost::check_is_lost(&home.store, live.annotation(lost::RECOVERING_FROM).unwrap_or(live.node()))?;
+        lost::forget(&home.store, live).await?;
+    }
     if home.store.get(&key).is_none() {
-        let mut folder = Folder::new(name, description.find::<Folder>()?.spec);
+        let Folder { metadata, spec, .. } = description.find()?;
+        let mut folder = Folder::new(name, spec);
+        let former = elsewhere
+            .as_ref()
+            .map_or(node_of(&metadata), |it| it.annotation(lost::RECOVERING_FROM).unwrap_or(it.node()));
+        if former != node {
+            (folder.spec.node, folder.spec.path, folder.spec.storage) = (phase.item.node.clone(), None, None);
+            folder.metadata.annotations = Some([(lost::RECOVERING_FROM.into(), former.into())].into());
+        }
         folder.metadata.namespace = Some(namespace.to_owned());
         home.store.create(Object::from_typed(&folder), &write_options()).await?;
     }

@@ -5,6 +5,7 @@ use hearth_engine::Key;
 use hearth_kinds::Disk;
 
 use crate::backups::Home;
+use crate::backups::joined::node_of_item;
 use crate::backups::procedure::{Halt, Phase};
 
 pub(super) fn not_mounted(disk: &str) -> Halt {
@@ -23,7 +24,8 @@ pub(super) async fn place(
     phase: &mut Phase<'_>,
 ) -> Result<(), Halt> {
     let (moves, moved) = (&home.backends.moves, Moved::AppData(instance.to_owned()));
-    let exists = |disk: &&str| home.store.get(&Key::of::<Disk>("", *disk)).is_some();
+    let store = home.store.on_node(node_of_item(&phase.item));
+    let exists = |disk: &&str| store.get(&Key::of::<Disk>("", *disk)).is_some();
     // The app was removed before its disk was.
     if moves.find_placement(instance).await?.place.disk().is_some_and(|disk| !exists(&disk)) {
         while moves.run(&moved, &MoveWork::Forget).await?.is_some() {}

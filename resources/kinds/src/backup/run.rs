@@ -67,6 +67,9 @@ pub struct ItemStatus {
     /// UID of the App that is backed up or restored.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub instance: Option<String>,
+    /// The joined Machine that has its data. It is absent for the first machine.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node: Option<String>,
     /// ID of the snapshot in the repository, for use with restic.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot: Option<String>,

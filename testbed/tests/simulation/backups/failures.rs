@@ -13,7 +13,7 @@ use crate::manifests::{secret, shop};
 use crate::simulation::Simulation;
 use crate::updates::ledger::{self, NEW, OLD};
 
-fn item(run: &Value, name: &str) -> Value {
+pub(super) fn item(run: &Value, name: &str) -> Value {
     run["items"].as_array().unwrap().iter().find(|item| item["item"] == name).unwrap().clone()
 }
 

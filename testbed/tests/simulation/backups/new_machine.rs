@@ -49,8 +49,11 @@ fn new_machine(seed: u64, prepare: impl Fn(&mut Simulation)) -> Simulation {
         &mut lost,
         &cluster_object("Backup", "third", &json!({ "target": "nas", "items": ["app/ledger"] })),
     );
+    open_backups_of(&lost)
+}
 
-    let mut new = Simulation::split(seed + 1000);
+pub(super) fn open_backups_of(lost: &Simulation) -> Simulation {
+    let mut new = Simulation::split(lost.seed + 1000);
     new.use_other_uids();
     let secret = new.machine.attach_backups_of(&lost.machine);
     SERVICES

@@ -19,6 +19,9 @@ mod show;
 mod space;
 mod store_file;
 
+pub(super) use run::follow_run;
+pub(super) use show::seconds;
+
 pub(super) use store_file::{file_error, store_error};
 
 const KINDS_PATH: &str = "/apis/hearth.dev/v1";

@@ -15,7 +15,7 @@ use super::state::{Authorized, ServerAccess};
 use crate::auth::sign_in::{invalid, uncached};
 use crate::backups::{self, OpenTarget, api_error};
 
-fn open(access: &ServerAccess, name: &str) -> Result<OpenTarget, ApiError> {
+pub(super) fn open(access: &ServerAccess, name: &str) -> Result<OpenTarget, ApiError> {
     let machine = access.state().machine.as_ref().ok_or_else(ApiError::path_not_found)?;
     OpenTarget::find(access.store(), machine.backends.repositories.clone(), name)
 }

@@ -7,7 +7,7 @@ use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::transfers::{Destination, Lane, Report, Saved, Selection, Source, Transfer, Work};
 use hearth_backends::{BackendError, Op, Transfers};
 
-use super::{Directories, StoredItem};
+use super::{Directories, StoredItem, relay};
 use crate::machine::Machine;
 use crate::snapshots::DIRECTORY_BYTES;
 use crate::state::State;
@@ -55,7 +55,10 @@ fn execute(state: &mut State, work: &Work) -> Result<Transfer, BackendError> {
                 all.extract_if(.., |it| is_of_item(it)).take(surplus).for_each(drop);
             }
         }
-        Work::RemoveCopies { except } => state.backups.copies.retain(|instance, _| except.contains(instance)),
+        Work::RemoveCopies { except } => {
+            state.backups.copies.retain(|instance, _| except.contains(instance));
+            state.backups.kept.retain(|owner, _| except.contains(owner));
+        }
         Work::Check { target, .. } => check(state, target)?,
         Work::Describe { from } => {
             report.description =
@@ -75,9 +78,32 @@ fn execute(state: &mut State, work: &Work) -> Result<Transfer, BackendError> {
                 return Ok(Transfer::Running(CopyProgress::default()));
             }
         }
-        Work::RemoveDownload => (state.backups.download, state.backups.description) = (None, None),
+        Work::RemoveDownload => {
+            (state.backups.download, state.backups.description, state.backups.relayed) = (None, None, None)
+        }
         Work::RestoreFiles { from, into, selection, keep_changed_as } => {
-            report = restore_files(state, from, into, selection, keep_changed_as.as_deref())?
+            let saved =
+                select(state, from, into.data_dir().map_or("", |it| &it.path), selection, &mut report)?;
+            report.kept_files = merge(state, saved, into, selection, keep_changed_as.as_deref())?;
+        }
+        Work::Fetch { from, paths } => state.backups.relayed = Some(read(state, from, paths)?),
+        Work::FetchFiles { from, owner, path, selection } => {
+            let mut saved = select(state, from, path, selection, &mut report)?;
+            let kept = relay::read_kept(state, owner, std::slice::from_ref(path))?;
+            for (saved, kept) in saved.values_mut().zip(kept.values()) {
+                saved
+                    .files
+                    .retain(|name, _| *selection != Selection::Missing || !kept.files.contains_key(name));
+            }
+            state.backups.relayed = Some(saved);
+        }
+        Work::AcceptDownload { id, .. } => {
+            state.backups.download =
+                Some((id.uid.clone(), state.backups.relayed.take().ok_or_else(relay::lost)?))
+        }
+        Work::AcceptFiles { into, keep_changed_as } => {
+            let received = state.backups.relayed.take().ok_or_else(relay::lost)?;
+            report.kept_files = merge(state, received, into, &Selection::All, keep_changed_as.as_deref())?;
         }
         Work::RestorePasswords { from, .. } => state
             .accounts
@@ -98,6 +124,9 @@ fn upload(
         }
         Source::LiveApp { instance, live_paths, description } => {
             (description.clone(), state.disk.copy_all(instance, live_paths)?)
+        }
+        Source::Kept { owner, paths, description } => {
+            (description.clone(), relay::read_kept(state, owner, paths)?)
         }
         Source::SealedApp { instance, live_paths } => {
             let copy = state.backups.copies.get(instance).filter(|(backup, ..)| *backup == label.backup);
@@ -147,37 +176,48 @@ fn read(state: &mut State, from: &Saved, paths: &[String]) -> Result<Directories
         .collect()
 }
 
-fn restore_files(
+/// The selected files of one data directory. The path of a folder is empty.
+fn select(
     state: &mut State,
     from: &Saved,
+    path: &str,
+    selection: &Selection,
+    report: &mut Report,
+) -> Result<Directories, BackendError> {
+    let mut saved = if path.is_empty() { Directories::new() } else { read(state, from, &[path.to_owned()])? };
+    if let Selection::Paths(paths) = selection {
+        let is_in = |name: &str, path: &String| std::path::Path::new(name).starts_with(path);
+        let names = || saved.values().flat_map(|it| it.files.keys());
+        let absent = paths.iter().filter(|path| !names().any(|name| is_in(name, path)));
+        report.unreadable = absent.map(|path| format!("{path}: not in this backup")).collect();
+        saved
+            .values_mut()
+            .for_each(|it| it.files.retain(|name, _| paths.iter().any(|path| is_in(name, path))));
+    }
+    Ok(saved)
+}
+
+/// Returns how many changed files were kept.
+fn merge(
+    state: &mut State,
+    saved: Directories,
     into: &Destination,
     selection: &Selection,
     keep_changed_as: Option<&str>,
-) -> Result<Report, BackendError> {
-    let (mut report, mut saved) = (Report::default(), std::collections::BTreeMap::new());
-    if let Destination::DataDir(data_dir) = into {
-        saved.extend(
-            read(state, from, std::slice::from_ref(&data_dir.path))?.into_values().flat_map(|it| it.files),
-        );
-    }
-    if let Selection::Paths(paths) = selection {
-        let is_in = |name: &str, path: &String| std::path::Path::new(name).starts_with(path);
-        let absent = paths.iter().filter(|path| !saved.keys().any(|name| is_in(name, path)));
-        report.unreadable = absent.map(|path| format!("{path}: not in this backup")).collect();
-        saved.retain(|name, _| paths.iter().any(|path| is_in(name, path)));
-    }
-    let Destination::DataDir(data_dir) = into else { return Ok(report) };
+) -> Result<u64, BackendError> {
+    let Destination::DataDir(data_dir) = into else { return Ok(0) };
     let Some(Node::Directory { files, .. }) = state.disk.find_mut(data_dir) else {
         return Err(BackendError::NotFound(format!("data directory {:?} does not exist", data_dir.path)));
     };
-    saved.retain(|name, _| *selection != Selection::Missing || !files.contains_key(name));
+    let (mut saved, mut kept_files) = (Vec::from_iter(saved.into_values().flat_map(|it| it.files)), 0);
+    saved.retain(|(name, _)| *selection != Selection::Missing || !files.contains_key(name));
     for (name, text) in saved {
         if let Some((changed, mark)) =
             files.insert(name.clone(), text.clone()).filter(|old| *old != text).zip(keep_changed_as)
         {
             files.insert(format!("{name}.{mark}"), changed);
-            report.kept_files += 1;
+            kept_files += 1;
         }
     }
-    Ok(report)
+    Ok(kept_files)
 }

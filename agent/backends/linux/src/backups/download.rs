@@ -8,7 +8,7 @@ use std::path::Path;
 
 use hearth_backends::BackendError;
 use hearth_backends::snapshots::SnapshotId;
-use hearth_backends::transfers::{Destination, Report, Selection};
+use hearth_backends::transfers::{BackupTree, Destination, Report, Selection};
 
 use super::Machine;
 use super::catalog::{self, data_of};
@@ -64,18 +64,27 @@ impl Machine {
         id: &SnapshotId,
         paths: &[String],
     ) -> Result<(), Failure> {
-        self.volumes.disk.download(id, paths, |tree| {
-            let mut report = Report::default();
-            if !paths.is_empty() {
-                self.fetch(restic, &data_of(snapshot, "")?, paths, tree, &mut report)?;
+        self.volumes.disk.download(id, paths, |tree| self.fetch_whole(restic, snapshot, paths, tree))
+    }
+
+    /// Fails unless each of these data directories is complete.
+    pub(super) fn fetch_whole(
+        &self,
+        restic: &Restic<'_>,
+        snapshot: &str,
+        paths: &[String],
+        tree: &Directory,
+    ) -> Result<(), Failure> {
+        let mut report = Report::default();
+        if !paths.is_empty() {
+            self.fetch(restic, &data_of(snapshot, "")?, paths, tree, &mut report)?;
+        }
+        match report.unreadable.first() {
+            Some(first) => {
+                Err(Failure::Other(format!("The backup is damaged ({first}); restore an earlier one")))
             }
-            match report.unreadable.first() {
-                Some(first) => {
-                    Err(Failure::Other(format!("The backup is damaged ({first}); restore an earlier one")))
-                }
-                None => Ok(()),
-            }
-        })
+            None => Ok(()),
+        }
     }
 
     /// Restores some paths, or without any everything. It leaves out the files that it could not complete.
@@ -126,12 +135,35 @@ impl Machine {
         selection: &Selection,
         keep_changed_as: Option<&str>,
     ) -> Result<Report, Failure> {
-        let (live, source) = match into {
-            Destination::Folder(folder) => (self.folders.open_for_backup(folder)?, data_of(snapshot, "")?),
-            Destination::DataDir(it) => {
-                (self.volumes.disk.open_marked(&it.instance, &it.path)?, data_of(snapshot, &it.path)?)
-            }
-        };
+        let live = self.open_existing(&BackupTree::Live(into.clone()))?;
+        let path = into.data_dir().map_or("", |data_dir| &data_dir.path);
+        self.restore_selection(restic, (snapshot, path), (&live, &live), selection, keep_changed_as)
+    }
+
+    /// The kept copy takes the place of the live files, which are on another machine.
+    pub(super) fn fetch_files(
+        &self,
+        restic: &Restic<'_>,
+        snapshot: &str,
+        (owner, path): (&str, &str),
+        selection: &Selection,
+    ) -> Result<Report, Failure> {
+        let kept = self.open_existing(&BackupTree::Kept { owner: owner.into(), path: path.into() })?;
+        self.replace_fetched(|into| {
+            self.restore_selection(restic, (snapshot, path), (&kept, into), selection, None)
+        })
+    }
+
+    /// Puts into `into` what differs between the backup and `live`.
+    fn restore_selection(
+        &self,
+        restic: &Restic<'_>,
+        (snapshot, path): (&str, &str),
+        (live, into): (&Directory, &Directory),
+        selection: &Selection,
+        keep_changed_as: Option<&str>,
+    ) -> Result<Report, Failure> {
+        let source = data_of(snapshot, path)?;
         let selected = if let Selection::Paths(paths) = selection { paths.as_slice() } else { &[] };
         selected.iter().try_for_each(|path| data_of(snapshot, path).map(drop))?;
         keep_changed_as
@@ -143,7 +175,8 @@ impl Machine {
             machine: self,
             restic,
             source: &source,
-            live: &live,
+            live,
+            into,
             keep_changed_as,
             only_missing: *selection == Selection::Missing,
             can_move: walk::is_same_mount(root.fd(), live.fd())?,
@@ -174,7 +207,7 @@ impl Machine {
         self.open_root()?.delete(STAGING_DIR)
     }
 
-    fn open_root(&self) -> Result<Directory, BackendError> {
+    pub(super) fn open_root(&self) -> Result<Directory, BackendError> {
         let root = &self.volumes.disk.root;
         Directory::open_root(root).map_read_error("open", root)
     }
@@ -185,6 +218,7 @@ struct Batch<'a> {
     restic: &'a Restic<'a>,
     source: &'a str,
     live: &'a Directory,
+    into: &'a Directory,
     keep_changed_as: Option<&'a str>,
     only_missing: bool,
     /// Whether fetched files get to their place by a rename. A missing directory then needs no further space.
@@ -262,7 +296,7 @@ impl Batch<'_> {
         // After a power failure, no name may lead to half a file.
         rustix::fs::syncfs(staging.fd()).map_err(std::io::Error::from)?;
         let mut merge = Merge { keep_changed_as: self.keep_changed_as, kept_files: 0, job: self.restic.job };
-        let (from, into) = (walk::open_dir(staging.fd(), b".")?, walk::open_dir(self.live.fd(), b".")?);
+        let (from, into) = (walk::open_dir(staging.fd(), b".")?, walk::open_dir(self.into.fd(), b".")?);
         merge.directory(from.as_fd(), into.as_fd(), 0)?;
         self.report.kept_files += merge.kept_files;
         Ok(rustix::fs::syncfs(&into).map_err(std::io::Error::from)?)

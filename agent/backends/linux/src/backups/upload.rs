@@ -111,6 +111,9 @@ impl Machine {
             Source::LiveApp { instance, live_paths, description } => {
                 (description.clone(), open_live(instance, live_paths)?)
             }
+            Source::Kept { owner, paths, description } => {
+                (description.clone(), self.open_kept(owner, paths)?)
+            }
             Source::SealedApp { instance, live_paths } => {
                 let Some(mut copy) = disk.open_sealed_copy(instance, backup)? else { return Ok(None) };
                 copy.directories.extend(open_live(instance, live_paths)?);

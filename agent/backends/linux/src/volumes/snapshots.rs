@@ -37,7 +37,7 @@ use super::directory::Directory;
 use super::files::optional_directory;
 use super::{Disk, LinuxVolumes, check_instance, deletion};
 pub(crate) use copy::{COPY_DIR, CopyResult, boot_id};
-pub(super) use download::DOWNLOAD_DIR;
+pub(crate) use download::{DOWNLOAD_DIR, RECEIVED_DIR};
 use job::Job;
 pub(super) use job::Jobs;
 pub(crate) use prepared::PREPARED;

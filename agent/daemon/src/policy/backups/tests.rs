@@ -8,7 +8,9 @@ use hearth_backends::folders::FolderRef;
 use hearth_backends::moves::{MoveWork, Moved, MovesRequest, Place};
 use hearth_backends::repositories::{ItemLabel, RepositoriesRequest, Target};
 use hearth_backends::snapshots::SnapshotId;
-use hearth_backends::transfers::{Destination, Lane, Saved, Selection, Source, TransfersRequest, Work};
+use hearth_backends::transfers::{
+    BackupTree, Destination, Lane, Saved, Selection, Source, TransfersRequest, Work,
+};
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Backends, Request};
 use hearth_engine::store::StoreHooks;
@@ -131,6 +133,9 @@ async fn transfers_reach_only_approved_directories() {
     let id = SnapshotId { instance: crate::gate::proxy::INSTANCE.into(), uid: "1".into() };
     for work in [
         upload(target("/mnt/nas"), Source::Folder { folder: folder.clone(), description: String::new() }),
+        Work::AcceptFiles { into: Destination::Folder(folder.clone()), keep_changed_as: None },
+        Work::AcceptDownload { id: id.clone(), paths: Vec::new() },
+        Work::Fetch { from: Saved { target: target("/mnt/other"), ..saved() }, paths: Vec::new() },
         Work::RestoreFiles {
             from: saved(),
             into: Destination::Folder(folder),
@@ -140,6 +145,27 @@ async fn transfers_reach_only_approved_directories() {
         Work::Download { from: saved(), id, paths: Vec::new() },
     ] {
         assert_eq!(transfer(&agent, work).await, "refused");
+    }
+}
+
+#[tokio::test]
+async fn copies_between_machines_write_no_live_data() {
+    let directory = TempDir::new().unwrap();
+    let (agent, proxy) = (start(&directory, false).await, crate::gate::proxy::INSTANCE);
+    let folder =
+        FolderRef { namespace: "household".into(), name: "system".into(), path: Some("/etc".into()) };
+    let live = |instance: &str| {
+        BackupTree::Live(Destination::DataDir(DataDir { instance: instance.into(), path: "data".into() }))
+    };
+    for (tree, is_destination, is_allowed) in [
+        (live("notes"), false, true),
+        (live("notes"), true, false),
+        (live(proxy), false, false),
+        (BackupTree::Live(Destination::Folder(folder)), false, false),
+        (BackupTree::Received { instance: Some(proxy.into()) }, true, false),
+        (BackupTree::Fetched, true, false),
+    ] {
+        assert_eq!(super::check_tree(&agent, &tree, is_destination).await.is_ok(), is_allowed, "{tree:?}");
     }
 }
 
@@ -202,5 +228,18 @@ async fn disks_and_moves_need_what_was_approved() {
     ] {
         let work = MoveWork::Switch { to: Place::DataDirectory, shares };
         assert_eq!(ask(&agent, MovesRequest::MoveFiles { moved, work }).await, expected);
+    }
+}
+
+#[tokio::test]
+async fn directories_of_the_proxy_are_not_relayed() {
+    use hearth_backends::relay::{RelayRequest, Side, Tree};
+    let directory = TempDir::new().unwrap();
+    let agent = start(&directory, false).await;
+    for (instance, expected) in [(crate::gate::proxy::INSTANCE, "refused"), ("app", "allowed")] {
+        let data_dir = DataDir { instance: instance.into(), path: "run".into() };
+        let side = Side { tree: Tree::Data(data_dir.clone()), is_destination: false, is_in_use: true };
+        assert_eq!(ask(&agent, RelayRequest::BeginPass(side)).await, expected);
+        assert_eq!(ask(&agent, RelayRequest::AcceptArrival { data_dir, marker: "a".into() }).await, expected);
     }
 }

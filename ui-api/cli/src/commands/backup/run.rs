@@ -58,6 +58,9 @@ pub(super) struct Restore {
     /// Only test it: read back a share of the repository, start a copy of the app and remove that again.
     #[arg(long)]
     test: bool,
+    /// Restore it on this machine instead of its own, such as after that was lost.
+    #[arg(long, value_name = "MACHINE")]
+    node: Option<String>,
     /// Replace files that were changed since, instead of keeping them beside the restored ones.
     #[arg(long)]
     replace_changed: bool,
@@ -116,6 +119,7 @@ pub(super) async fn restore(mut args: Restore, client: &Client, out: &Output) ->
         r#as: args.copy,
         changed_files: if args.replace_changed { ChangedFiles::Replace } else { ChangedFiles::Keep },
         test: args.test,
+        node: args.node,
     };
     if args.dry_run {
         return preview_restore(spec, replaces_app, client, out).await;
@@ -147,7 +151,7 @@ async fn start(
     out: &Output,
 ) -> Outcome {
     let object = json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": { "generateName": prefix }, "spec": spec });
-    let (kind, mut reported, mut last_message) = (kind.to_lowercase(), 0, None);
+    let kind = kind.to_lowercase();
     let created = client.send(Method::POST, &format!("{KINDS_PATH}/{kind}s"), JSON, &object).await?;
     let name = created["metadata"]["name"].as_str().unwrap_or_default();
     out.note(&format!(
@@ -157,9 +161,21 @@ async fn start(
     if no_wait {
         return Ok(Exit::Done);
     }
+    follow_run(&kind, name, client, out, |status| out.add_fields(json!({ "status": status }))).await?
+}
+
+/// Prints each item as it ends, and returns the outcome of the run. It fails if the server cannot be asked.
+pub(in crate::commands) async fn follow_run(
+    kind: &str,
+    name: &str,
+    client: &Client,
+    out: &Output,
+    on_status: impl Fn(&Value),
+) -> Result<Outcome, Failure> {
+    let (mut reported, mut last_message) = (0, None);
     loop {
         let status = client.get(&format!("{KINDS_PATH}/{kind}s/{name}")).await?["status"].take();
-        out.add_fields(json!({ "status": status }));
+        on_status(&status);
         let (run, common) = if status.is_null() {
             Default::default()
         } else {
@@ -170,7 +186,7 @@ async fn start(
             reported += 1;
         }
         if run.is_finished() {
-            return conclude(&run, &kind, name, out);
+            return Ok(conclude(&run, kind, name, out));
         }
         let is_waiting = !matches!(common.reason, None | Some(Reason::Applying));
         if let Some(message) =

@@ -113,6 +113,6 @@ fn print(headings: &[&str], rows: impl Iterator<Item = Vec<String>>, out: &Outpu
     Ok(Exit::Done)
 }
 
-fn seconds(time: &str) -> String {
+pub(in crate::commands) fn seconds(time: &str) -> String {
     time.parse::<Timestamp>().map_or_else(|_| time.to_owned(), |time| format!("{time:.0}"))
 }

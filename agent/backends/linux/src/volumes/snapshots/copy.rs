@@ -134,7 +134,7 @@ impl Disk {
         self.remove_from_instances(COPY_DIR, except)
     }
 
-    pub(super) fn remove_from_instances(&self, name: &str, except: &[String]) -> Result<(), BackendError> {
+    pub(crate) fn remove_from_instances(&self, name: &str, except: &[String]) -> Result<(), BackendError> {
         for (instance, directory) in self.list_reachable()?.iter().filter(|(it, _)| !except.contains(it)) {
             directory.delete(name)?;
             self.open_locked()?.remove_if_empty(instance)?;

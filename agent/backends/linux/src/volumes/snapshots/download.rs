@@ -21,6 +21,8 @@ use crate::volumes::error::WriteResultExt;
 use crate::volumes::{Disk, check_instance, path_components};
 
 pub(crate) const DOWNLOAD_DIR: &str = ".hearth-download";
+/// What a joined machine gets of a backup, before it is checked.
+pub(crate) const RECEIVED_DIR: &str = ".hearth-received";
 /// What restic writes, by the paths of the data directories.
 const TREE: &str = "tree";
 /// Written last: the UID of the snapshot, and the path of each number.
@@ -36,16 +38,21 @@ impl Disk {
     ) -> Result<(), E> {
         check_instance(&id.instance).and(check_instance(&id.uid))?;
         self.remove_download()?;
-        self.check_open(&id.instance)?;
-        let download = self.open_locked().and_then(|_lock| {
-            self.data_root(&id.instance)?.ensure_own(&id.instance)?.ensure_own(DOWNLOAD_DIR)
-        })?;
+        let download = self.ensure_in_instance(&id.instance, DOWNLOAD_DIR)?;
         let fetched = download.ensure_own(TREE).map_err(E::from).and_then(|tree| {
             fetch(&tree)?;
             Ok(complete(&tree, &download, id, paths)?)
         });
         // A partial download would keep a full disk full.
         fetched.inspect_err(|_| drop(self.remove_download()))
+    }
+
+    /// A private directory on the disk that has the data of an instance.
+    pub(crate) fn ensure_in_instance(&self, instance: &str, name: &str) -> Result<Directory, BackendError> {
+        check_instance(instance)?;
+        self.check_open(instance)?;
+        let _lock = self.open_locked()?;
+        self.data_root(instance)?.ensure_own(instance)?.ensure_own(name)
     }
 
     pub(crate) fn remove_download(&self) -> Result<(), BackendError> {

@@ -1,0 +1,77 @@
+//! Which machine an item is on, and whether that can be reached.
+
+use std::sync::Arc;
+
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run};
+use hearth_kinds::{App, Folder, Machine};
+use hearth_meta::node::MAIN;
+use serde::Deserialize;
+
+use super::Home;
+use super::procedure::Halt;
+
+/// Why a machine cannot be used now, as a sentence. A fake machine reports no connection.
+pub fn find_outage(store: &Store, node: &str) -> Option<String> {
+    if node == MAIN {
+        return None;
+    }
+    let Some(machine) = store.get(&Key::of::<Machine>("", node)) else {
+        return Some(format!("This home has no machine {node}"));
+    };
+    match (machine.status()["connection"].as_str(), machine.status()["disconnectedAt"].as_str()) {
+        (None | Some("Connected"), _) => None,
+        (_, Some(time)) => Some(format!("The machine {node} has not answered since {time}")),
+        (_, None) => Some(format!("The machine {node} is not connected")),
+    }
+}
+
+pub(super) fn node_of_item(item: &ItemStatus) -> &str {
+    item.node.as_deref().unwrap_or(MAIN)
+}
+
+/// The App or the Folder of an item.
+pub(super) fn find_object(store: &Store, item: &str) -> Option<Arc<Object>> {
+    match item.parse().ok()? {
+        Item::Home => None,
+        Item::Folder { namespace, name } => store.get(&Key::of::<Folder>(namespace, name)),
+        Item::App { namespace, name } => store.get(&Key::of::<App>(namespace, name)),
+    }
+}
+
+/// Whether the machine of the current item is cut off, so that there is no point in waiting for its app.
+pub(super) fn is_cut_off(store: &Store, run: &Run) -> bool {
+    run.current().is_some_and(|(_, item)| find_outage(store, node_of_item(item)).is_some())
+}
+
+pub(super) fn current_item(run: &Object) -> Option<ItemStatus> {
+    Run::deserialize(run.status()).ok()?.current().map(|(_, item)| item.clone())
+}
+
+/// Whether a restore may use the first machine's copy of its item in this phase.
+pub(super) fn is_downloading(item: &ItemStatus) -> bool {
+    matches!(item.phase, ItemPhase::Pending | ItemPhase::RestoringFiles)
+}
+
+impl Home {
+    /// The same with the backends of this machine. It fails at once if that is known to be cut off.
+    pub(super) fn on(&self, node: &str) -> Result<Self, Halt> {
+        match find_outage(&self.store, node) {
+            Some(outage) => Err(outage.into()),
+            None => Ok(Self { backends: self.machines.backends(node)?, ..self.clone() }),
+        }
+    }
+
+    /// Like [`Home::on`], and notes the machine in the item, whose transfers follow that.
+    pub(super) fn place(&self, item: &mut ItemStatus, node: &str) -> Result<Self, Halt> {
+        item.node = (node != MAIN).then(|| node.to_owned());
+        self.on(node)
+    }
+
+    /// The joined machines that are connected, by name.
+    pub(super) fn list_joined(&self) -> Vec<(String, Self)> {
+        let machines = self.store.list(&Query::of::<Machine>()).items;
+        let names = machines.iter().map(|machine| machine.name()).filter(|name| *name != MAIN);
+        names.filter_map(|name| Some((name.to_owned(), self.on(name).ok()?))).collect()
+    }
+}

@@ -1,0 +1,166 @@
+//! Takes the apps and folders of a lost machine to another one, for a Restore with `spec.node`.
+//!
+//! An App changes its machine only after its data is complete there, so a failed attempt leaves it where it was. A Folder
+//! has to exist before it can get files, so it carries [`RECOVERING_FROM`] until it has them all.
+
+use std::sync::Arc;
+
+use hearth_engine::store::{Deletion, Preconditions};
+use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
+use hearth_kinds::app::DataClass;
+use hearth_kinds::folder::split_reference;
+use hearth_kinds::{App, Container, Folder, HOUSEHOLD, Volume};
+use hearth_meta::node::node_of;
+
+use super::backup::{all_items, item_of};
+use super::description::{Description, find_class};
+use super::joined::{find_object, find_outage};
+use super::procedure::{Halt, write_options};
+use crate::relocation::assign_app;
+use crate::typed::ResourceExt;
+
+/// Annotation on a Folder, with the name of the lost machine.
+pub(super) const RECOVERING_FROM: &str = "hearth.dev/recovering-from";
+
+/// An app or a folder that is not recovered yet.
+pub struct LostItem {
+    pub item: String,
+    /// The items of the folders that have to be recovered first.
+    pub folders: Vec<String>,
+    /// Why the other machine cannot take it.
+    pub obstacle: Option<String>,
+}
+
+/// With folders first.
+pub async fn list_lost(store: &Store, lost: &str, to: &str) -> Vec<LostItem> {
+    let mut items = Vec::new();
+    for item in all_items(store).iter().map(ToString::to_string).collect::<Vec<_>>() {
+        let is_lost = |it: &Arc<Object>| it.node() == lost || it.annotation(RECOVERING_FROM) == Some(lost);
+        let Some(object) = find_object(store, &item).filter(is_lost) else { continue };
+        items.push(match object.typed::<App>().ok().filter(|_| object.is::<App>()) {
+            Some(app) => LostItem {
+                item,
+                folders: missing_folders(store, &app, to),
+                obstacle: check_claims(store, &app, to).await.err(),
+            },
+            None => LostItem { item, folders: Vec::new(), obstacle: None },
+        });
+    }
+    items
+}
+
+fn missing_folders(store: &Store, app: &App, node: &str) -> Vec<String> {
+    let granted = app.spec.permissions.folders.iter().map(|grant| &grant.folder);
+    let references = granted.chain(app.spec.data.iter().filter_map(|data| data.folder.as_ref()));
+    let find = |reference: &String| {
+        let namespaces = [app.metadata.namespace.as_deref()?, HOUSEHOLD];
+        namespaces.into_iter().find_map(|it| store.get(&Key::of::<Folder>(it, split_reference(reference).0)))
+    };
+    let missing = references
+        .filter_map(find)
+        .filter(|it| it.node() != node || it.annotation(RECOVERING_FROM).is_some());
+    missing.map(|folder| item_of(&folder).to_string()).collect()
+}
+
+async fn check_claims(store: &Store, app: &App, node: &str) -> Result<(), String> {
+    let (key, options) = (Object::from_typed(app).key(), WriteOptions { dry_run: true, ..write_options() });
+    let assigned = store.assign_node((&key, app.uid()), node, &options).await;
+    assigned.map(drop).map_err(|error| format!("It cannot run on {node}: {error}"))
+}
+
+pub(super) fn check_is_lost(store: &Store, node: &str) -> Result<(), String> {
+    let refusal = || {
+        format!(
+            "It is on the machine {node}, which is connected; restore it there, or move it with its present data"
+        )
+    };
+    find_outage(store, node).map(drop).ok_or_else(refusal)
+}
+
+pub(super) async fn check_app(
+    store: &Store,
+    live: &App,
+    saved: &Description,
+    node: &str,
+) -> Result<(), String> {
+    check_is_lost(store, node_of(&live.metadata))?;
+    if saved.find::<App>()?.uid() != live.uid() {
+        return Err(
+            "The backup is of another installation with this name; to use it, remove this app first".into()
+        );
+    }
+    let had_data = |it: &Arc<Object>| {
+        it.is::<Volume>()
+            && !is_cache(live, it)
+            && it.status()["madeAt"].is_string()
+            && it.spec()["folder"].is_null()
+    };
+    if saved.data.is_empty() && store.dependents(live.uid()).iter().any(had_data) {
+        return Err("The backup was made before the app had any data".into());
+    }
+    match missing_folders(store, live, node).first() {
+        Some(folder) => Err(format!("It uses {folder}, which is not restored on {node}")),
+        None => check_claims(store, live, node).await,
+    }
+}
+
+fn is_cache(app: &App, child: &Object) -> bool {
+    child.is::<Volume>()
+        && child.spec()["path"].as_str().and_then(|path| find_class(app, path)) == Some(DataClass::Cache)
+}
+
+/// Its Containers may be those of a newer version than the restored data, and its Cache is created again.
+pub(super) async fn forget_parts(store: &Store, app: &App) -> Result<(), Halt> {
+    for child in store.dependents(app.uid()) {
+        if child.is::<Container>() || is_cache(app, &child) {
+            forget(store, &child).await?;
+        }
+    }
+    Ok(())
+}
+
+/// `storage` is the Disk that has the restored data.
+pub(super) async fn reassign(
+    store: &Store,
+    app: &App,
+    node: &str,
+    storage: Option<String>,
+) -> Result<(), Halt> {
+    assign_app(store, app.uid(), node).await?;
+    let change = move |stored: &Object| {
+        let mut new = stored.clone();
+        if let Some(spec) = new.body["spec"].as_object_mut().filter(|_| storage.is_none()) {
+            spec.remove("storage");
+        }
+        Ok(new)
+    };
+    Ok(store.update(&Object::from_typed(app).key(), &write_options(), change).await.map(drop)?)
+}
+
+/// Deletes an object without waiting for its machine. No data is deleted with it.
+pub(super) async fn forget(store: &Store, object: &Object) -> Result<(), WriteError> {
+    let preconditions = Preconditions { uid: Some(object.uid().to_owned()), resource_version: None };
+    match store.delete(Deletion { key: object.key(), preconditions }, &write_options()).await {
+        Ok(_) | Err(WriteError::NotFound(_)) => {}
+        Err(error) => return Err(error),
+    }
+    for finalizer in
+        store.by_uid(object.uid()).and_then(|it| it.metadata.finalizers.clone()).unwrap_or_default()
+    {
+        store.remove_finalizer(&object.key(), object.uid(), &finalizer).await?;
+    }
+    Ok(())
+}
+
+/// Records that a Folder has all of its files.
+pub(super) async fn finish_folder(store: &Store, item: &str) -> Result<(), WriteError> {
+    let Some(folder) = find_object(store, item).filter(|it| it.annotation(RECOVERING_FROM).is_some()) else {
+        return Ok(());
+    };
+    let change = |stored: &Object| {
+        let mut new = stored.clone();
+        new.metadata.annotations.iter_mut().for_each(|all| drop(all.remove(RECOVERING_FROM)));
+        Ok(new)
+    };
+    store.update(&folder.key(), &write_options(), change).await.map(drop)
+}

@@ -1,0 +1,209 @@
+//! The transfers of an item on a joined machine. Only the first machine runs restic and has keys.
+//!
+//! ```text
+//! backup:   sealed copy, Files, folder -> the first machine's kept copy -> target
+//! restore:  target -> fetched on the first machine -> received on the joined one -> download, or live files
+//! ```
+//!
+//! The app stops only for the copy on its own disk, so neither a slow link nor a slow target keeps it stopped.
+
+use std::sync::PoisonError;
+use std::time::Duration;
+
+use hearth_backends::Backends;
+use hearth_backends::relay::{Copied, Tree, copy_tree};
+use hearth_backends::snapshots::rounded_up;
+use hearth_backends::transfers::{BackupTree, Destination, Lane, Report, Seal, Source, Transfer, Work};
+use hearth_backends::volumes::DataDir;
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::{App, Folder};
+use hearth_meta::node::MAIN;
+
+use super::Home;
+use super::procedure::{Halt, Phase};
+
+const CLEAN_UP_DEADLINE: Duration = Duration::from_mins(2);
+
+/// What was sealed last. The description holds Secrets, so it stays in the server, and a restart repeats the copy.
+#[derive(Clone)]
+pub(super) struct Sealed {
+    instance: String,
+    paths: Vec<String>,
+    seal: Seal,
+}
+
+struct Relay<'a> {
+    phase: &'a Phase<'a>,
+    node: &'a str,
+    joined: Backends,
+}
+
+/// The name of the first machine's copy of an App or a Folder, for [`Work::RemoveCopies`].
+pub(super) fn copy_name(object: &Object) -> String {
+    if object.node() == MAIN { object.uid().to_owned() } else { kept_name(object.uid(), object.node()) }
+}
+
+fn kept_name(uid: &str, node: &str) -> String {
+    format!("{uid}@{node}")
+}
+
+pub(super) fn apps_and_folders(store: &Store) -> Vec<std::sync::Arc<Object>> {
+    [Query::of::<App>(), Query::of::<Folder>()]
+        .into_iter()
+        .flat_map(|query| store.list(&query).items)
+        .collect()
+}
+
+pub(super) async fn transfer(phase: &Phase<'_>, node: &str, work: Work) -> Result<Transfer, Halt> {
+    Relay { phase, node, joined: phase.home.on(node)?.backends }.transfer(work).await
+}
+
+/// Runs work that frees space on each connected machine. What fails is left to the next run.
+pub(super) async fn clean_up(home: &Home, lane: Lane, work_for: impl Fn(&str) -> Work) {
+    let run = |(node, joined): (String, Home)| {
+        let work = work_for(&node);
+        async move {
+            while matches!(joined.backends.transfers.run(lane, &work).await, Ok(Transfer::Running(_))) {}
+        }
+    };
+    let all = Vec::from_iter(home.list_joined().into_iter().map(run));
+    if !all.is_empty() {
+        home.store.clock().timeout(CLEAN_UP_DEADLINE, futures::future::join_all(all)).await;
+    }
+}
+
+impl Relay<'_> {
+    async fn transfer(&self, work: Work) -> Result<Transfer, Halt> {
+        match work {
+            Work::Copy { instance, paths, seal: Some(seal) } => {
+                let bare = Seal { backup: seal.backup.clone(), description: String::new() };
+                let work = Work::Copy { instance: instance.clone(), paths: paths.clone(), seal: Some(bare) };
+                *self.phase.home.sealed.lock().unwrap_or_else(PoisonError::into_inner) =
+                    Some(Sealed { instance, paths, seal });
+                self.on_joined(work).await
+            }
+            Work::Copy { .. } | Work::Exchange { .. } => self.on_joined(work).await,
+            Work::Upload { target, label, source } => {
+                // An upload from before a restart would read the copy while that changes.
+                self.phase.home.backends.transfers.cancel(Lane::Backup).await?;
+                match self.collect(source, &label.backup).await? {
+                    Some(source) => self.on_first(Work::Upload { target, label, source }).await,
+                    None => Ok(Transfer::CopyLost),
+                }
+            }
+            Work::Download { from, id, paths } => {
+                self.on_first(Work::Fetch { from, paths: paths.clone() }).await?;
+                self.deliver(Some(id.instance.clone()), Work::AcceptDownload { id, paths }).await
+            }
+            Work::RestoreFiles { from, into, selection, keep_changed_as } => {
+                let (owner, path) = self.keep_live(&into).await?;
+                let fetched = self.on_first(Work::FetchFiles { from, owner, path, selection }).await?;
+                let instance = into.data_dir().map(|data_dir| data_dir.instance.clone());
+                match (fetched, self.deliver(instance, Work::AcceptFiles { into, keep_changed_as }).await?) {
+                    (Transfer::Done(report), Transfer::Done(Report { kept_files, .. })) => {
+                        Ok(Transfer::Done(Report { kept_files, ..report }))
+                    }
+                    _ => Ok(Transfer::CopyLost),
+                }
+            }
+            other => self.on_first(other).await,
+        }
+    }
+
+    async fn on_first(&self, work: Work) -> Result<Transfer, Halt> {
+        self.phase.run_on(&self.phase.home.backends, work).await
+    }
+
+    async fn on_joined(&self, work: Work) -> Result<Transfer, Halt> {
+        self.phase.run_on(&self.joined, work).await.map_err(Halt::of_item)
+    }
+
+    /// Brings the kept copy up to date, and returns it as the source. `None` if the seal is lost.
+    async fn collect(&self, source: Source, backup: &str) -> Result<Option<Source>, Halt> {
+        let (instance, sealed_paths, live_paths, description) = match source {
+            Source::Folder { folder, description } => {
+                let (owner, path) = self.keep_live(&Destination::Folder(folder)).await?;
+                return Ok(Some(Source::Kept { owner, paths: vec![path], description }));
+            }
+            Source::LiveApp { instance, live_paths, description } => {
+                (instance, Vec::new(), live_paths, description)
+            }
+            Source::SealedApp { instance, live_paths } => {
+                let sealed = self.phase.home.sealed.lock().unwrap_or_else(PoisonError::into_inner).clone();
+                let sealed = sealed.filter(|it| it.instance == instance && it.seal.backup == backup);
+                let Some(Sealed { paths, seal, .. }) = sealed else { return Ok(None) };
+                (instance, paths, live_paths, seal.description)
+            }
+            Source::Home { .. } | Source::Kept { .. } => return Ok(Some(source)),
+        };
+        let owner = kept_name(&instance, self.node);
+        let data_dir = |path: &String| DataDir { instance: instance.clone(), path: path.clone() };
+        for path in &sealed_paths {
+            self.keep(
+                BackupTree::Sealed { data_dir: data_dir(path), backup: backup.to_owned() },
+                &owner,
+                path,
+            )
+            .await?;
+        }
+        for path in &live_paths {
+            self.keep_live(&Destination::DataDir(data_dir(path))).await?;
+        }
+        Ok(Some(Source::Kept { owner, paths: [sealed_paths, live_paths].concat(), description }))
+    }
+
+    /// Returns the owner and the path of the copy.
+    async fn keep_live(&self, live: &Destination) -> Result<(String, String), Halt> {
+        let (owner, path) = match live {
+            Destination::DataDir(it) => (kept_name(&it.instance, self.node), it.path.clone()),
+            Destination::Folder(it) => {
+                let folder = self.phase.home.store.get(&Key::of::<Folder>(&it.namespace, &it.name));
+                (
+                    kept_name(folder.ok_or_else(|| "It does not exist".to_owned())?.uid(), self.node),
+                    String::new(),
+                )
+            }
+        };
+        self.keep(BackupTree::Live(live.clone()), &owner, &path).await?;
+        Ok((owner, path))
+    }
+
+    async fn keep(&self, from: BackupTree, owner: &str, path: &str) -> Result<(), Halt> {
+        let (home, to) = (self.phase.home, BackupTree::Kept { owner: owner.into(), path: path.into() });
+        let Copied::NoRoom { missing_bytes } = self.copy((&self.joined, from), (&home.backends, to)).await?
+        else {
+            return Ok(());
+        };
+        // The next item may fit.
+        let others =
+            apps_and_folders(&home.store).into_iter().map(|it| copy_name(&it)).filter(|it| it != owner);
+        self.on_first(Work::RemoveCopies { except: others.collect() }).await?;
+        Err(format!(
+            "The machine {MAIN} has no room for the copy that it keeps of this data from {}; free at least {} there, or exclude the item",
+            self.node, rounded_up(missing_bytes)
+        ).into())
+    }
+
+    /// Sends what was fetched, and lets the joined machine accept it.
+    async fn deliver(&self, instance: Option<String>, accept: Work) -> Result<Transfer, Halt> {
+        // An acceptance from before a restart would move files away while they arrive.
+        self.joined.transfers.cancel(Lane::Restore).await.map_err(Halt::of_item)?;
+        let from = (&self.phase.home.backends, BackupTree::Fetched);
+        match self.copy(from, (&self.joined, BackupTree::Received { instance })).await? {
+            Copied::Complete => self.on_joined(accept).await,
+            Copied::NoRoom { missing_bytes } => Err(format!(
+                "The machine {} has no room for the restored data; free at least {} there, and restore again",
+                self.node,
+                rounded_up(missing_bytes)
+            )
+            .into()),
+        }
+    }
+
+    async fn copy(&self, from: (&Backends, BackupTree), to: (&Backends, BackupTree)) -> Result<Copied, Halt> {
+        let (is_in_use, report) = (matches!(from.1, BackupTree::Live(_)), |copied| self.phase.report(copied));
+        copy_tree((from.0, &Tree::Backup(from.1)), (to.0, &Tree::Backup(to.1)), is_in_use, &report)
+            .await
+            .map_err(Halt::of_item)
+    }
+}

@@ -1,0 +1,218 @@
+//! The ledger on the joined machine `attic`: its backups, the loss of that machine, and the loss of the first one.
+
+use std::time::Duration;
+
+use hearth_backends::Repositories;
+use hearth_fake::{Machine, Op};
+use hearth_simulation::settle::key;
+use hearth_simulation::{Fault, Operation};
+use serde_json::{Value, json};
+
+use super::failures::item;
+use super::{
+    NOTE, Running, backup, check_restored, complete, directory, kill_during, machine_of, read_state, restore,
+    restore_ledger, status, succeed, target, wait_until, wait_until_ready, write_notes,
+};
+use crate::manifests::{object, page, secret, with};
+use crate::simulation::Simulation;
+use crate::updates::ledger::{self, NEW, OLD, PHOTOS, SERVICES};
+
+fn record_starts(machine: &Machine) {
+    for (service, version) in SERVICES.iter().flat_map(|service| [(service, OLD), (service, NEW)]) {
+        machine.write_on_start(&ledger::image(service, version), "starts", &version.to_string());
+    }
+}
+
+fn on_attic(app: Value) -> Value {
+    with(app, &json!({ "node": "attic" }))
+}
+
+/// After the backup `first` of the note `saved`, with further changes.
+fn home(seed: u64, objects: &[Value]) -> Simulation {
+    let mut simulation = Simulation::split(seed);
+    simulation.start();
+    record_starts(&simulation.machine);
+    record_starts(&simulation.add_machine("attic").unwrap());
+    for object in objects.iter().chain(&[on_attic(ledger::manifest(OLD)), target()]) {
+        simulation.apply(object);
+    }
+    wait_until_ready(&mut simulation, "ledger");
+    write_notes(&simulation, "saved");
+    succeed(&mut simulation, &backup("first"));
+    wait_until_ready(&mut simulation, "ledger");
+    write_notes(&simulation, "changed");
+    simulation
+}
+
+fn update(simulation: &mut Simulation) {
+    simulation.apply(&on_attic(ledger::manifest(NEW)));
+    wait_until(simulation, "the update", |it| ledger::last_update(it)["phase"] == "Succeeded");
+    wait_until_ready(simulation, "ledger");
+    simulation.machine_of("attic").write_data(&directory(simulation, "ledger", PHOTOS), "new", "photo");
+}
+
+fn cut_off(simulation: &mut Running) {
+    simulation.partition("attic");
+    wait_until(simulation, "the outage", |it| {
+        status(it, "Machine", "/attic")["connection"] == "Disconnected"
+    });
+}
+
+fn recovery(name: &str, item: &str) -> Value {
+    restore(name, json!({ "item": item, "node": "main" }))
+}
+
+fn check_recovered(simulation: &mut Running) {
+    succeed(simulation, &recovery("recover", "app/ledger"));
+    wait_until_ready(simulation, "ledger");
+    assert_eq!(simulation.store().get(&key("App", "ledger")).unwrap().node(), "main");
+    assert_eq!(read_state(simulation, "ledger").0, "saved");
+    assert_eq!(simulation.machine.read_data(&directory(simulation, "ledger", PHOTOS))[NOTE], "saved");
+}
+
+/// Cuts the link when the run asks for some work.
+fn cut_off_at(simulation: &mut Simulation, run: &Value, work: &'static str) {
+    let is_reached = std::rc::Rc::new(std::cell::Cell::new(false));
+    let flag = is_reached.clone();
+    simulation.faults = Box::new(move |operation| {
+        flag.set(flag.get() || matches!(operation, Operation::Call(Op::RunTransfer, name) if name == work));
+        Fault::None
+    });
+    simulation.apply(run);
+    while !is_reached.get() {
+        simulation.step();
+    }
+    cut_off(simulation);
+}
+
+#[test]
+fn joined_app_is_restored_copied_and_tested() {
+    let mut simulation = home(71, &[]);
+    succeed(&mut simulation, &restore("copy", json!({ "item": "app/ledger", "as": "copy" })));
+    assert_eq!(read_state(&simulation, "copy"), ("saved".into(), OLD));
+    assert_eq!(simulation.machines_running("household", "copy"), ["attic"]);
+    let test = succeed(&mut simulation, &restore("test", json!({ "item": "app/ledger", "test": true })));
+    assert_eq!((&test["items"][1]["phase"], &test["warning"]), (&json!("Succeeded"), &Value::Null));
+    update(&mut simulation);
+    check_restored(&mut simulation);
+}
+
+#[test]
+fn machine_that_is_cut_off_fails_only_its_items() {
+    let mut simulation = home(72, &[page("wiki"), object("Folder", "films", &json!({ "node": "attic" }))]);
+    cut_off_at(&mut simulation, &backup("second"), "copy");
+    Running::wait(&mut simulation, Duration::from_mins(1)).unwrap();
+    let second = status(&simulation, "Backup", "/second");
+    assert_eq!(
+        [&second["phase"], &item(&second, "app/wiki")["phase"]],
+        ["Failed", "Succeeded"],
+        "{second:#}"
+    );
+    for name in ["app/ledger", "folder/films"] {
+        assert!(
+            item(&second, name)["message"].as_str().unwrap().contains("attic has not answered"),
+            "{second:#}"
+        );
+    }
+    assert_eq!(simulation.machines_running("household", "ledger"), ["attic"]);
+}
+
+#[test]
+fn lost_app_is_restored_and_its_old_copy_stops() {
+    let mut simulation = home(73, &[]);
+    update(&mut simulation);
+    let refused = complete(&mut simulation, &recovery("early", "app/ledger"));
+    assert!(refused.to_string().contains("which is connected"), "{refused:#}");
+    cut_off(&mut simulation);
+    simulation.give_up("attic");
+    check_recovered(&mut simulation);
+    simulation.heal("attic");
+    wait_until(&mut simulation, "the stop", |it| it.machines_running("household", "ledger") == ["main"]);
+    assert_eq!(
+        simulation.machine_of("attic").read_data(&directory(&simulation, "ledger", "rows"))[NOTE],
+        "changed"
+    );
+}
+
+#[test]
+fn long_lost_app_waits_for_its_folder_and_a_sound_backup() {
+    let grant = json!({ "permissions": { "folders": [{ "folder": "films", "path": "/films" }] } });
+    let services = json!({ "web": { "image": "registry.home/player:1", "volumes": ["./cache:/cache"] } });
+    let player = with(
+        crate::manifests::app("player", &services),
+        &json!({ "data": [{ "path": "./cache", "class": "Cache" }] }),
+    );
+    let mut simulation =
+        home(74, &[object("Folder", "films", &json!({ "node": "attic" })), on_attic(with(player, &grant))]);
+    cut_off(&mut simulation);
+    simulation.destroy("attic");
+    assert!(
+        complete(&mut simulation, &recovery("early", "app/player")).to_string().contains("uses folder/films")
+    );
+    simulation.apply(&recovery("films", "folder/films"));
+    succeed(&mut simulation, &recovery("player", "app/player"));
+    assert_eq!(simulation.machines_running("household", "player"), ["main"]);
+    simulation.machine.damage_backups();
+    assert_eq!(complete(&mut simulation, &recovery("damaged", "app/ledger"))["phase"], "Failed");
+    assert_eq!(simulation.store().get(&key("App", "ledger")).unwrap().node(), "attic");
+}
+
+#[test]
+fn long_interrupted_exchange_holds_up_no_other_restore() {
+    for returns in [true, false] {
+        let mut simulation = home(75, &[page("wiki")]);
+        cut_off_at(&mut simulation, &restore_ledger(), "exchange");
+        succeed(&mut simulation, &restore("wiki", json!({ "item": "app/wiki" })));
+        if returns {
+            simulation.heal("attic");
+            succeed(&mut simulation, &restore_ledger());
+            assert_eq!(read_state(&simulation, "ledger"), ("saved".into(), OLD));
+        } else {
+            simulation.destroy("attic");
+            check_recovered(&mut simulation);
+        }
+    }
+}
+
+#[test]
+fn new_first_machine_keeps_newer_data_of_joined_one() {
+    let mut lost =
+        home(76, &[secret("sesame"), on_attic(crate::shared_databases::user("feeds", "PostgreSQL", 17))]);
+    update(&mut lost);
+    let mut new = super::new_machine::open_backups_of(&lost);
+    let away = complete(&mut new, &restore("away", json!({ "item": "home" })));
+    assert!(item(&away, "app/ledger").to_string().contains("once it is back"), "{away:#}");
+    assert!(new.store().get(&key("App", "ledger")).is_none());
+
+    new.crash();
+    new.take_machine_of(&lost, "attic");
+    new.start();
+    wait_until(&mut new, "the link", |it| status(it, "Machine", "/attic")["connection"] == "Connected");
+    succeed(&mut new, &restore("again", json!({ "item": "home" })));
+    wait_until_ready(&mut new, "feeds");
+    Running::wait(&mut new, Duration::from_mins(1)).unwrap();
+    assert_eq!(read_state(&new, "ledger"), ("changed".into(), NEW));
+    assert_eq!(new.machines_running("household", "ledger"), ["attic"]);
+    succeed(&mut new, &backup("afterwards"));
+    let uid = new.store().get(&key("BackupTarget", "/nas")).unwrap().uid().to_owned();
+    assert!(new.block_on(machine_of(&new, "ledger").show_key(&uid, None)).is_err());
+}
+
+#[test]
+fn long_recovery_survives_kills() {
+    let mut simulation = home(77, &[]);
+    cut_off(&mut simulation);
+    simulation.destroy("attic");
+    kill_during(simulation, &recovery("recover", "app/ledger"), 3, check_recovered);
+}
+
+#[test]
+fn long_backup_of_joined_app_survives_kills() {
+    kill_during(home(78, &[]), &backup("second"), 7, |simulation| {
+        succeed(simulation, &backup("second"));
+        wait_until_ready(simulation, "ledger");
+        write_notes(simulation, "later");
+        succeed(simulation, &restore_ledger());
+        assert_eq!(read_state(simulation, "ledger"), ("changed".into(), OLD));
+    });
+}

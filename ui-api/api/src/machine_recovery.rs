@@ -1,0 +1,42 @@
+//! Restoring the apps and folders of a lost machine on another one.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// The body of `POST /hearth/v1/machines/NAME/recover`.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct MachineRecoveryRequest {
+    /// The machine that gets them.
+    pub to: String,
+    /// Only find the backups, and change nothing.
+    #[serde(default)]
+    pub dry_run: bool,
+}
+
+/// The answer of `POST /hearth/v1/machines/NAME/recover`.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct MachineRecovery {
+    /// All that is still on the lost machine, with folders first.
+    pub items: Vec<RecoveredItem>,
+    /// Such as a target that cannot be read, and may have newer backups.
+    pub warnings: Vec<String>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct RecoveredItem {
+    /// Such as `app/gitea` or `folder/films`.
+    pub item: String,
+    /// The BackupTarget with its last backup.
+    pub target: Option<String>,
+    /// The name of that backup.
+    pub backup: Option<String>,
+    /// The time of that backup.
+    pub time: Option<String>,
+    /// The name of the Restore that is working on it.
+    pub restore: Option<String>,
+    /// Why it stays on the lost machine.
+    pub problem: Option<String>,
+}
