@@ -54,10 +54,12 @@ mod accept_change;
 mod plan;
 mod act;
 mod status;
+mod replicas;
 
 pub use observe::ContainerObservation;
 pub(crate) use observe::secret_value;
 pub use plan::{ContainerAction, ContainerStep};
+pub use replicas::WithReplicas;
 
 pub struct ContainerController {
     store: Store,

@@ -101,6 +101,11 @@ pub fn add_controllers(
         backends: backends.clone(),
         check_approval: check_approval.clone(),
     });
+    engine.add(crate::swarm::SwarmMemberController {
+        store: store.clone(),
+        backends: backends.clone(),
+        check_approval: check_approval.clone(),
+    });
     engine.add(RemoteAccessController { store: store.clone(), backends: backends.clone(), check_approval });
     engine.add(RemoteDeviceController {
         store: store.clone(),

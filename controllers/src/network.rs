@@ -1,5 +1,5 @@
-//! The Network controller creates one Docker bridge network per Network object, with the subnet that the
-//! store assigned.
+//! The Network controller creates one Docker network per Network object, with the subnet that the store assigned: a
+//! bridge, or an overlay once the swarm exists.
 //!
 //! - **Reads** the network as inspected and, before it creates one, all address ranges that are in use.
 //! - **Owns** the network. Containers connect themselves.
@@ -21,12 +21,12 @@ use hearth_backends::{BackendEvent, Events, Networks};
 use hearth_engine::accept_change::{CANNOT_ACCEPT, accept_field};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
-    StepError, Trigger, Unavailable, spec_hash,
+    StepError, Trigger, Unavailable, Wait, Watch, Watches, spec_hash,
 };
 use hearth_engine::{Key, Object, Query, Store, WriteOptions};
 use hearth_kinds::baseline::{Baseline, Deviation};
 use hearth_kinds::network::{Pool, Subnet};
-use hearth_kinds::{Network, NetworkStatus};
+use hearth_kinds::{Network, NetworkStatus, SwarmMember};
 use hearth_meta::{FieldDiff, Reason, labels};
 use serde_json::Value;
 
@@ -52,6 +52,8 @@ pub struct NetworkObservation {
     baseline: Option<Baseline>,
     /// If the network does not exist and its subnet is in use.
     subnet_change: Option<SubnetChange>,
+    /// If it is an overlay and there is no swarm.
+    missing_swarm: Option<Wait>,
 }
 
 /// The subnet to use instead of one that is in use.
@@ -107,7 +109,8 @@ impl NetworkController {
         let mut used = self.networks.used_ranges().await.map_err(unavailable)?;
         let own_name = RangeUser::Network(self.backend_name(desired));
         used.retain(|used| used.user != own_name);
-        let assigned = self.store.list(&Query::of::<Network>()).items;
+        let mut assigned = self.store.list(&Query::of::<Network>()).items;
+        assigned.extend(self.store.on_all_nodes().list(&Query::of::<SwarmMember>()).items);
         let assigned = assigned.iter().filter_map(|network| network.spec()["subnet"].as_str());
         Ok(subnet_change(old, self.pool, &assigned.collect(), &used))
     }
@@ -160,6 +163,13 @@ impl Controller for NetworkController {
     const NAME: &'static str = "network";
     const RECORDS_STORE_VERSION: bool = true;
 
+    fn watches(&self) -> Watches {
+        Watches {
+            owned: Vec::new(),
+            related: vec![Watch::of::<SwarmMember>(crate::disk::all_keys::<Network>)],
+        }
+    }
+
     fn backend_events(&self) -> Option<BoxStream<'static, Trigger>> {
         let naming = self.naming.clone();
         Some(backend_events::triggers(&self.events, move |event| match event {
@@ -194,7 +204,9 @@ impl Controller for NetworkController {
         };
         let baseline = baseline::load(&self.store, desired)
             .filter(|baseline| network.as_ref().is_some_and(|network| network.id == baseline.id));
-        Ok(NetworkObservation { network, ownership, baseline, subnet_change })
+        let missing_swarm =
+            desired.object.spec.overlay.then(|| crate::swarm::wait_for_swarm(&self.store)).flatten();
+        Ok(NetworkObservation { network, ownership, baseline, subnet_change, missing_swarm })
     }
 
     fn diff(&self, desired: &Desired<Network>, observed: &NetworkObservation) -> Comparison {
@@ -227,6 +239,7 @@ impl Controller for NetworkController {
                     labels: self.naming.labels(desired, &self.store, &applied_hash),
                     subnet: spec.subnet.clone().unwrap_or_default(),
                     internal: spec.internal,
+                    overlay: spec.overlay,
                     name,
                 };
                 let id = self.networks.create(&new).await.map_err(step_error)?;
@@ -313,7 +326,7 @@ fn plan(desired: &Desired<Network>, observed: &NetworkObservation) -> Plan<Netwo
         return match &observed.subnet_change {
             _ if desired.deleting => Plan::nothing(),
             Some(change) => Plan::steps(vec![NetworkStep::ChangeSubnet(change.clone())]),
-            None => create(),
+            None => observed.missing_swarm.clone().map_or_else(create, Plan::wait),
         };
     };
     let differences = creation_differences(&desired.object, network, observed.baseline.as_ref());
@@ -407,7 +420,8 @@ fn creation_differences(
     if let Some(subnet) = &desired.spec.subnet {
         FieldDiff::compare(&mut differences, "spec.subnet", subnet, &observed.subnet);
     }
-    FieldDiff::compare(&mut differences, "driver", &"bridge".to_owned(), &observed.driver);
+    let driver = if desired.spec.overlay { "overlay" } else { "bridge" };
+    FieldDiff::compare(&mut differences, "driver", &driver.to_owned(), &observed.driver);
     for setting in &observed.unmanaged_settings {
         differences.push(FieldDiff::new("sandbox", None, Some(setting.clone())));
     }

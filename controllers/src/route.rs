@@ -28,6 +28,7 @@ use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::network::{Pool, Subnet};
 use hearth_kinds::route::{RouteMode, Upstream};
 use hearth_kinds::{App, Container, Domain, Exposure, HomeNetwork, Network, Route, RouteStatus, SYSTEM};
+use hearth_meta::node::MAIN;
 use hearth_meta::{FieldDiff, ObjectRef, Reason, Time};
 
 use crate::errors::{step_error, unavailable};
@@ -41,6 +42,7 @@ pub(crate) mod app_access;
 mod describe;
 mod listeners;
 mod proxy_start;
+pub mod remote;
 mod splash;
 
 pub(crate) use app_access::uses_issuer;
@@ -69,6 +71,9 @@ pub struct RouteObservation {
     proxy: ObservedProxy,
     /// The address that each Route leads to, by its uid. Missing while the container has none.
     upstreams: BTreeMap<String, Ipv4Addr>,
+    /// The answer of each Route that leads to a joined machine or to replicas, by its uid.
+    remote: BTreeMap<String, RouteAction>,
+    relay_folder: Option<String>,
     /// The first routes: the issuer if an app uses it, one that keeps apps from calling each other and the dashboard, and
     /// the dashboard.
     system_routes: Vec<ProxyRoute>,
@@ -112,7 +117,9 @@ impl RouteController {
     /// The address of a container on a network of its namespace: the one that Hearth assigned to it, or else
     /// the current one.
     fn find_address(&self, namespace: &str, upstream: &Upstream) -> Result<Option<Ipv4Addr>, Unavailable> {
-        let find = |kind: &str, name: &str| self.store.get(&Key::new(kind, namespace, name));
+        // The addresses of a joined machine mean nothing here, and it could report any.
+        let store = self.store.on_node(MAIN);
+        let find = |kind: &str, name: &str| store.get(&Key::new(kind, namespace, name));
         let Some(container) = find("Container", &upstream.container) else { return Ok(None) };
         let mut container = self.typed.read::<Container>(&container)?;
         if container.spec.host_network {
@@ -142,8 +149,9 @@ fn proxy_route(desired: &Desired<Route>, observed: &RouteObservation) -> ProxyRo
     let spec = &desired.object.spec;
     let hosts = observed.aliases.extend(&spec.hosts);
     let upstream = spec.upstream.as_ref().filter(|_| spec.mode == RouteMode::Upstream);
-    let action = match (upstream, observed.upstreams.get(desired.uid())) {
-        (Some(upstream), Some(address)) => {
+    let action = match (observed.remote.get(desired.uid()), upstream, observed.upstreams.get(desired.uid())) {
+        (Some(action), ..) => action.clone(),
+        (None, Some(upstream), Some(address)) => {
             RouteAction::ReverseProxy { address: format!("{address}:{}", upstream.port) }
         }
         _ => {
@@ -166,13 +174,16 @@ impl Controller for RouteController {
     fn watches(&self) -> Watches {
         let addresses = |old: &Object, new: &Object| {
             is_proxy(new)
+                || old.node() != new.node()
                 || old.spec()["networks"] != new.spec()["networks"]
                 || old.status()["addresses"] != new.status()["addresses"]
+                || old.status()["replicas"] != new.status()["replicas"]
         };
         let related = vec![
             Watch::of::<Container>(routes_of_container).if_changed(addresses),
-            Watch::of::<Network>(all_routes)
-                .if_changed(|old, new| old.spec()["subnet"] != new.spec()["subnet"]),
+            Watch::of::<Network>(all_routes).if_changed(|old, new| {
+                old.spec()["subnet"] != new.spec()["subnet"] || old.node() != new.node()
+            }),
             Watch::of::<HomeNetwork>(all_routes),
             Watch::of::<Exposure>(all_routes),
             Watch::of::<Domain>(all_routes)
@@ -212,11 +223,13 @@ impl Controller for RouteController {
     }
 
     async fn observe(&self, desired: &[Desired<Route>]) -> Result<RouteObservation, Unavailable> {
-        let mut upstreams = BTreeMap::new();
+        let (mut upstreams, mut remote) = (BTreeMap::new(), BTreeMap::new());
         for route in desired {
             let Some(upstream) = &route.object.spec.upstream else { continue };
             let address = self.find_address(route.namespace(), upstream)?;
             upstreams.extend(address.map(|address| (route.uid().to_owned(), address)));
+            let action = remote::find_action(&self.store, route);
+            remote.extend(action.map(|action| (route.uid().to_owned(), action)));
         }
         let aliases = aliases::Aliases::load(&self.store);
         let (mut dashboard, home) = (self.dashboard.clone(), home_network::load(&self.store));
@@ -240,6 +253,8 @@ impl Controller for RouteController {
         Ok(RouteObservation {
             proxy,
             upstreams,
+            remote,
+            relay_folder: remote::find_relay_folder(&self.store),
             system_routes,
             blocked_ports,
             home,

@@ -4,10 +4,11 @@
 pub mod approvals;
 mod backends;
 mod client;
+pub mod joining;
 pub mod mirror;
 
-pub use backends::{CHANGE_PATH, READ_PATH, UNPACK_PATH, UPLOAD_PATH};
-pub use client::{Client, Link, is_agent_away};
+pub use backends::{CHANGE_PATH, READ_PATH, RELAY_PATH, UNPACK_PATH, UPLOAD_PATH};
+pub use client::{Client, Link, is_agent_away, send_over};
 pub use hearth_backends::BackendError;
 
 /// The major version of the protocol. A server and an agent work together only if theirs are equal.
@@ -16,6 +17,8 @@ pub const PROTOCOL: u32 = 1;
 pub const PROTOCOL_HEADER: &str = "hearth-protocol";
 /// The file name of the agent's socket in its runtime directory.
 pub const SOCKET_NAME: &str = "agent.sock";
+/// Beside it: the socket through which visitors reach the replicas on the first machine.
+pub const REPLICAS_SOCKET_NAME: &str = "replicas.sock";
 /// Answers at once, whatever the protocol of the caller.
 pub const HEALTH_PATH: &str = "/healthz";
 /// The limit of a JSON body. The largest is a package of 16 MiB with its rendered files, in Base64.

@@ -10,6 +10,7 @@ use hearth_engine::store::StoreHooks;
 use hearth_engine::{Clock, Store, SystemClock};
 
 use crate::approvals::Approvals;
+use crate::joined::Link;
 use crate::launch::Launcher;
 use crate::mirror::{Mirror, open_store};
 use crate::{Config, policy, upgrade};
@@ -17,6 +18,7 @@ use crate::{Config, policy, upgrade};
 pub struct Agent {
     pub config: Config,
     pub launcher: Launcher,
+    pub link: Link,
     /// Copies of what the server has declared.
     pub store: Store,
     pub mirror: Mirror,
@@ -47,15 +49,17 @@ impl Agent {
 
     /// Like [`Agent::open`], for a simulation.
     pub async fn open_with(
-        config: Config,
+        mut config: Config,
         backends: Backends,
         state: &StateOptions,
     ) -> anyhow::Result<Arc<Self>> {
         let store = open_store(state).await?;
+        let link = Link::load(&state.directory)?;
+        config.launches_server &= !link.is_joined();
         let approvals = Approvals::open(&state.directory, store.clone(), state.is_new_machine)?;
         let backends = policy::guard(backends, &approvals, &config);
         let mirror = Mirror::new(store.clone(), &backends, approvals.clone(), &config);
-        Ok(Arc::new(Self { config, launcher: Launcher::default(), store, mirror, backends, approvals }))
+        Ok(Arc::new(Self { config, launcher: Launcher::default(), link, store, mirror, backends, approvals }))
     }
 }
 
@@ -86,11 +90,15 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
         dlna: Arc::new(hearth_linux::LinuxDlna { folders: folders.clone() }),
         disks: disks.clone(),
         disk_keys: disks,
+        relay: Arc::new(hearth_linux::LinuxRelay::new(folders.clone(), (*volumes).clone())),
         moves: Arc::new(hearth_linux::LinuxMoves::new(folders.clone(), (*volumes).clone())),
         other_files: Arc::new(hearth_linux::LinuxOriginals::new(folders.clone(), (*volumes).clone())),
         other_containers: docker.clone(),
         containers: docker.clone(),
         probes: docker.clone(),
+        swarm: docker.clone(),
+        services: docker.clone(),
+        images: docker.clone(),
         networks: docker,
         names: Arc::new(hearth_avahi::Avahi::new(None)),
         volumes: volumes.clone(),
@@ -116,7 +124,7 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
         sensors: Arc::new(hearth_linux::LinuxSensors::default()),
         host_config: Arc::new(hearth_linux::LinuxHostConfig),
-        // Images, events and the proxy are the server's concern.
+        // Events and the proxy are the server's concern.
         ..Backends::of(Remote::default())
     };
     Ok((backends, volumes))

@@ -3,6 +3,7 @@
 mod mounts;
 pub(crate) mod proxy;
 mod refusals;
+pub(crate) mod services;
 #[cfg(test)]
 mod tests;
 
@@ -97,6 +98,9 @@ impl Declarations for StoredDeclarations {
     async fn network(&self, name: &str) -> Result<DeclaredNetwork, GateError> {
         let object = self.find("Network", name)?;
         let spec = object.typed::<Network>().map_err(GateError::Unavailable)?.spec;
+        if spec.overlay {
+            services::require_manager(&self.agent).map_err(gate_error)?;
+        }
         let subnet: Subnet = spec.subnet.unwrap_or_default().parse().map_err(GateError::Unavailable)?;
         let pool: Subnet =
             self.agent.config.network_pool.to_string().parse().map_err(GateError::Unavailable)?;
@@ -108,7 +112,12 @@ impl Declarations for StoredDeclarations {
                 "subnet {subnet} overlaps {} ({}), which already exists",
                 used.user, used.range
             ))),
-            None => Ok(DeclaredNetwork { uid: object.uid().to_owned(), subnet, internal: spec.internal }),
+            None => Ok(DeclaredNetwork {
+                uid: object.uid().to_owned(),
+                subnet,
+                internal: spec.internal,
+                overlay: spec.overlay,
+            }),
         }
     }
 

@@ -10,14 +10,17 @@ mod approvals;
 mod config;
 pub mod disk;
 pub mod gate;
+pub mod joined;
 mod policy;
 pub mod launch;
 mod probe;
 pub mod recovery;
+mod replicas;
 pub mod mirror;
 mod run;
 pub mod socket;
 mod systemd;
+mod traffic;
 pub mod upgrade;
 
 pub use agent::{Agent, StateOptions};

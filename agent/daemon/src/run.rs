@@ -3,6 +3,7 @@
 use std::time::Duration;
 
 use anyhow::Context;
+use hearth_agent_client::REPLICAS_SOCKET_NAME;
 use tokio::signal::unix::{SignalKind, signal};
 use tokio::task::JoinSet;
 use tokio_util::sync::CancellationToken;
@@ -16,7 +17,7 @@ use crate::{Agent, Config, api, disk, gate, socket, upgrade};
 /// Each costs memory, but a few that hang on a dead disk must not block a sign-in.
 const BLOCKING_THREADS: usize = 16;
 
-/// Runs the agent until SIGTERM or SIGINT, or until its executable is replaced.
+/// Runs the agent until SIGTERM or SIGINT, until its executable is replaced, or until it joins or leaves a home.
 pub fn run(config: Config) -> anyhow::Result<()> {
     let filter =
         tracing_subscriber::EnvFilter::try_new(&config.log).context("log: write a level such as info")?;
@@ -48,7 +49,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     finish_deletions(config);
     tokio::spawn(disk::prepare(&agent).await);
     hearth_linux::shares::Upkeep::new(config.folder_mounts()).start();
-    if config.launches_server
+    if (config.launches_server || agent.link.is_joined())
         && let Err(error) = hearth_linux::LinuxAccounts::forbid_ssh_passwords().await
     {
         tracing::warn!(%error, "cannot restrict SSH to keys; no account gets a shell until that works");
@@ -63,12 +64,19 @@ async fn serve(config: Config) -> anyhow::Result<()> {
     tasks.spawn(api::serve(api::router(agent.clone()), listener, Peer::Root, stop.clone()));
     let listener = socket::bind(&config.gate_socket(), config.account.gid)?;
     tasks.spawn(gate::serve(agent.clone(), remapping, listener, stop.clone()));
+    let listener = socket::bind(&config.run_dir.join(REPLICAS_SOCKET_NAME), config.account.gid)?;
+    tokio::spawn(crate::replicas::serve(agent.clone(), listener));
 
     if config.launches_server {
         let (agent, stop) = (agent.clone(), stop.clone());
         tasks.spawn(async move {
             stop.run_until_cancelled(Box::pin(agent.launcher.run(&agent.config))).await;
         });
+    }
+    if agent.link.is_joined() {
+        tasks.spawn(crate::joined::run(agent.clone(), stop.clone()));
+        tokio::spawn(crate::traffic::serve_gateways(agent.clone()));
+        tokio::spawn(agent.mirror.clone().survey(agent.backends.clone()));
     }
     // Not among the tasks: the watchdog must also be fed while they finish.
     if let Some(notifier) = Notifier::from_environment() {
@@ -80,6 +88,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
         _ = terminated.recv() => Ok(()),
         _ = interrupted.recv() => Ok(()),
         () = upgrade::replaced(&agent) => Ok(()),
+        () = agent.link.restart.cancelled() => Ok(()),
         error = first_panic(&mut tasks) => Err(error).context("a task of the agent failed"),
     };
     tracing::info!("stopping");

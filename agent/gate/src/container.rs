@@ -6,6 +6,7 @@ pub(crate) mod existing;
 mod limits;
 mod agreement;
 mod remapping;
+pub(crate) mod service;
 
 use http::{Method, StatusCode};
 use serde_json::json;
@@ -76,7 +77,7 @@ impl Exchange<'_> {
             Action::Inspect => return Ok(json_reply(StatusCode::OK, &container.summary())),
             Action::Start => (Method::POST, "/start", is_own),
             Action::Stop => (Method::POST, "/stop", is_own),
-            Action::Logs => (Method::GET, "/logs", is_own),
+            Action::Logs => (Method::GET, "/logs", is_own || self.is_replica(&container)),
             Action::Stats => (Method::GET, "/stats", is_own),
             Action::Remove => (Method::DELETE, "", owner != Owner::Other),
             // Docker reads as root, so never through mounts or while a process can swap a path for a link.

@@ -84,4 +84,6 @@ pub struct DeclaredNetwork {
     pub uid: String,
     pub subnet: Subnet,
     pub internal: bool,
+    /// Only on a machine whose root has approved that it manages a swarm.
+    pub overlay: bool,
 }

@@ -21,6 +21,7 @@ mod image;
 mod redact;
 mod upstream;
 
+pub use container::service::check_service;
 pub use declarations::{Declarations, DeclaredBind, DeclaredContainer, DeclaredNetwork, Labels, Source};
 pub use error::{GateError, Rule};
 pub use server::{Gate, Settings};

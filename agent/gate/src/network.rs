@@ -1,4 +1,4 @@
-//! Networks: plain bridges with one private subnet, which only the containers that declare them can join.
+//! Networks: plain bridges and overlays with one private subnet, which only the containers that declare them can join.
 
 use std::net::Ipv4Addr;
 
@@ -21,6 +21,7 @@ use crate::{GateError, Labels, Rule, call};
 const PRIVATE_RANGES: &[&str] =
     &["10.0.0.0/8", "172.16.0.0/12", "192.168.0.0/16", "100.64.0.0/10", "198.18.0.0/15"];
 const MIN_PREFIX_LEN: u8 = 24;
+const OVERLAY: &str = "overlay";
 
 #[derive(Deserialize, Serialize)]
 #[serde(rename_all = "PascalCase", deny_unknown_fields)]
@@ -28,6 +29,8 @@ pub(crate) struct NetworkBody {
     name: String,
     driver: String,
     internal: bool,
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    attachable: bool,
     #[serde(rename = "EnableIPv6", default)]
     enable_ipv6: bool,
     #[serde(rename = "IPAM")]
@@ -84,6 +87,13 @@ struct ExistingIpam {
     config: Option<serde_json::Value>,
 }
 
+impl ExistingNetwork {
+    /// A stopped container keeps an overlay under what the request called it, so that has to be its name.
+    fn key(&self) -> &str {
+        if self.driver == OVERLAY { &self.name } else { &self.id }
+    }
+}
+
 impl Exchange<'_> {
     pub(crate) async fn inspect_network(&self, name: &str) -> Result<Reply, GateError> {
         let (network, complete) = self.load_network(name).await?;
@@ -93,7 +103,9 @@ impl Exchange<'_> {
     pub(crate) async fn create_network(&self, body: &NetworkBody) -> Result<Reply, GateError> {
         let [addresses] = &body.ipam.config;
         self.require_managed_name(&body.name)?;
-        Rule::Forbidden.require(body.driver == "bridge", || "Driver: must be bridge".into())?;
+        let driver = if body.attachable { OVERLAY } else { "bridge" };
+        Rule::Forbidden
+            .require(body.driver == driver, || "Driver: must be bridge, or overlay with Attachable".into())?;
         Rule::Forbidden.require(!body.enable_ipv6, || "EnableIPv6: must be false".into())?;
         Rule::Forbidden.require(body.check_duplicate, || "CheckDuplicate: must be true".into())?;
         Rule::Forbidden.require(addresses.subnet.parse().is_ok_and(is_private), || {
@@ -101,6 +113,7 @@ impl Exchange<'_> {
         })?;
         let declared = self.declarations.network(&body.name).await?;
         let matches = [
+            ("Driver", body.attachable == declared.overlay),
             ("Internal", body.internal == declared.internal),
             ("IPAM.Config.Subnet", addresses.subnet == declared.subnet.to_string()),
             ("IPAM.Config.IPRange", addresses.range == declared.subnet.dynamic_range().to_string()),
@@ -118,7 +131,8 @@ impl Exchange<'_> {
     }
 
     pub(crate) async fn connect(&self, network: &str, body: ConnectBody) -> Result<Reply, GateError> {
-        let id = self.own_network_id(network).await?;
+        let own = self.load_own_network(network).await?;
+        let id = own.key();
         let (container, owner, _) = self.load_container(&body.container).await?;
         container.require_owner(owner == Owner::Server)?;
         let links = self.declarations.container(container.name()).await?.spec.networks;
@@ -141,14 +155,18 @@ impl Exchange<'_> {
             container.require_owner(owner == Owner::Server)?;
             body.container = container.id;
         }
-        let id = network.as_ref().map_or(name, |network| &network.id);
+        let id = network.as_ref().map_or(name, ExistingNetwork::key);
         self.docker.post(&format!("/networks/{id}/disconnect"), &body).await
     }
 
     pub(crate) async fn own_network_id(&self, name: &str) -> Result<String, GateError> {
+        Ok(self.load_own_network(name).await?.id)
+    }
+
+    async fn load_own_network(&self, name: &str) -> Result<ExistingNetwork, GateError> {
         let (network, _) = self.load_network(name).await?;
         Rule::Foreign.require(self.is_own(&network), || format!("network {name} is not the server's"))?;
-        Ok(network.id)
+        Ok(network)
     }
 
     /// Docker also accepts the prefix of an ID, with which all networks could be found.

@@ -88,6 +88,7 @@ backends! {
     interfaces: Interfaces, InterfacesRequest;
     dlna: Dlna, DlnaRequest;
     moves: Moves, MovesRequest;
+    relay: Relay, RelayRequest;
     shares: Shares, SharesRequest;
     accounts: Accounts, AccountsRequest;
     host: Host, HostRequest;
@@ -104,4 +105,6 @@ backends! {
     tailnet: Tailnet, TailnetRequest;
     other_containers: OtherContainers, OtherContainersRequest;
     other_files: OtherFiles, OtherFilesRequest;
+    swarm: Swarm, SwarmRequest;
+    services: Services, ServicesRequest;
 }

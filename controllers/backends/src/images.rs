@@ -74,7 +74,7 @@ pub trait Images: Send + Sync {
 }
 
 /// An account at a registry. Without `Debug`, so that it cannot be logged.
-#[derive(Clone, PartialEq, Eq)]
+#[derive(Clone, PartialEq, Eq, serde::Serialize, serde::Deserialize)]
 pub struct RegistryCredentials {
     pub username: String,
     pub password: String,

@@ -85,6 +85,8 @@ pub struct NewNetwork {
     pub subnet: String,
     /// Whether containers on it have no access to other networks.
     pub internal: bool,
+    /// Whether it spans the swarm that this machine manages, instead of being a bridge.
+    pub overlay: bool,
     pub labels: BTreeMap<String, String>,
 }
 

@@ -4,7 +4,7 @@ use std::collections::BTreeSet;
 use std::net::IpAddr;
 
 use hearth_backend_macros::backend;
-use hearth_kinds::home_network::IpNet;
+use hearth_kinds::home_network::{IpNet, ProxyLocation};
 use hearth_kinds::permissions::HostPort;
 
 use crate::BackendError;
@@ -22,6 +22,14 @@ pub trait Perimeter: Send + Sync {
     /// Replaces Hearth's rules, and no others. They last until the machine restarts.
     #[write(WriteFilter)]
     async fn write_filter(&self, filter: &PortFilter) -> Result<(), BackendError>;
+
+    /// Whether the ports of Docker Swarm are open to exactly these addresses; without any, whether there is no such rule.
+    #[read(InspectSwarmFilter)]
+    async fn has_swarm_filter(&self, members: &[std::net::Ipv4Addr]) -> Result<bool, BackendError>;
+
+    /// Replaces those rules. They last until the machine restarts.
+    #[write(WriteSwarmFilter)]
+    async fn write_swarm_filter(&self, members: &[std::net::Ipv4Addr]) -> Result<(), BackendError>;
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -50,6 +58,9 @@ pub struct PortFilter {
     pub blocks_metadata: bool,
     pub ports: BTreeSet<HostPort>,
     pub networks: Vec<IpNet>,
+    /// On a joined machine, what an app sends there is redirected to its gateway. Otherwise it would arrive with the
+    /// machine's address, and the proxy would take the app for a person at home.
+    pub remote_proxy: Option<ProxyLocation>,
 }
 
 #[derive(Clone, Debug, Default, PartialEq, Eq)]
@@ -62,7 +73,7 @@ pub struct FilterState {
 impl Observation for FilterState {}
 
 impl PortFilter {
-    /// Whether it needs no rules.
+    /// Whether it drops nothing.
     pub fn is_empty(&self) -> bool {
         self.ports.is_empty() && !self.blocks_metadata
     }

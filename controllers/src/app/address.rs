@@ -55,6 +55,7 @@ pub(super) fn declared_route(rendering: &Rendering<'_>, children: &Children) -> 
         status.and_then(|status| status.port).is_some_and(|port| port.state == PortState::Closed);
     let is_reachable = match (rendering.app().spec.state, container.and_then(ResourceExt::summary)) {
         (Power::Stopped, _) => false,
+        _ if status.is_some_and(|status| status.replicas.iter().any(|replica| replica.ready)) => true,
         (Power::Running, Some(Summary::Ready)) => true,
         // Otherwise the address would switch between app and page at each crash.
         (Power::Running, Some(Summary::Degraded))

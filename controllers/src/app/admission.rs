@@ -97,7 +97,8 @@ pub(super) fn admit_app(
         return Err(vec![Problem::new("spec.mainService", message)]);
     }
     databases::add_services(app, &mut admitted)?;
-    let problems = grants::check(&app.spec, &admitted);
+    let problems =
+        [grants::check(&app.spec, &admitted), super::replicas::check(&app.spec, &admitted)].concat();
     grants::remove_port_warnings(&app.spec, &mut admitted);
     if problems.is_empty() { Ok(admitted) } else { Err(problems) }
 }

@@ -38,7 +38,7 @@ pub fn database_directory(request: &DatabaseRequest) -> String {
 }
 
 /// The job must not have the host name of the server.
-fn service_name(request: &DatabaseRequest) -> String {
+pub(super) fn service_name(request: &DatabaseRequest) -> String {
     if request.engine.is_shared() { format!("{}-data", request.name) } else { request.name.clone() }
 }
 
@@ -257,7 +257,7 @@ fn as_save(job: &Container) -> Container {
 }
 
 /// Why a job has not dumped its database.
-pub(super) fn find_save_failure<'a>(containers: impl IntoIterator<Item = &'a Container>) -> Option<String> {
+pub(crate) fn find_save_failure<'a>(containers: impl IntoIterator<Item = &'a Container>) -> Option<String> {
     let is_saved =
         |job: &Container| is_save(job) && job.current_status().is_some_and(|it| it.completed_at.is_some());
     let job = containers.into_iter().find(|job| is_job(job) && !is_saved(job))?;

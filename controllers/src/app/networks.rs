@@ -52,7 +52,12 @@ pub(super) fn uplink_name(rendering: &Rendering<'_>) -> Option<String> {
 
 pub(super) fn declared(rendering: &Rendering<'_>) -> Vec<Object> {
     let network = |name: &str, internal| {
-        let spec = NetworkSpec { internal, subnet: None, drift_policy: rendering.app().spec.drift_policy };
+        let spec = NetworkSpec {
+            internal,
+            overlay: rendering.has_replicas(),
+            subnet: None,
+            drift_policy: rendering.app().spec.drift_policy,
+        };
         rendering.child(Network::new(name, spec), None)
     };
     let is_internal = !rendering.app().spec.permissions.internet
@@ -72,7 +77,7 @@ pub(super) fn links(rendering: &Rendering<'_>, service: &Service) -> Vec<Network
             .extend([&user.name].into_iter().chain(&user.aliases).filter(|it| **it != service.name).cloned());
     }
     let is_main = is_for_stack(rendering.admitted, &None, service);
-    let address = rendering.subnet.filter(|_| is_main).map(Subnet::main_service);
+    let address = rendering.subnet.filter(|_| is_main && !rendering.has_replicas()).map(Subnet::main_service);
     let uplink = uplink_name(rendering).filter(|_| !is_offline(rendering, service));
     let uplink = uplink.map(|name| NetworkLink { name, aliases: Vec::new(), address: None });
     [NetworkLink { name: rendering.desired.name().to_owned(), aliases, address }]

@@ -127,7 +127,12 @@ fn plan_app(desired: &Desired<App>, observed: &AppObservation) -> Plan<AppStep> 
         // Stopping needs neither an image nor a valid compose file.
         return Plan::steps(stops);
     }
+    if observed.moving.is_on_trial() {
+        // A return to the old machine would undo an update or a hook.
+        return plan_source(observed);
+    }
     restart::plan(desired, observed)
+        .or_else(|| observed.moving.plan(desired))
         .or_else(|| update::plan(desired, observed))
         .or_else(|| hooks::plan_due(desired, observed))
         .unwrap_or_else(|| storage::plan_idle(desired, observed, plan_source(observed)))
@@ -288,9 +293,11 @@ fn prepare(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<AppStep>
 
 /// Deletes the containers of services that were removed from the compose file. Their data stays.
 fn delete_removed_services(declared: &[Object], children: &Children) -> Vec<AppStep> {
-    let is_declared = |name: &str| declared.iter().any(|container| container.name() == name);
+    let is_declared = |stored: &hearth_kinds::Container| {
+        declared.iter().any(|it| it.name() == stored.name() && super::replicas::can_become(stored, it))
+    };
     let containers = children.containers.iter();
-    let removed = containers.filter(|stored| !stored.is_terminating() && !is_declared(stored.name()));
+    let removed = containers.filter(|stored| !stored.is_terminating() && !is_declared(stored));
     removed.map(|stored| delete("Container", &stored.metadata)).collect()
 }
 
@@ -342,6 +349,8 @@ fn update_route(rendering: &Rendering<'_>, observed: &AppObservation) -> Vec<App
     let declared =
         if observed.updates.journal.keeps_app_closed() && rendering.app().spec.state == Power::Running {
             rendering.route(RouteMode::Splash, Splash::Updating)
+        } else if observed.moving.is_on_trial() && rendering.app().spec.state == Power::Running {
+            rendering.route(RouteMode::Splash, Splash::Starting)
         } else {
             declared_route(rendering, children)
         };

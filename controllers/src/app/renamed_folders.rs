@@ -15,6 +15,7 @@ pub(super) fn abandoned_data(rendering: &Rendering<'_>, children: &Children) -> 
     let mounts = rendering.services().iter().flat_map(|service| &service.mounts);
     let used: Vec<String> = mounts.map(|mount| rendering.volume_name(&mount.source)).collect();
     let mut sentences = Vec::from_iter(super::databases::abandoned_data(rendering, children));
+    sentences.extend(super::replicas::unkept_data(rendering));
     for service in rendering.services() {
         let container = children.container(&rendering.container_name(&service.name));
         let Some(container) = container.filter(|container| has_run(container)) else { continue };

@@ -106,6 +106,10 @@ impl<'a> Rendering<'a> {
         self.has_web_page() && !is_test
     }
 
+    pub(super) fn has_replicas(&self) -> bool {
+        self.app().spec.replica_count().is_some()
+    }
+
     pub(super) fn has_web_page(&self) -> bool {
         self.app().spec.slug.is_some() && self.main_port() != MainPort::Missing
     }
@@ -260,12 +264,13 @@ pub(super) fn child_metadata(app: &Desired<App>, name: &str) -> ObjectMeta {
     }
 }
 
-/// The fields that belong to a version of the app. Stopping and starting it creates no new revision, and neither
+/// The fields that belong to a version of the app. Stopping, starting and scaling it creates no new revision, and neither
 /// do closed ports, the port and time that Hearth waits for, or another subnet.
 pub(super) fn versioned_spec(container: &Object) -> serde_json::Value {
     let mut spec = container.spec().clone();
     if let Some(fields) = spec.as_object_mut() {
         fields.remove("power");
+        fields.remove("replicas");
         fields.remove("portsClosed");
         fields.remove("readinessPort");
         fields.remove("migrationDeadlineSeconds");

@@ -55,6 +55,7 @@ pub(super) fn container(rendering: &Rendering<'_>, service: &Service, pin: Strin
             RestartPolicy::OnFailure => Restart::OnFailure,
             RestartPolicy::Never => Restart::Never,
         },
+        replicas: super::replicas::count(&app.spec, service),
         power: app.spec.state,
         stop: Stop {
             grace_seconds: service.stop_grace.map_or(10, seconds),
@@ -233,7 +234,7 @@ fn mounted_file(rendering: &Rendering<'_>, file: &ServiceFile) -> MountedFile {
 /// The hosts of granted apps lead to the proxy, which every network reaches at its gateway. Jobs do not know them: a
 /// completed job would run again when the network gets another subnet.
 fn granted_hosts(rendering: &Rendering<'_>, service: &Service) -> Vec<ExtraHost> {
-    let has_hosts_file = !service.job && service.network_of.is_none();
+    let has_hosts_file = !service.job && service.network_of.is_none() && !rendering.has_replicas();
     let Some(subnet) = rendering.subnet.filter(|_| has_hosts_file) else { return Vec::new() };
     let is_declared = |host: &&String| service.extra_hosts.iter().any(|(name, _)| name == *host);
     let granted = rendering.granted_hosts.iter().filter(|host| !is_declared(host));

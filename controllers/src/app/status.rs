@@ -59,6 +59,7 @@ pub(super) fn report(
         status.granted =
             Permissions { internet: true, ..rendering.app().spec.permissions.clone() }.sentences();
         status.services = services(&rendering, children);
+        status.replicas = super::replicas::report(&rendering, children);
         status.warnings = warnings(&rendering, children);
         local_name::report(&mut status, &rendering, children);
         if let Ok(pins) = image_pins(&rendering, children) {

@@ -55,6 +55,7 @@ impl ContainerController {
                 let id = containers.create(&new).await.map_err(step_error)?;
                 self.record_creation(desired, &id, &diff::desired_hash(desired, &observed)).await
             }
+            ContainerAction::Replicas(action) => self.change_service(action, desired).await,
             ContainerAction::Connect(network) => self.connect(desired, network).await,
             ContainerAction::Disconnect(network) => {
                 let name = self.backend_name(desired);
@@ -161,7 +162,10 @@ impl ContainerController {
         Ok(file_mounts(spec, &paths))
     }
 
-    fn environment(&self, desired: &Desired<Container>) -> Result<BTreeMap<String, String>, StepError> {
+    pub(super) fn environment(
+        &self,
+        desired: &Desired<Container>,
+    ) -> Result<BTreeMap<String, String>, StepError> {
         let resolve = |variable| match resolve_env(&self.store, desired.namespace(), variable) {
             Ok((value, _)) => Ok((variable.name.clone(), value)),
             Err(message) => Err(StepError::new(Reason::SecretNotFound, message)),
@@ -199,7 +203,7 @@ fn data_mounts(
     desired.object.spec.mounts.iter().map(mount).collect()
 }
 
-fn unavailable_step(error: Unavailable) -> StepError {
+pub(super) fn unavailable_step(error: Unavailable) -> StepError {
     StepError::new(Reason::BackendUnavailable, error.to_string())
 }
 

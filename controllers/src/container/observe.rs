@@ -299,7 +299,10 @@ impl ContainerController {
         })
     }
 
-    fn networks(&self, desired: &Desired<Container>) -> Result<BTreeMap<String, NetworkRef>, Unavailable> {
+    pub(super) fn networks(
+        &self,
+        desired: &Desired<Container>,
+    ) -> Result<BTreeMap<String, NetworkRef>, Unavailable> {
         let mut networks = BTreeMap::new();
         for link in &desired.object.spec.networks {
             let (namespace, name) = link.target(desired.namespace());
@@ -352,7 +355,7 @@ pub(crate) fn secret_value(store: &Store, namespace: &str, secret: &SecretKeyRef
     String::from_utf8(bytes.0).map_err(|_| format!("Secret {name} key {key} is not text"))
 }
 
-fn unmet_dependencies(
+pub(super) fn unmet_dependencies(
     store: &Store,
     desired: &Desired<Container>,
 ) -> Result<Vec<UnmetDependency>, Unavailable> {

@@ -46,6 +46,8 @@ pub enum ContainerAction {
     Remove(String),
     /// Removes the configs and secrets that were mounted into it.
     RemoveMountedFiles,
+    /// Changes the service of a Container with replicas.
+    Replicas(super::replicas::ServiceAction),
 }
 
 /// Mounted files are removed after their container, so that Docker never starts a container without them.
@@ -351,7 +353,10 @@ fn wait_for_requirements(
         .or_else(|| stack::wait_for_owner(desired, observed).map(Plan::wait))
 }
 
-fn wait_for_dependencies(namespace: &str, unmet: &[UnmetDependency]) -> Option<Plan<ContainerAction>> {
+pub(super) fn wait_for_dependencies(
+    namespace: &str,
+    unmet: &[UnmetDependency],
+) -> Option<Plan<ContainerAction>> {
     if let Some(dependency) = unmet.iter().find(|dependency| dependency.lacks_health_check) {
         // Waiting would never end. Only a change of the compose file helps.
         let name = &dependency.container;
@@ -369,7 +374,7 @@ fn wait_for_dependencies(namespace: &str, unmet: &[UnmetDependency]) -> Option<P
     Some(Plan::wait(wait.on(on)))
 }
 
-fn wait_for_network(desired: &Desired<Container>, name: &str) -> Wait {
+pub(super) fn wait_for_network(desired: &Desired<Container>, name: &str) -> Wait {
     let network = ObjectRef::namespaced("Network", desired.namespace(), name);
     Wait::new(Reason::DependencyNotReady, format!("Waiting for network {name}")).on(vec![network])
 }
@@ -406,6 +411,7 @@ impl Step for ContainerStep {
     fn description(&self) -> String {
         let name = &self.container;
         match &self.action {
+            ContainerAction::Replicas(action) => action.description(name),
             ContainerAction::Create => format!("Create container {name}"),
             ContainerAction::Connect(network) => format!("Connect container {name} to network {network}"),
             ContainerAction::Disconnect(network) => {
@@ -425,6 +431,7 @@ impl Step for ContainerStep {
     fn event(&self) -> (&'static str, String) {
         let name = &self.container;
         match &self.action {
+            ContainerAction::Replicas(action) => action.event(name),
             ContainerAction::Create => ("Created", format!("Created container {name}")),
             ContainerAction::Connect(network) => {
                 ("Connected", format!("Connected container {name} to network {network}"))

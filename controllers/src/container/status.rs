@@ -57,7 +57,7 @@ pub(super) fn report(
     StatusReport { status, conditions }
 }
 
-fn ready_reason(desired: &Desired<Container>, is_completed: bool) -> Reason {
+pub(super) fn ready_reason(desired: &Desired<Container>, is_completed: bool) -> Reason {
     match (desired.object.spec.power, desired.object.spec.r#type) {
         (Power::Stopped, _) => Reason::Stopped,
         (_, ContainerType::Job) => Reason::Completed,
@@ -139,7 +139,7 @@ fn completion(
 
 /// When the container began to wait for its health check. The time stays the same across restarts of the
 /// server.
-fn waiting_since(
+pub(super) fn waiting_since(
     desired: &Desired<Container>,
     before: &ContainerStatus,
     outcome: &Outcome<ContainerStep>,
@@ -186,7 +186,7 @@ fn refine_summary(
     }
 }
 
-fn conditions(status: &ContainerStatus, container: Option<&ObservedContainer>) -> Vec<Condition> {
+pub(super) fn conditions(status: &ContainerStatus, container: Option<&ObservedContainer>) -> Vec<Condition> {
     let reason = status.common.reason.unwrap_or(Reason::InSync);
     let message = status.common.message.clone().unwrap_or_default();
     let is_ready = status.common.summary == Some(Summary::Ready);

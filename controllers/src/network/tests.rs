@@ -32,7 +32,13 @@ fn observe(ownership: Ownership) -> NetworkObservation {
         attached: vec!["hearth_household_photos-web".into()],
         unmanaged_settings: Vec::new(),
     };
-    NetworkObservation { network: Some(network), ownership, baseline: None, subnet_change: None }
+    NetworkObservation {
+        network: Some(network),
+        ownership,
+        baseline: None,
+        missing_swarm: None,
+        subnet_change: None,
+    }
 }
 
 #[test]

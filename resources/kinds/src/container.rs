@@ -9,12 +9,14 @@ use serde::{Deserialize, Serialize};
 
 mod mounted_file;
 mod readiness;
+mod replicas;
 mod rules;
 mod runtime_options;
 mod status;
 
 pub use mounted_file::{AppFile, MountedFile};
 pub use readiness::{EarlyCheck, PortState, PortStatus};
+pub use replicas::{MAX_REPLICAS, Replica};
 pub use rules::is_reserved;
 pub use runtime_options::{ExtraHost, RuntimeOptions, Ulimit};
 pub use status::{Address, ContainerStatus, CrashLoop, ExitCause, LastRun};
@@ -99,6 +101,10 @@ pub struct ContainerSpec {
     /// Whether it is a long-running service or a job.
     #[serde(default)]
     pub r#type: ContainerType,
+    /// Makes it a service of Docker Swarm with this many containers. It cannot be added or removed later.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 1, max = MAX_REPLICAS))]
+    pub replicas: Option<i32>,
     /// Restart policy for Docker.
     #[serde(default)]
     pub restart: Restart,

@@ -42,6 +42,9 @@ pub struct NetworkSpec {
     /// Whether containers on this network are cut off from the internet.
     #[serde(default)]
     pub internal: bool,
+    /// Whether it spans the machines of the Docker swarm.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub overlay: bool,
     /// Subnet, as a /24. Defaults to a free one from Hearth's pool.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub subnet: Option<String>,

@@ -79,6 +79,8 @@ pub static KINDS: &[Entry] = &[
     Entry::of::<crate::machine::Machine>(),
     Entry::of::<crate::network_change::NetworkChange>(),
     Entry::of::<crate::media_server::MediaServer>(),
+    Entry::of::<crate::swarm_member::SwarmMember>(),
+    Entry::of::<crate::r#move::Move>(),
 ];
 
 /// What a kind declares about itself.

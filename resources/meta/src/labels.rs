@@ -43,6 +43,10 @@ pub const LINEAGE: &str = "hearth.dev/lineage";
 /// Label on backend resources: resourceVersion of the store when they were created. A store with a lower version was
 /// restored from an older copy.
 pub const STORE_VERSION: &str = "hearth.dev/made-at";
+/// Label on the container of a replica: UID of its Container.
+pub const REPLICA_OF: &str = "hearth.dev/replica-of";
+/// Label on the container of a replica: the only port to which its machine passes visitors.
+pub const REPLICA_PORT: &str = "hearth.dev/replica-port";
 /// Label on a container: `Service` or `Job`.
 pub const TYPE: &str = "hearth.dev/type";
 /// Label on backend resources: hash of the fields that cannot change after creation.

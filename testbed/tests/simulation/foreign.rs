@@ -44,8 +44,13 @@ pub(crate) fn create_foreign_resources(machine: &Machine) {
         ("foreign", "192.168.7.0/24", BTreeMap::new()),
         ("hearth_household_others", "192.168.8.0/24", other_hearth),
     ] {
-        let network =
-            NewNetwork { name: name.into(), subnet: subnet.into(), internal: false, labels: labels.clone() };
+        let network = NewNetwork {
+            name: name.into(),
+            subnet: subnet.into(),
+            internal: false,
+            overlay: false,
+            labels: labels.clone(),
+        };
         now(Networks::create(machine, &network));
         now(Containers::create(machine, &container(name, &image, labels)));
         now(machine.start(name));

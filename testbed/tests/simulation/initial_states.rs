@@ -214,6 +214,7 @@ impl Obstacles {
             name: backend_name("shop"),
             subnet: "192.168.9.0/24".into(),
             internal: false,
+            overlay: false,
             labels: BTreeMap::new(),
         };
         now(Networks::create(machine, &network));

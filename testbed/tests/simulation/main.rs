@@ -8,6 +8,7 @@
 //! - `moving_in`: of an original and its App, exactly one runs in the end. `shared_databases`: servers follow their users.
 //! - `readiness`: an app is ready when it works, and what has a deadline.
 //! - `split_mode`: server and agent as two processes, each of which dies alone, with messages that get lost.
+//! - `machines`: several machines, which are cut off and crash. `moving_apps`: an app moves between them and loses no write.
 //! - `initial_states`, `restored_store`: the server starts with any combination of store and machine.
 //! - `mounted_files`, `replaced_resources`, `jobs`, `people`, `host_calls`: single guarantees. `budgets`, `overload`: the
 //!   cost of changes.
@@ -46,14 +47,18 @@ mod host_calls;
 mod host_config;
 mod initial_states;
 mod jobs;
+mod machines;
 mod manifests;
 mod mounted_files;
 mod moving_in;
+#[cfg(test)]
+mod moving_apps;
 mod nightly;
 mod overload;
 mod people;
 mod readiness;
 mod replaced_resources;
+mod replicas;
 mod restored_store;
 mod schedule;
 mod seeds;

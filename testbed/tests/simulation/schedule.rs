@@ -73,11 +73,14 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::RestoreSnapshot, "called only when an update fails or is undone; `updates` tests that"),
     (Op::AdoptDataDir, "called only when a user decides whose data it is"),
     (Op::ListInstances, "called only when the server starts, and for users"),
+    (Op::ReadArchitecture, "called only before an app moves to another machine"),
 ];
 
 /// Backends that the random households do not use. `host_calls`, `people`, `backups`, `disks`, `domain` and `moving_in` make
 /// their calls fail. No controller reads `Sensors` or uses `DiskKeys`.
 const UNUSED_BACKENDS: &[&str] = &[
+    "Services",
+    "Swarm",
     "Accounts",
     "Acme",
     "DiskKeys",
@@ -103,6 +106,7 @@ const UNUSED_BACKENDS: &[&str] = &[
     "Transfers",
     "Tunnel",
     "Uplink",
+    "Relay",
 ];
 
 /// Calls that only an app with grants or without a health check causes. `host_calls` makes them fail.

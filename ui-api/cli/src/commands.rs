@@ -41,6 +41,7 @@ mod expose;
 mod files;
 mod get;
 mod machine;
+mod move_app;
 mod health;
 mod help;
 mod history;
@@ -197,8 +198,10 @@ impl Command {
                     | Remote::Catalog(_)
                     | Delete(_)
                     | Install(_)
+                    | Remote::Move(_)
                     | Remote::Restart(_)
                     | Rollback(_)
+                    | Remote::Scale(_)
                     | Set(_)
                     | Start(_)
                     | Stop(_)
@@ -238,6 +241,8 @@ enum Remote {
     Rollback(rollback::Rollback),
     Edit(edit::Edit),
     Set(set::Set),
+    Scale(set::scale::Scale),
+    Move(move_app::MoveApp),
     Export(export::Export),
     Install(install::Install),
     ConfirmSetup(confirm_setup::ConfirmSetup),
@@ -389,6 +394,8 @@ async fn run_remote(verb: Remote, client: &Client, out: &Output) -> Outcome {
         Remote::Rollback(args) => rollback::run(args, client, out).await,
         Remote::Edit(args) => edit::run(args, client, out).await,
         Remote::Set(args) => set::run(args, client, out).await,
+        Remote::Scale(args) => set::run(args.into(), client, out).await,
+        Remote::Move(args) => Box::pin(move_app::run(args, client, out)).await,
         Remote::Export(args) => export::run(args, client, out).await,
         Remote::Install(args) => install::install(args, client, out).await,
         Remote::Upgrade(args) => Box::pin(upgrade::run(args, client, out)).await,

@@ -12,6 +12,8 @@ use hearth_meta::{SignedDuration, Timestamp};
 
 use crate::duration;
 
+pub(crate) mod replicas;
+
 /// The most lines that a `tail` after a filter keeps in memory.
 const MAX_FILTERED_TAIL: u32 = 10_000;
 

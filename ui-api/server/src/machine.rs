@@ -20,6 +20,7 @@ use crate::system::bundle;
 
 pub mod fake_machines;
 pub mod joined;
+pub mod links;
 mod port_conflicts;
 
 use joined::JoinedMachines;
@@ -114,11 +115,14 @@ fn backends_of_host(
         dlna: Arc::new(hearth_linux::LinuxDlna { folders: folders.clone() }),
         disks: disks.clone(),
         disk_keys: disks,
+        relay: Arc::new(hearth_linux::LinuxRelay::new(folders.clone(), (*volumes).clone())),
         moves: Arc::new(hearth_linux::LinuxMoves::new(folders.clone(), (*volumes).clone())),
         other_files: Arc::new(hearth_linux::LinuxOriginals::new(folders.clone(), (*volumes).clone())),
         other_containers: Arc::new(docker.clone()),
         containers: Arc::new(docker.clone().with_remapping(volumes.clone())),
         probes: Arc::new(docker.clone()),
+        swarm: Arc::new(docker.clone()),
+        services: Arc::new(docker.clone()),
         networks: Arc::new(docker.clone()),
         images: Arc::new(docker.clone()),
         events: Arc::new(docker),

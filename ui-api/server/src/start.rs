@@ -20,6 +20,8 @@ use crate::certificates::web_authority::WebAuthority;
 use crate::config::{Config, ServeOptions};
 use crate::http::{Server, ServerOptions};
 use crate::machine;
+use crate::machine::joined::Connector;
+use crate::machine::links::Links;
 use crate::store::{self, create_namespaces};
 use crate::system::{home_network, standard_folders};
 
@@ -27,6 +29,7 @@ mod disk;
 mod home_files;
 mod joined;
 mod observers;
+mod traffic;
 pub mod wiring;
 
 /// Runs `hearth serve`.
@@ -96,27 +99,28 @@ pub struct RunningServer {
     pub store: Store,
     controllers: wiring::Controllers,
     observers: observers::Observers,
-    copies: CopyTask,
+    copies: Task,
+    links: Task,
+    traffic: Task,
 }
 
-/// The task that makes the scheduled copies of the store.
-struct CopyTask {
+/// Work in the background, such as the scheduled copies of the store.
+struct Task {
     stop: CancellationToken,
     running: JoinHandle<()>,
 }
 
-impl CopyTask {
-    fn start(store: &Store) -> Self {
-        let (store, stop) = (store.clone(), CancellationToken::new());
-        let stopped = stop.clone();
-        Self { stop, running: tokio::spawn(async move { store.run_scheduled_copies(stopped).await }) }
+impl Task {
+    fn start<F: Future<Output = ()> + Send + 'static>(run: impl FnOnce(CancellationToken) -> F) -> Self {
+        let stop = CancellationToken::new();
+        Self { running: tokio::spawn(run(stop.clone())), stop }
     }
 
-    /// Completes a copy in progress.
+    /// Completes what is in progress.
     async fn stop(self) {
         self.stop.cancel();
         if let Err(error) = self.running.await {
-            tracing::error!(error = %error, "the task that copies the store failed");
+            tracing::error!(error = %error, "a task of the server failed");
         }
     }
 }
@@ -167,13 +171,18 @@ impl RunningServer {
             tracing::warn!(error = format!("{error:#}"), "apps are served without HTTPS");
         }
         let catalog = Arc::new(Catalog::new(&config.data_dir).with_agent(machine::remote_backends(config)));
-        let connector = Arc::new(machine::fake_machines::FakeMachines {
-            data_dir: config.data_dir.clone(),
-            clock: store.clock().clone(),
-        });
+        let links = Links::new(&store, config);
+        let connector: Arc<dyn Connector> = match config.fake {
+            true => Arc::new(machine::fake_machines::FakeMachines {
+                data_dir: config.data_dir.clone(),
+                clock: store.clock().clone(),
+            }),
+            false => Arc::new(links.clone()),
+        };
         let controllers =
             wiring::start_controllers(&store, (backends, agent), connector, catalog, config).await?;
         let machine = controllers.machine(config).await;
+        let addresses = machine.addresses.clone();
         let observers = observers::Observers::new(&store, machine.clone(), config);
         let options = ServerOptions {
             listen: config.listen,
@@ -182,6 +191,7 @@ impl RunningServer {
             engine: Some(controllers.engine()),
             manifests: controllers.manifests(),
             machine: Some(machine),
+            links: Some(links.clone()),
             issues: observers.issues.clone(),
             usage: observers.usage.clone(),
             notifier: Some(observers.notifier.clone()),
@@ -191,8 +201,12 @@ impl RunningServer {
         };
         match Server::start(options).await {
             Ok(server) => {
-                let copies = CopyTask::start(&store);
-                Ok(Self { server, store, controllers, observers, copies })
+                let copied = store.clone();
+                let copies = Task::start(|stop| async move { copied.run_scheduled_copies(stop).await });
+                let traffic =
+                    Task::start(|stop| traffic::run(links.clone(), addresses, controllers.services(), stop));
+                let links = Task::start(|stop| links.run(stop));
+                Ok(Self { server, store, controllers, observers, copies, links, traffic })
             }
             Err(error) => {
                 controllers.stop().await;
@@ -216,6 +230,8 @@ impl RunningServer {
         self.server.stop().await;
         self.observers.stop().await;
         self.controllers.stop().await;
+        self.traffic.stop().await;
+        self.links.stop().await;
         self.copies.stop().await;
         self.store.close().await;
     }

@@ -41,6 +41,7 @@ pub struct Docker {
     pub(crate) platform_digests: Arc<PlatformDigests>,
     pub(crate) host_routes: host_routes::Source,
     pub(crate) checks: Arc<Checks>,
+    pub(crate) swarm_token: Arc<std::sync::Mutex<Option<String>>>,
     pub(crate) known_root: Arc<tokio::sync::Mutex<Option<KnownRoot>>>,
     pub(crate) remapping: Option<Arc<dyn Remapping>>,
 }
@@ -67,6 +68,7 @@ impl Docker {
             image_cache: Arc::default(),
             platform_digests: Arc::default(),
             checks: Arc::default(),
+            swarm_token: Arc::default(),
             known_root: Arc::default(),
             remapping: None,
             host_routes: Arc::new(|| Box::pin(async { host_routes::read() })),

@@ -27,7 +27,7 @@ use hearth_backends::containers::{
 use hearth_backends::{BackendError, Containers};
 use hearth_meta::labels;
 
-pub(crate) use create::endpoint_for;
+pub(crate) use create::{endpoint_for, health_for, limited_log};
 pub(crate) use inspect::{endpoints, env_from, health_check_from};
 
 use crate::client::{Docker, READ_TIMEOUT, WRITE_TIMEOUT};

@@ -7,7 +7,7 @@
 //! - `transport`: one connection for each request, and the negotiation of the API version.
 //! - `error`: converts Docker's errors to `BackendError`.
 //! - `names`: validates names and image references.
-//! - `containers`, `networks`, `images`, `events`, `probes`: one capability each.
+//! - `containers`, `networks`, `images`, `events`, `probes`, `swarm`, `services`: one capability each.
 //! - `registry`, [`https`]: ask registries for newer images.
 //! - `remapping`: what a Docker with `userns-remap` needs.
 //! - [`system`]: Hearth's own images and the server's container.
@@ -24,6 +24,8 @@ mod networks;
 mod images;
 mod events;
 mod probes;
+mod swarm;
+mod services;
 mod registry;
 mod remapping;
 pub mod https;

@@ -27,6 +27,7 @@ use crate::error::{ADDRESS_TAKEN, has_message};
 use crate::names::check_name;
 
 const DRIVER: &str = "bridge";
+const OVERLAY: &str = "overlay";
 /// Docker's default driver for addresses.
 const ADDRESS_DRIVER: &str = "default";
 /// Options that Docker or its `default-network-opts` add, and that change nothing for an app: with this value, or with
@@ -35,6 +36,7 @@ const ADDED_OPTIONS: &[(&str, Option<&str>)] = &[
     ("com.docker.network.enable_ipv4", Some("true")),
     ("com.docker.network.enable_ipv6", None),
     ("com.docker.network.driver.mtu", None),
+    ("com.docker.network.driver.overlay.vxlanid_list", None),
     ("com.docker.network.container_iface_prefix", None),
     ("com.docker.network.host_ipv4", None),
     ("com.docker.network.host_ipv6", None),
@@ -233,7 +235,9 @@ fn request_for(config: &NewNetwork, subnet: Subnet) -> Result<Bytes, serde_json:
     };
     let mut request = serde_json::to_value(NetworkCreateRequest {
         name: config.name.clone(),
-        driver: Some(DRIVER.to_owned()),
+        driver: Some(if config.overlay { OVERLAY } else { DRIVER }.to_owned()),
+        // Jobs and databases are plain containers.
+        attachable: config.overlay.then_some(true),
         internal: Some(config.internal),
         // Docker's settings could turn it on, and the proxy knows apps only by their IPv4 subnets.
         enable_ipv6: Some(false),
@@ -268,8 +272,10 @@ fn listed(
 fn observed_from(response: NetworkInspect) -> ObservedNetwork {
     let unmanaged_settings = find_unmanaged_settings(&response);
     let first = response.ipam.and_then(|ipam| ipam.config).into_iter().flatten().find(is_ipv4);
-    let mut attached: Vec<String> =
-        response.containers.unwrap_or_default().into_values().filter_map(|endpoint| endpoint.name).collect();
+    // Swarm connects and disconnects its load balancer and its replicas itself.
+    let endpoints = response.containers.into_iter().flatten().filter(|(id, _)| !id.starts_with("lb-"));
+    let mut attached = Vec::from_iter(endpoints.filter_map(|(_, endpoint)| endpoint.name));
+    attached.retain(|name| !name.rsplit_once('.').is_some_and(|(_, task)| crate::swarm::is_swarm_id(task)));
     attached.sort();
     ObservedNetwork {
         id: response.id.unwrap_or_default(),
@@ -305,7 +311,7 @@ fn find_unmanaged_settings(response: &NetworkInspect) -> Vec<String> {
         }
     };
     add_if(response.enable_ipv6 == Some(true), "IPv6");
-    add_if(response.attachable == Some(true), "attachable");
+    add_if(response.attachable == Some(true) && response.driver.as_deref() != Some(OVERLAY), "attachable");
     add_if(response.ingress == Some(true), "ingress");
     add_if(response.config_only == Some(true), "only a configuration");
     let from = response.config_from.as_ref().and_then(|from| from.network.as_ref());

@@ -99,7 +99,7 @@ impl Probes for Docker {
     }
 }
 
-async fn accepts(address: Ipv4Addr, port: u16) -> bool {
+pub(crate) async fn accepts(address: Ipv4Addr, port: u16) -> bool {
     matches!(timeout(CONNECT_TIMEOUT, TcpStream::connect((address, port))).await, Ok(Ok(_)))
 }
 

@@ -103,6 +103,18 @@ impl Transport {
         read_body(self.clone().send(request).await?).await
     }
 
+    /// Sends and receives plain JSON. An empty response is `null`.
+    pub(crate) async fn exchange(
+        &self,
+        request: http::request::Builder,
+        body: Option<&serde_json::Value>,
+    ) -> Result<serde_json::Value, Error> {
+        let body = bollard::body_full(body.map(ToString::to_string).unwrap_or_default().into());
+        let request = request.header(CONTENT_TYPE, "application/json").body(body)?;
+        let response = read_body(self.clone().send(request).await?).await?;
+        Ok(if response.is_empty() { serde_json::Value::Null } else { serde_json::from_slice(&response)? })
+    }
+
     /// Requests Docker's API version and uses the newest one that both sides support.
     async fn negotiate_version(&self) -> Result<Version, Error> {
         let ping = Request::get("/_ping").body(Empty::<Bytes>::new())?;

@@ -311,6 +311,11 @@ pub(crate) fn run_user(user: &str) -> Result<RunUser, BackendError> {
     })
 }
 
+pub(crate) fn find_image<'a>(state: &'a State, reference: &str) -> Option<&'a Image> {
+    let reference = Reference::parse(reference).ok()?;
+    state.images.values().find(|image| image.matches(&reference))
+}
+
 fn is_digest(text: &str) -> bool {
     text.strip_prefix("sha256:")
         .is_some_and(|hex| hex.len() == 64 && hex.chars().all(|c| c.is_ascii_hexdigit()))

@@ -22,6 +22,8 @@ pub(crate) struct Network {
     pub(crate) name: String,
     subnet: Subnet,
     internal: bool,
+    #[serde(default)]
+    pub(crate) overlay: bool,
     labels: BTreeMap<String, String>,
     pub(crate) unmanaged_settings: Vec<String>,
 }
@@ -66,7 +68,7 @@ impl Network {
         ObservedNetwork {
             id: self.id.clone(),
             name: self.name.clone(),
-            driver: "bridge".into(),
+            driver: if self.overlay { "overlay" } else { "bridge" }.into(),
             subnet: format!("{}/{}", self.subnet.first, self.subnet.bits),
             internal: self.internal,
             labels: self.labels.clone(),
@@ -161,6 +163,7 @@ fn create(
         name: config.name.clone(),
         subnet,
         internal: config.internal,
+        overlay: config.overlay,
         labels: config.labels.clone(),
         unmanaged_settings,
     };

@@ -35,6 +35,15 @@ impl Perimeter for Machine {
         Ok(Surroundings { addresses, host_name: "attic".into(), search_domains: Vec::new() })
     }
 
+    async fn has_swarm_filter(&self, members: &[std::net::Ipv4Addr]) -> Result<bool, BackendError> {
+        Ok(self.read_state(|state| state.swarm.filter == members))
+    }
+
+    async fn write_swarm_filter(&self, members: &[std::net::Ipv4Addr]) -> Result<(), BackendError> {
+        self.update(|state| state.swarm.filter = members.to_vec());
+        Ok(())
+    }
+
     async fn inspect_filter(&self, filter: &PortFilter) -> Result<FilterState, BackendError> {
         Ok(FilterState { is_in_effect: self.filter_rules() == rules(filter), refused_at: BTreeSet::new() })
     }

@@ -43,6 +43,7 @@ pub(crate) struct State {
     pub(crate) receivers: crate::ReceiversState,
     pub(crate) originals: crate::Originals,
     pub(crate) samba: Samba,
+    pub(crate) swarm: crate::swarm::Cluster,
     pub(crate) disk: Disk,
     pub(crate) storage: Storage,
     pub(crate) accounts: AccountTable,

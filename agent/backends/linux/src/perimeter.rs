@@ -3,12 +3,15 @@
 //! The rules are one chain that `PREROUTING` of the table `mangle` leads to. Packets pass it before Docker translates
 //! their address, so it covers published ports, Docker's own proxy for IPv6, and programs on the network of the host.
 //! `DOCKER-USER` sees only the first of these. The chain never accepts a packet, so a firewall still applies after it.
+//!
+//! A joined machine has a second chain, in the table `nat`, for the calls of its apps to the proxy.
 
 use std::{fs, io};
 
 use async_trait::async_trait;
 use hearth_backends::perimeter::{FilterState, InterfaceAddress, PortFilter, Surroundings};
 use hearth_backends::{BackendError, Perimeter};
+use hearth_kinds::home_network::ProxyLocation;
 use hearth_kinds::permissions::HostPort;
 
 use crate::file_systems::run_blocking;
@@ -21,13 +24,21 @@ const METADATA: [(&str, &str); 3] =
 #[derive(Clone, Debug)]
 pub struct LinuxPerimeter {
     chain: Chain,
+    swarm_chain: Chain,
+    redirects: Chain,
     addresses: fn() -> io::Result<Vec<InterfaceAddress>>,
 }
 
 impl LinuxPerimeter {
     /// `name_prefix` keeps the rules of several servers on one machine apart.
     pub fn new(name_prefix: &str, addresses: fn() -> io::Result<Vec<InterfaceAddress>>) -> Self {
-        Self { chain: Chain::new(name_prefix, "home"), addresses }
+        let redirects = Chain::new(name_prefix, "apps").in_nat_table();
+        Self {
+            chain: Chain::new(name_prefix, "home"),
+            swarm_chain: Chain::new(name_prefix, "peer"),
+            redirects,
+            addresses,
+        }
     }
 
     /// The rules as iptables prints them.
@@ -52,6 +63,18 @@ impl LinuxPerimeter {
         format!("-A {} -p {protocol} -m {protocol} --dport {port} -j DROP", self.chain)
     }
 
+    /// The networks of apps have no IPv6.
+    fn redirect_rules(&self, proxy: &ProxyLocation) -> Vec<String> {
+        let rules = proxy.combinations().map(|(apps, address, (first, last))| {
+            let ports = if first == last { first.to_string() } else { format!("{first}:{last}") };
+            format!(
+                "-A {} -s {apps} -d {address}/32 -p tcp -m tcp --dport {ports} -j REDIRECT",
+                self.redirects
+            )
+        });
+        [self.redirects.jump()].into_iter().chain(rules).collect()
+    }
+
     fn inspect(&self, filter: &PortFilter) -> Result<FilterState, BackendError> {
         let mut state = FilterState { is_in_effect: true, ..FilterState::default() };
         for tool in tools() {
@@ -64,11 +87,16 @@ impl LinuxPerimeter {
             let has_dropped = |port: &&HostPort| observed.contains(&(self.drop_rule(**port), true));
             state.refused_at.extend(filter.ports.iter().filter(has_dropped));
         }
+        if let Some(proxy) = &filter.remote_proxy {
+            let observed = self.redirects.load(IPV4)?;
+            state.is_in_effect &= observed.iter().map(|(rule, _)| rule).eq(&self.redirect_rules(proxy));
+        }
         Ok(state)
     }
 
     fn write(&self, filter: &PortFilter) -> Result<(), BackendError> {
-        tools().try_for_each(|tool| self.chain.replace(tool, &self.rules(tool, filter)))
+        tools().try_for_each(|tool| self.chain.replace(tool, &self.rules(tool, filter)))?;
+        filter.remote_proxy.iter().try_for_each(|it| self.redirects.replace(IPV4, &self.redirect_rules(it)))
     }
 }
 
@@ -99,6 +127,16 @@ impl Perimeter for LinuxPerimeter {
             })
         })
         .await
+    }
+
+    async fn has_swarm_filter(&self, members: &[std::net::Ipv4Addr]) -> Result<bool, BackendError> {
+        let (chain, members) = (self.swarm_chain.clone(), members.to_vec());
+        run_blocking(move || crate::swarm_filter::is_in_effect(&chain, &members)).await
+    }
+
+    async fn write_swarm_filter(&self, members: &[std::net::Ipv4Addr]) -> Result<(), BackendError> {
+        let (chain, members) = (self.swarm_chain.clone(), members.to_vec());
+        run_blocking(move || crate::swarm_filter::write(&chain, &members)).await
     }
 
     async fn inspect_filter(&self, filter: &PortFilter) -> Result<FilterState, BackendError> {

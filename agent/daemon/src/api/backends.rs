@@ -9,9 +9,10 @@ use axum::response::IntoResponse;
 use axum::routing::post;
 use axum::{Json, Router};
 use futures::{StreamExt, stream};
-use hearth_agent_client::{CHANGE_PATH, READ_PATH, UNPACK_PATH, UPLOAD_PATH};
+use hearth_agent_client::{CHANGE_PATH, READ_PATH, RELAY_PATH, UNPACK_PATH, UPLOAD_PATH};
 use hearth_backends::files::{BLOCK_BYTES, FileRef};
 use hearth_backends::host::HostRequest;
+use hearth_backends::relay::CHUNK_BYTES;
 use hearth_backends::remote::{AgentRequest, Message, NewDataDir, encode, from_segment};
 use hearth_backends::{BackendError, Backends, Request};
 
@@ -26,6 +27,7 @@ pub(super) fn routes() -> Router<Arc<Agent>> {
         .route(CHANGE_PATH, post(execute))
         .route(&format!("{UNPACK_PATH}/{{data_dir}}"), post(unpack))
         .route(&format!("{UPLOAD_PATH}/{{file}}"), post(write_upload))
+        .route(&format!("{RELAY_PATH}/{{id}}"), post(push_bytes))
 }
 
 async fn execute(
@@ -40,6 +42,7 @@ async fn execute(
         }
         Message::Derived(request) => {
             requests::check(&agent, &request).await?;
+            crate::gate::services::check(&agent, &request).await?;
             request.execute(backends).await
         }
         Message::ByHand(request) => execute_by_hand(&agent, request).await,
@@ -61,6 +64,7 @@ async fn execute_by_hand(agent: &Agent, request: AgentRequest) -> Result<Vec<u8>
         AgentRequest::HealthCheck { id } => encode(&probes::run_health_check(agent, &id).await?),
         AgentRequest::IsListening { id, port } => encode(&probes::is_listening(agent, &id, port).await?),
         AgentRequest::ReadBlock(block) => agent.backends.files.read(&block).await,
+        AgentRequest::PullBytes { id } => agent.backends.relay.pull_bytes(&id).await?.encode(),
         AgentRequest::Addresses => encode(&hearth_avahi::reachable_addresses().map_err(|error| {
             BackendError::Unavailable(format!("cannot read the network addresses: {error}"))
         })?),
@@ -100,16 +104,27 @@ async fn unpack(State(agent): State<Arc<Agent>>, Path(segment): Path<String>, bo
 async fn write_upload(State(agent): State<Arc<Agent>>, Path(segment): Path<String>, body: Body) -> Reply<()> {
     let invalid = || BackendError::Rejected("the path does not describe an upload".into());
     let (at, offset): (FileRef, u64) = from_segment(&segment).ok_or_else(invalid)?;
+    let block = read_block(body, BLOCK_BYTES).await?;
+    Ok(Json(backends_for_change(&agent)?.file_changes.write(&at, offset, block).await?))
+}
+
+async fn push_bytes(State(agent): State<Arc<Agent>>, Path(segment): Path<String>, body: Body) -> Reply<()> {
+    let (id, bytes): (String, _) =
+        (from_segment(&segment).unwrap_or_default(), read_block(body, CHUNK_BYTES).await?);
+    Ok(Json(backends_for_change(&agent)?.relay.push_bytes(&id, bytes).await?))
+}
+
+async fn read_block(body: Body, limit: usize) -> Result<Vec<u8>, BackendError> {
     // Each chunk is freed at once. Collecting them would take new pages from the kernel for every block.
-    let (mut chunks, mut block) = (body.into_data_stream(), Vec::with_capacity(BLOCK_BYTES));
+    let (mut chunks, mut block) = (body.into_data_stream(), Vec::with_capacity(limit));
     while let Some(chunk) = chunks.next().await {
         let chunk = chunk.map_err(|_| BackendError::Unavailable("the block is incomplete".into()))?;
-        if block.len() + chunk.len() > BLOCK_BYTES {
-            return Err(BackendError::Rejected(format!("a block has at most {BLOCK_BYTES} bytes")).into());
+        if block.len() + chunk.len() > limit {
+            return Err(BackendError::Rejected(format!("a block has at most {limit} bytes")));
         }
         block.extend_from_slice(&chunk);
     }
-    Ok(Json(backends_for_change(&agent)?.file_changes.write(&at, offset, block).await?))
+    Ok(block)
 }
 
 /// A server with another store or an older copy changes nothing.

@@ -15,6 +15,8 @@ use tempfile::TempDir;
 use super::{StoredDeclarations, proxy};
 use crate::{Agent, Config};
 
+mod swarm;
+
 /// An agent with real data directories on a fake machine.
 async fn start() -> (StoredDeclarations, TempDir) {
     let folder = tempfile::tempdir().unwrap();
@@ -104,6 +106,7 @@ async fn network_cannot_take_addresses_in_use() {
         name: "home".into(),
         subnet: "172.30.0.0/16".into(),
         internal: false,
+        overlay: false,
         labels: [].into(),
     };
     gate.agent.backends.networks.create(&used).await.unwrap();

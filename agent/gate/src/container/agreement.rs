@@ -124,7 +124,7 @@ fn is_same_bind(bind: &Bind, declared: &DeclaredBind) -> bool {
 }
 
 /// The agent has no Secrets, so a secret variable may have any value.
-fn has_env(env: &[String], spec: &ContainerSpec) -> bool {
+pub(super) fn has_env(env: &[String], spec: &ContainerSpec) -> bool {
     let values: std::collections::BTreeMap<_, _> =
         env.iter().filter_map(|entry| entry.split_once('=')).collect();
     env.len() == spec.env.len()
@@ -168,6 +168,6 @@ fn is_same_port(port: &str, binding: &PortBinding, declared: &PublishedPort) -> 
 }
 
 /// The server adds a default where no limit is declared, and omits those that the kernel does not support.
-fn is_same_limit(requested: Option<i64>, declared: Option<i64>) -> bool {
+pub(super) fn is_same_limit(requested: Option<i64>, declared: Option<i64>) -> bool {
     requested.zip(declared).is_none_or(|(requested, declared)| requested == declared)
 }

@@ -7,7 +7,7 @@ use std::collections::BTreeMap;
 
 use bytes::Bytes;
 use hearth_backends::containers::remapping::original_source;
-use hearth_meta::labels::UID;
+use hearth_meta::labels::{REPLICA_OF, UID};
 use serde::de::IgnoredAny;
 use serde::{Deserialize, Serialize};
 use serde_json::{Value, json};
@@ -107,6 +107,12 @@ impl Exchange<'_> {
         }
         let owner = self.find_owner(&container).await?;
         Ok((container, owner, complete))
+    }
+
+    /// Whether Swarm has created it for a service of the server, which may only read its log.
+    pub(super) fn is_replica(&self, container: &ExistingContainer) -> bool {
+        container.config.labels.contains_key(REPLICA_OF)
+            && self.declarations.is_managed_name(container.name())
     }
 
     /// Labels alone prove nothing, since a container inherits those of its image.

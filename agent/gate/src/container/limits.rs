@@ -32,14 +32,10 @@ pub(super) fn check_body(body: &ContainerBody, settings: &Settings) -> Result<()
     let is_free = |binding: &PortBinding| {
         binding.host_port.parse().is_ok_and(|port: u16| port != 0 && !settings.reserved_ports.contains(&port))
     };
-    let has_safe_target = |mount: &Mount| {
-        let target = clean(match mount {
-            Mount::Bind(bind) => &bind.target,
-            Mount::Tmpfs(tmpfs) => &tmpfs.target,
-        });
-        !RUNTIME_PATHS.iter().any(|path| target.starts_with(path) || Path::new(path).starts_with(&target))
+    let has_safe_target = |mount: &Mount| match mount {
+        Mount::Bind(bind) => is_safe_target(&bind.target),
+        Mount::Tmpfs(tmpfs) => is_safe_target(&tmpfs.target),
     };
-    let working_dir = clean(body.working_dir.as_deref().unwrap_or_default());
     let limits = [
         (host.cap_drop == ["ALL"], "HostConfig.CapDrop: must be ALL"),
         (host.security_opt == [NO_NEW_PRIVILEGES], "HostConfig.SecurityOpt: must be no-new-privileges"),
@@ -53,10 +49,18 @@ pub(super) fn check_body(body: &ContainerBody, settings: &Settings) -> Result<()
             "HostConfig.PortBindings: choose another host port",
         ),
         (host.mounts.iter().all(has_safe_target), "HostConfig.Mounts: must not cover /proc, /sys or /dev"),
-        (!RUNTIME_PATHS.iter().any(|path| working_dir.starts_with(path)), "WorkingDir: must be in the image"),
+        (is_in_image(body.working_dir.as_deref().unwrap_or_default()), "WorkingDir: must be in the image"),
         (!body.labels.contains_key(TEMPORARY_LABEL), "Labels: must not mark it as temporary"),
     ];
     limits.into_iter().try_for_each(|(holds, message)| Forbidden.require(holds, || message.into()))
+}
+
+pub(super) fn is_safe_target(target: &str) -> bool {
+    is_in_image(target) && !RUNTIME_PATHS.iter().any(|path| Path::new(path).starts_with(clean(target)))
+}
+
+pub(super) fn is_in_image(path: &str) -> bool {
+    !RUNTIME_PATHS.iter().any(|runtime_path| clean(path).starts_with(runtime_path))
 }
 
 pub(super) async fn check_access(access: &Access<'_>, settings: &Settings) -> Result<(), GateError> {

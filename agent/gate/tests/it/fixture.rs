@@ -73,7 +73,7 @@ impl Declarations for Agent {
 
     async fn network(&self, _: &str) -> Result<DeclaredNetwork, GateError> {
         let subnet = self.0.lock().unwrap().subnet.parse().unwrap();
-        Ok(DeclaredNetwork { uid: "uid".into(), subnet, internal: true })
+        Ok(DeclaredNetwork { uid: "uid".into(), subnet, internal: true, overlay: false })
     }
 
     fn images(&self) -> Vec<String> {
@@ -203,6 +203,7 @@ impl Fixture {
             name: name.into(),
             subnet: self.state().subnet.clone(),
             internal: true,
+            overlay: false,
             labels: labels(),
         }
     }

@@ -199,6 +199,7 @@ impl<'a> TestContext<'a> {
             name: self.name(suffix),
             subnet: self.fixture.unused_subnet(),
             internal: false,
+            overlay: false,
             labels: self.labels(suffix),
         }
     }

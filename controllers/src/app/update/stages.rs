@@ -287,6 +287,7 @@ fn start(transaction: &Transaction, target: &Rendering<'_>, observed: &AppObserv
             let stored =
                 children.find("Container", new.name()).filter(|stored| !stored.object.is_terminating());
             stored.is_some_and(|stored| versioned_spec(&stored.object) != versioned_spec(new))
+                && children.container(new.name()).is_some_and(|it| crate::app::replicas::can_become(it, new))
         });
         if transaction.snapshot.is_some()
             && !containers.is_empty()

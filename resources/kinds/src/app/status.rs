@@ -48,6 +48,9 @@ pub struct AppStatus {
     /// Name of the Machine that it is on, unless that is `main`. It differs from `spec.node` until a move is complete.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,
+    /// The replicas of the main service, with `node: Any`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub replicas: Option<super::ReplicaCounts>,
     /// Name of the Disk that holds the data. It differs from `spec.storage` until a move is complete.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub storage: Option<String>,

@@ -6,7 +6,7 @@ use super::{Container, ContainerSpec, ContainerType, EnvVar, Restart};
 use crate::fields::check_unique;
 use crate::folder::check_mount;
 
-pub(crate) fn validate(new: &Container, _old: Option<&Container>) -> Vec<Problem> {
+pub(crate) fn validate(new: &Container, old: Option<&Container>) -> Vec<Problem> {
     let spec = &new.spec;
     let mut problems = check_unique("spec.env", spec.env.iter().map(|e| e.name.as_str()));
     problems.extend(check_unique("spec.mounts", spec.mounts.iter().map(|m| m.path.as_str())));
@@ -33,6 +33,10 @@ pub(crate) fn validate(new: &Container, _old: Option<&Container>) -> Vec<Problem
         problems.extend(check_mount(&format!("spec.folders[{index}]"), &mount.folder, &mount.path));
     }
     problems.extend(check_network_mode(new));
+    problems.extend(spec.check_replicas());
+    if old.is_some_and(|old| old.spec.replicas.is_some() != spec.replicas.is_some()) {
+        problems.push(Problem::new("spec.replicas", "cannot be added or removed; create another Container"));
+    }
     if spec.r#type == ContainerType::Service && spec.restart == Restart::Never {
         problems.push(Problem::new(
             "spec.restart",

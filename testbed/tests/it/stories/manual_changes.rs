@@ -215,7 +215,13 @@ async fn create_unmanaged_network(server: &TestServer, number: usize) -> String 
     let pool = server.config.network_pool.to_string();
     let name = format!("{}-by-hand", server.config.name_prefix);
     let subnet = pool.replace(".0.0/16", &format!(".{number}.0/24"));
-    let new = NewNetwork { name: name.clone(), subnet, internal: false, labels: BTreeMap::default() };
+    let new = NewNetwork {
+        name: name.clone(),
+        subnet,
+        internal: false,
+        overlay: false,
+        labels: BTreeMap::default(),
+    };
     server.backends.networks.create(&new).await.unwrap();
     name
 }

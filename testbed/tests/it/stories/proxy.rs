@@ -132,7 +132,13 @@ async fn everything_returns_after_networks_were_pruned(server: &TestServer) {
         server.machine.remove_network(network).await;
     }
     let name = format!("{}-by-hand", server.config.name_prefix);
-    let other = NewNetwork { name, subnet: subnet.clone(), internal: false, labels: BTreeMap::default() };
+    let other = NewNetwork {
+        name,
+        subnet: subnet.clone(),
+        internal: false,
+        overlay: false,
+        labels: BTreeMap::default(),
+    };
     let other = networks_api.create(&other).await.unwrap();
     server.start().await;
     server.wait_for_event("Network", "page", "SubnetChanged", &subnet, 0).await;

@@ -14,7 +14,7 @@ const GROUPS: [(&str, &str); 9] = [
         "Everyday commands",
         "status install logs restart stop start upgrade why backup uninstall get dashboard",
     ),
-    ("Change apps", "rollback set edit confirm-setup oidc catalog import export"),
+    ("Change apps", "rollback set scale move edit confirm-setup oidc catalog import export"),
     ("People and files", "person files share disk notify"),
     ("Reach it from outside", "domain remote expose"),
     ("Find a problem", "health doctor describe events history top tree support"),

@@ -22,6 +22,7 @@ use crate::wait::{self, Goal};
 
 mod path;
 mod assign;
+pub(super) mod scale;
 
 use assign::assign;
 use path::Assignment;

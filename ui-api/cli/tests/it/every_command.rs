@@ -35,6 +35,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("upgrade photos --set TITLE=x --dry-run", "/items/0/plan/differences/0"),
     ("edit photos --editor true", "/items/0/result"),
     ("confirm-setup photos", "/items/0/result"),
+    ("move photos main", "/items/0/node"),
     ("reconcile photos", "/items/0/result"),
     ("pause photos", "/items/0/pausedUntil"),
     ("resume photos", "/items/0/result"),
@@ -102,6 +103,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("files list films --trash", "/items/0/bytes"),
     ("files restore films/a.yaml", "/path"),
     ("machine", "/interfaces/0/address"),
+    ("machine list", "/items/0/name"),
     ("machine set --time-zone Europe/Berlin", "/items/0/result"),
     ("machine address 192.168.1.20/24", "/items/0/result"),
     ("machine televisions films", "/items/0/result"),
@@ -111,6 +113,8 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("machine update --yes", "/version"),
     ("machine restart --yes", "/result"),
     ("machine switch-off --yes", "/result"),
+    ("machine add shed", "/command"),
+    ("machine remove shed --yes", "/items/0/result"),
     ("remote on", "/status/publicKey"),
     ("remote", "/status/publicKey"),
     ("remote add phone --no-wait", "/settings"),
@@ -130,11 +134,12 @@ const EXAMPLES: &[(&str, &str)] = &[
 const WITHOUT_RESULT: [&str; 3] = ["serve", "agent", "completion"];
 
 /// Commands that need more than the server of this test, with what they need. Only their flag is checked.
-const NOT_RUN: [(&str, &str); 7] = [
-    ("the agent", "agent status,agent adopt,agent prune,agent approve,agent approver"),
+const NOT_RUN: [(&str, &str); 8] = [
+    ("an app with replicas", "scale"),
+    ("the agent", "agent status,agent adopt,agent prune,agent approve,agent approver,agent join,agent leave"),
     ("an installed package", "agent upgrade status,agent upgrade retry"),
     ("Docker", "package pin,package save,recover rebuild"),
-    ("another server", "catalog add,notify add,notify test,domain,domain set"),
+    ("another server", "catalog add,notify add,notify test,machine recover,domain,domain set"),
     ("a person's input", "person second-factor"),
     ("two erased drives", "disk combine"),
     ("an issue", "health snooze,health wake"),

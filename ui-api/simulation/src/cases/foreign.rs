@@ -16,6 +16,7 @@ pub(super) fn create(machine: &Machine, resource: &ForeignResource) -> Result<()
             name: name.clone(),
             subnet: resource.subnet.clone(),
             internal: false,
+            overlay: false,
             labels: resource.labels.clone(),
         };
         return now(Networks::create(machine, &network)).map(drop);

@@ -18,6 +18,7 @@ use hearth_kinds::fields::SecretKeyRef;
 use hearth_kinds::route::RouteMode;
 use hearth_kinds::{Container, ContainerSpec, Image, Network, Route, Volume};
 use hearth_meta::labels;
+use hearth_meta::node::MAIN;
 use k8s_openapi::ByteString;
 
 use super::{is_ready, naming};
@@ -25,6 +26,7 @@ use crate::Observation;
 
 /// Whether the object is ready according to the machine. False if the machine is unavailable.
 pub(super) fn matches_machine(observation: &Observation<'_>, object: &Object) -> bool {
+    let observation = &observation.on(if object.kind == "Route" { MAIN } else { object.node() });
     let (store, machine) = (observation.store, observation.machine);
     match object.kind.as_str() {
         "App" => are_dependents_ready(store, object),
@@ -54,6 +56,13 @@ fn are_dependents_ready(store: &Store, app: &Object) -> bool {
 /// The container runs, is healthy, and has the declared image, environment and mounts.
 fn is_container_ready(observation: &Observation<'_>, object: &Object) -> bool {
     let spec = object.spec();
+    if let Some(count) = spec["replicas"].as_u64() {
+        let services =
+            hearth_backends::Services::list(observation.machine).now_or_never().and_then(Result::ok);
+        let own = services.into_iter().flatten().filter(|it| it.label(labels::UID) == object.uid());
+        let tasks = own.flat_map(|service| service.tasks).count() as u64;
+        return if spec["power"] == "Stopped" { tasks == 0 } else { tasks >= count };
+    }
     let backend_name = naming().backend_name(namespace(object), object.name());
     let own = find_container(observation.machine, &backend_name)
         .filter(|container| container.labels.get(labels::UID).is_some_and(|uid| uid == object.uid()));
@@ -163,6 +172,11 @@ fn is_route_served(observation: &Observation<'_>, object: &Object, route: &Route
         (RouteAction::ReverseProxy { address }, Some(upstream), RouteMode::Upstream) => {
             let declared = declared_address(&upstream.container);
             declared.is_none_or(|declared| *address == format!("{declared}:{}", upstream.port))
+        }
+        (RouteAction::Balanced { .. }, Some(upstream), RouteMode::Upstream) => {
+            let container =
+                observation.store.get(&Key::of::<Container>(namespace(object), &upstream.container));
+            container.is_none_or(|it| it.node() != MAIN || it.spec()["replicas"].is_number())
         }
         // The container has no address yet.
         (RouteAction::StaticPage { .. }, Some(upstream), RouteMode::Upstream) => {

@@ -137,7 +137,7 @@ fn restart_for(restart: Restart) -> RestartPolicy {
     RestartPolicy { name: Some(name), maximum_retry_count: None }
 }
 
-fn limited_log() -> HostConfigLogConfig {
+pub(crate) fn limited_log() -> HostConfigLogConfig {
     let config = [("max-size", LOG_MAX_SIZE), ("max-file", LOG_MAX_FILE)];
     HostConfigLogConfig {
         typ: Some(LOG_DRIVER.to_owned()),
@@ -194,7 +194,7 @@ fn device_for(path: &str) -> DeviceMapping {
     }
 }
 
-fn health_for(health: &HealthCheck) -> HealthConfig {
+pub(crate) fn health_for(health: &HealthCheck) -> HealthConfig {
     HealthConfig {
         test: Some(health.test.clone()),
         interval: Some(health.interval_seconds.saturating_mul(NANOS_PER_SECOND)),

@@ -149,7 +149,11 @@ fn networks_from(response: &ContainerInspectResponse, id: &str) -> Vec<NetworkEn
         .map(|(name, endpoint)| NetworkEndpoint {
             name,
             aliases: requested_aliases(&endpoint, id),
-            address: endpoint.ipam_config.and_then(|config| config.ipv4_address?.parse().ok()),
+            // On an overlay, Docker reports the assigned address as if it had been requested.
+            address: endpoint
+                .ipam_config
+                .filter(|_| !endpoint.network_id.as_deref().is_some_and(crate::swarm::is_swarm_id))
+                .and_then(|config| config.ipv4_address?.parse().ok()),
             network_id: endpoint.network_id.unwrap_or_default(),
             ip: endpoint.ip_address.unwrap_or_default(),
         })

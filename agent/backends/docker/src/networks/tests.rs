@@ -43,6 +43,7 @@ fn request_checks_for_duplicate_name() {
         name: "net".to_owned(),
         subnet: "10.89.4.0/24".to_owned(),
         internal: true,
+        overlay: false,
         labels: BTreeMap::from([("a".to_owned(), "b".to_owned())]),
     };
     let request: serde_json::Value =

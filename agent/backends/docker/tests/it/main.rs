@@ -4,5 +4,6 @@
 
 mod docker_fixture;
 mod real_docker;
+mod real_swarm;
 mod platforms;
 mod mock_docker;

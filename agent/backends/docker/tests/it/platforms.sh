@@ -14,4 +14,6 @@ curl --silent --fail --retry 30 --retry-delay 1 --retry-connrefused http://$HEAR
 docker push --quiet $sample
 HEARTH_REAL=1 HEARTH_TEST_REGISTRY=$HEARTH_TEST_REGISTRY HEARTH_TEST_IMAGE_PREFIX=$HEARTH_TEST_IMAGE_PREFIX \
     /opt/test real_docker:: --skip long_ --test-threads 3
+HEARTH_TEST_DISPOSABLE_DOCKER=/run/docker.sock HEARTH_TEST_IMAGE_PREFIX=$HEARTH_TEST_IMAGE_PREFIX \
+    /opt/test real_swarm:: --ignored
 SCRIPT

@@ -18,7 +18,7 @@ pub(crate) struct Approve {
     /// Only the grants of this app, or of this object as the list names it. The namespace may be left out.
     #[arg(value_name = "KIND/NAME")]
     object: Option<String>,
-    /// Approve the grants of that object without asking, except SSH keys.
+    /// Approve the grants of that object without asking, except SSH keys and a swarm.
     #[arg(long, short, requires = "object")]
     yes: bool,
 }
@@ -54,7 +54,7 @@ pub(super) async fn approve(args: &Approve, agent: &Client, out: &Output) -> Out
         out.note("Nothing to approve.");
     } else if args.yes && pending.iter().any(Grant::needs_root) {
         // The server may have replaced the key since root last read the list.
-        return Err(Failure::usage("--yes does not approve SSH keys")
+        return Err(Failure::usage("--yes does not approve SSH keys or a swarm")
             .hint("run this on a terminal without --yes, and compare the key"));
     } else if !args.yes && !prompt::is_interactive(out) {
         return Err(Failure::usage("approving needs confirmation on a terminal")

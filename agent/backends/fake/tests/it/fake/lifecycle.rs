@@ -17,6 +17,7 @@ async fn network(machine: &Machine, name: &str, subnet: &str) -> NetworkAttachme
         name: name.into(),
         subnet: subnet.into(),
         internal: false,
+        overlay: false,
         labels: [(hearth_meta::labels::UID.to_owned(), "uid".to_owned())].into(),
     };
     Networks::create(machine, &requested).await.unwrap();

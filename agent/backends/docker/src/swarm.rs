@@ -1,0 +1,214 @@
+//! [`Swarm`] of Docker. It needs Docker's own socket, so in split mode the agent runs it.
+//!
+//! Hearth creates `docker_gwbridge` itself, so that replicas have addresses that the proxy knows as those of apps. A label on
+//! that network records the membership, since a worker can label nothing else.
+
+use std::sync::{MutexGuard, PoisonError};
+
+use async_trait::async_trait;
+use futures::FutureExt;
+use hearth_backends::swarm::{Membership, ObservedSwarm, SwarmState, Worker, check_token};
+use hearth_backends::{BackendError, Networks, Swarm};
+use hearth_kinds::swarm_member::parse_fingerprint;
+use http::{Method, Request};
+use serde_json::{Value, json};
+
+use crate::client::{Docker, WRITE_TIMEOUT};
+use crate::containers::none_if_absent;
+use crate::names::check_name;
+
+pub(crate) const GATEWAY_NETWORK: &str = "docker_gwbridge";
+const MEMBERSHIP_LABEL: &str = "hearth.dev/swarm-membership";
+/// Docker may start before the machine has its address. The packet filter guards the port.
+const LISTEN_ADDRESS: &str = "0.0.0.0:2377";
+/// Earlier versions silently ignore `NoNewPrivileges` of a service.
+const MIN_MAJOR_VERSION: u32 = 25;
+
+#[async_trait]
+impl Swarm for Docker {
+    async fn inspect(&self) -> Result<ObservedSwarm, BackendError> {
+        let (info, membership) = (self.load("/info").await?, self.find_membership().await?);
+        let obstacle = find_obstacle(&info, membership.is_some());
+        let mut observed =
+            ObservedSwarm { obstacle, has_token: self.offered_token().is_some(), ..ObservedSwarm::default() };
+        let Some(membership) = membership else { return Ok(observed) };
+        observed.state = parse_state(&info);
+        observed.node_id = text(&info["Swarm"]["NodeID"]);
+        if membership.manager.is_none() && observed.state == SwarmState::Active {
+            observed.fingerprint =
+                self.find_worker_token().await?.as_deref().and_then(parse_fingerprint).map(str::to_owned);
+            observed.workers = items(&self.load("/nodes").await?).filter_map(parse_worker).collect();
+        }
+        Ok(ObservedSwarm { membership: Some(membership), ..observed })
+    }
+
+    async fn enter(&self, membership: &Membership) -> Result<(), BackendError> {
+        let is_recorded = self.find_membership().await?.as_ref() == Some(membership);
+        if !self.is_outside_swarm().await? {
+            return is_recorded
+                .then_some(())
+                .ok_or(BackendError::Conflict("Docker is in another swarm".into()));
+        }
+        let mut request = json!({ "ListenAddr": LISTEN_ADDRESS, "AdvertiseAddr": membership.address });
+        if let Some(manager) = &membership.manager {
+            request["JoinToken"] = check_token(self.offered_token().clone(), manager)?.into();
+            request["RemoteAddrs"] = json!([format!("{}:2377", manager.address)]);
+        }
+        if !is_recorded {
+            self.create_gateway_network(membership).await?;
+        }
+        if membership.manager.is_some() {
+            return self.post("/swarm/join", &request).await.map(drop);
+        }
+        self.post("/swarm/init", &request).await?;
+        // No port is published, and its subnet 10.0.0.0/24 is that of many homes.
+        self.delete("/networks/ingress").await
+    }
+
+    async fn leave(&self) -> Result<(), BackendError> {
+        if self.find_membership().await?.is_none() {
+            return Ok(());
+        }
+        if !self.is_outside_swarm().await? {
+            self.post("/swarm/leave?force=true", &json!({})).await?;
+        }
+        self.offered_token().take();
+        Networks::remove(self, GATEWAY_NETWORK).await
+    }
+
+    async fn remove_worker(&self, id: &str) -> Result<(), BackendError> {
+        // The token first, since only a listed worker leads here again.
+        let swarm = self.load("/swarm").await?;
+        let path = format!("/swarm/update?rotateWorkerToken=true&version={}", swarm["Version"]["Index"]);
+        self.post(&path, &swarm["Spec"]).await?;
+        self.delete(&format!("/nodes/{}?force=true", check_name(id)?)).await
+    }
+
+    async fn find_worker_token(&self) -> Result<Option<String>, BackendError> {
+        if !self.is_manager().await? {
+            return Ok(None);
+        }
+        Ok(text(&self.load("/swarm").await?["JoinTokens"]["Worker"]))
+    }
+
+    async fn offer_token(&self, token: &str) -> Result<(), BackendError> {
+        *self.offered_token() = Some(token.to_owned());
+        Ok(())
+    }
+}
+
+impl Docker {
+    fn offered_token(&self) -> MutexGuard<'_, Option<String>> {
+        self.swarm_token.lock().unwrap_or_else(PoisonError::into_inner)
+    }
+
+    async fn find_membership(&self) -> Result<Option<Membership>, BackendError> {
+        let network = Networks::inspect(self, GATEWAY_NETWORK).await?;
+        Ok(network.and_then(|network| serde_json::from_str(network.labels.get(MEMBERSHIP_LABEL)?).ok()))
+    }
+
+    pub(crate) async fn is_manager(&self) -> Result<bool, BackendError> {
+        Ok(self.find_membership().await?.is_some_and(|membership| membership.manager.is_none()))
+    }
+
+    async fn is_outside_swarm(&self) -> Result<bool, BackendError> {
+        Ok(parse_state(&self.load("/info").await?) == SwarmState::Outside)
+    }
+
+    async fn create_gateway_network(&self, membership: &Membership) -> Result<(), BackendError> {
+        // Docker leaves one behind after any swarm.
+        Networks::remove(self, GATEWAY_NETWORK).await?;
+        let network = json!({
+            "Name": GATEWAY_NETWORK,
+            "EnableIPv6": false,
+            "IPAM": { "Config": [{ "Subnet": membership.subnet }] },
+            "Labels": { MEMBERSHIP_LABEL: json!(membership).to_string() },
+            // The replicas of all apps are on it, and must not reach each other.
+            "Options": {
+                "com.docker.network.bridge.name": GATEWAY_NETWORK,
+                "com.docker.network.bridge.enable_icc": "false",
+            },
+        });
+        self.post("/networks/create", &network).await.map(drop)
+    }
+
+    /// As plain JSON, so that writing a specification back loses no field.
+    pub(crate) async fn load(&self, path: &str) -> Result<Value, BackendError> {
+        self.read(self.transport.exchange(Request::get(path), None)).await
+    }
+
+    pub(crate) async fn post(&self, path: &str, body: &Value) -> Result<Value, BackendError> {
+        self.write(WRITE_TIMEOUT, self.transport.exchange(Request::post(path), Some(body))).await
+    }
+
+    pub(crate) async fn delete(&self, path: &str) -> Result<(), BackendError> {
+        let request = Request::builder().method(Method::DELETE).uri(path);
+        self.write(WRITE_TIMEOUT, self.transport.exchange(request, None).map(none_if_absent)).await.map(drop)
+    }
+}
+
+/// `None` also for an empty one.
+pub(crate) fn text(value: &Value) -> Option<String> {
+    value.as_str().filter(|text| !text.is_empty()).map(str::to_owned)
+}
+
+pub(crate) fn items(list: &Value) -> impl Iterator<Item = &Value> {
+    list.as_array().into_iter().flatten()
+}
+
+/// Whether Swarm has made an ID. Those of Docker itself have 64 characters.
+pub(crate) fn is_swarm_id(id: &str) -> bool {
+    id.len() == 25 && id.bytes().all(|byte| byte.is_ascii_alphanumeric())
+}
+
+fn parse_state(info: &Value) -> SwarmState {
+    match info["Swarm"]["LocalNodeState"].as_str() {
+        Some("inactive") => SwarmState::Outside,
+        Some("active") => SwarmState::Active,
+        Some("error" | "locked") => SwarmState::Failed(text(&info["Swarm"]["Error"]).unwrap_or_default()),
+        _ => SwarmState::Connecting,
+    }
+}
+
+/// `None` for the manager, and for a worker that has not connected yet.
+fn parse_worker(node: &Value) -> Option<Worker> {
+    let worker = Worker { id: text(&node["ID"])?, address: node["Status"]["Addr"].as_str()?.parse().ok()? };
+    (node["Spec"]["Role"] == "worker").then_some(worker)
+}
+
+fn find_obstacle(info: &Value, is_member: bool) -> Option<String> {
+    let version = info["ServerVersion"].as_str().unwrap_or_default();
+    if version.split('.').next().and_then(|major| major.parse().ok()) < Some(MIN_MAJOR_VERSION) {
+        Some(format!(
+            "Docker {version} cannot forbid a service new privileges; install Docker {MIN_MAJOR_VERSION} or newer"
+        ))
+    } else if info["LiveRestoreEnabled"] == true {
+        Some(
+            "Docker has live-restore, which rules out a swarm; remove it from /etc/docker/daemon.json".into(),
+        )
+    } else if !is_member && parse_state(info) != SwarmState::Outside {
+        Some("Docker is in a swarm that Hearth did not set up; `sudo docker swarm leave` ends that".into())
+    } else {
+        None
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{find_obstacle, json};
+
+    #[test]
+    fn names_what_keeps_docker_from_swarm() {
+        let obstacle = |version: &str, live_restore: bool, state: &str| {
+            let swarm = json!({ "LocalNodeState": state });
+            find_obstacle(
+                &json!({ "ServerVersion": version, "LiveRestoreEnabled": live_restore, "Swarm": swarm }),
+                false,
+            )
+        };
+        assert_eq!(obstacle("26.1.5+dfsg1", false, "inactive"), None);
+        assert!(obstacle("20.10.24+dfsg1", false, "inactive").unwrap().contains("new privileges"));
+        assert!(obstacle("28.5.2", true, "inactive").unwrap().contains("live-restore"));
+        assert!(obstacle("28.5.2", false, "active").unwrap().contains("did not set up"));
+    }
+}

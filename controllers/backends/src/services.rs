@@ -1,0 +1,122 @@
+//! Services of Docker Swarm, which the manager keeps, and their replicas on each machine. A service is named by the UID of
+//! its Container.
+
+use std::collections::BTreeMap;
+use std::net::Ipv4Addr;
+
+use hearth_backend_macros::backend;
+use hearth_kinds::ContainerSpec;
+use hearth_meta::{Time, labels};
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::images::RegistryCredentials;
+use crate::instance_files::MountedFiles;
+
+#[backend(Engine)]
+pub trait Services: Send + Sync {
+    /// Every service with Hearth's UID label; none outside a swarm.
+    #[read(ListServices, remote = ListServices)]
+    async fn list(&self) -> Result<Vec<ObservedService>, BackendError>;
+
+    /// Creates a service, or begins to replace its replicas one at a time. An old one stays until its successor runs.
+    #[write(ApplyService, target = service.name, remote = ApplyService)]
+    async fn apply(&self, service: &NewService) -> Result<(), BackendError>;
+
+    /// Sets the number of replicas and the note, and resumes a paused update. An edited service can only be stopped.
+    #[write(ScaleService, target = uid, remote = ScaleService)]
+    async fn scale(&self, uid: &str, replicas: i32, note: &str) -> Result<(), BackendError>;
+
+    /// Removes a service and its files.
+    #[write(RemoveService, target = uid, remote = RemoveService)]
+    async fn remove(&self, uid: &str) -> Result<(), BackendError>;
+
+    /// Where this machine reaches a container; `None` unless it is a running replica whose service declares the port.
+    #[read(FindReplica, target = id)]
+    async fn find_replica(&self, id: &str, port: u16) -> Result<Option<Ipv4Addr>, BackendError>;
+
+    /// Whether such a replica accepts a connection.
+    #[read(ProbeReplica, target = id, remote = ProbeReplica)]
+    async fn is_listening(&self, id: &str, port: u16) -> Result<bool, BackendError>;
+}
+
+/// A declared Container, with what only the server knows. It holds secrets, so it cannot be printed.
+#[derive(Clone, Serialize, Deserialize)]
+#[serde(deny_unknown_fields)]
+pub struct NewService {
+    /// The name that a single container would have.
+    pub name: String,
+    /// With the name that its network has in Docker.
+    pub spec: Box<ContainerSpec>,
+    /// Hearth's own. The applied hash identifies everything that a replica is made of.
+    pub labels: BTreeMap<String, String>,
+    /// `repository@digest`, or the ID of an image that was never pushed.
+    pub image: String,
+    pub credentials: Option<RegistryCredentials>,
+    /// The values of `spec.env`, by name.
+    pub env: BTreeMap<String, String>,
+    /// The contents of `spec.files`, in their order.
+    pub files: MountedFiles,
+    pub memory_bytes: Option<i64>,
+    pub millicpus: Option<i64>,
+    pub processes: Option<i64>,
+}
+
+impl NewService {
+    pub fn uid(&self) -> &str {
+        self.labels.get(labels::UID).map_or("", String::as_str)
+    }
+
+    pub fn hash(&self) -> &str {
+        self.labels.get(labels::APPLIED_HASH).map_or("", String::as_str)
+    }
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+pub struct ObservedService {
+    pub name: String,
+    pub labels: BTreeMap<String, String>,
+    pub replicas: i32,
+    /// As [`Services::scale`] has left it.
+    pub note: String,
+    /// Whether somebody else has changed it since it was applied.
+    pub is_edited: bool,
+    /// Whether Swarm has stopped an update, because a new replica failed.
+    pub is_paused: bool,
+    /// Those on reachable machines, and some that have ended; oldest first.
+    pub tasks: Vec<Task>,
+    /// The machines that can take replicas, each with a number that changes when it returns.
+    pub nodes: BTreeMap<String, u64>,
+}
+
+impl ObservedService {
+    pub fn label(&self, name: &str) -> &str {
+        self.labels.get(name).map_or("", String::as_str)
+    }
+}
+
+/// One attempt to run a replica.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize)]
+pub struct Task {
+    /// The number of the replica.
+    pub slot: u64,
+    pub node_id: Option<String>,
+    pub container_id: Option<String>,
+    /// The applied hash that it was made from.
+    pub hash: String,
+    pub state: TaskState,
+    pub since: Time,
+    pub error: Option<String>,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub enum TaskState {
+    Starting,
+    /// Its health check has passed, if it has one.
+    Running,
+    Stopping,
+    /// It ended by itself, or became unhealthy.
+    Exited,
+    /// Its machine could not create it.
+    Rejected,
+}

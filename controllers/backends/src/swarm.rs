@@ -1,0 +1,85 @@
+//! The machine's place in a Docker swarm. No call returns the token of a manager.
+
+use std::net::Ipv4Addr;
+
+use hearth_backend_macros::backend;
+use hearth_kinds::swarm_member::{SwarmIdentity, parse_fingerprint};
+use serde::{Deserialize, Serialize};
+
+use crate::BackendError;
+use crate::layer::Observation;
+
+#[backend(Engine)]
+pub trait Swarm: Send + Sync {
+    #[read(InspectSwarm)]
+    async fn inspect(&self) -> Result<ObservedSwarm, BackendError>;
+
+    /// Creates the swarm, or joins it with the offered token. Returns [`BackendError::Conflict`] in another swarm.
+    #[write(EnterSwarm)]
+    async fn enter(&self, membership: &Membership) -> Result<(), BackendError>;
+
+    /// Ends all replicas on this machine. A swarm that somebody else has set up is left alone.
+    #[write(LeaveSwarm)]
+    async fn leave(&self) -> Result<(), BackendError>;
+
+    /// On the manager: removes a worker, alive or not, and replaces the token that it knows.
+    #[write(RemoveWorker, target = id)]
+    async fn remove_worker(&self, id: &str) -> Result<(), BackendError>;
+
+    /// `None` unless this machine manages Hearth's swarm.
+    #[read(ReadWorkerToken, remote = WorkerToken)]
+    async fn find_worker_token(&self) -> Result<Option<String>, BackendError>;
+
+    /// Keeps a token in memory for [`Swarm::enter`], and changes nothing else.
+    #[write(OfferWorkerToken, remote = OfferWorkerToken)]
+    async fn offer_token(&self, token: &str) -> Result<(), BackendError>;
+}
+
+/// What cannot change without leaving the swarm.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Membership {
+    pub address: Ipv4Addr,
+    /// Through which the machine reaches its replicas, and they the internet.
+    pub subnet: String,
+    /// `None` on the manager.
+    pub manager: Option<SwarmIdentity>,
+}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub struct ObservedSwarm {
+    /// Why this Docker cannot be in Hearth's swarm, with the remedy.
+    pub obstacle: Option<String>,
+    /// As Hearth has entered it, or begun to.
+    pub membership: Option<Membership>,
+    pub state: SwarmState,
+    pub node_id: Option<String>,
+    pub has_token: bool,
+    /// Only the manager knows this and the workers.
+    pub fingerprint: Option<String>,
+    pub workers: Vec<Worker>,
+}
+
+impl Observation for ObservedSwarm {}
+
+#[derive(Clone, Debug, Default, PartialEq, Eq)]
+pub enum SwarmState {
+    #[default]
+    Outside,
+    Connecting,
+    Active,
+    /// With Docker's message.
+    Failed(String),
+}
+
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]
+pub struct Worker {
+    pub id: String,
+    pub address: Ipv4Addr,
+}
+
+/// The offered token, if it is one of this swarm. Root has approved only the fingerprint, and the server chose the token.
+pub fn check_token(token: Option<String>, manager: &SwarmIdentity) -> Result<String, BackendError> {
+    token
+        .filter(|token| parse_fingerprint(token) == Some(&manager.fingerprint))
+        .ok_or_else(|| BackendError::Rejected("the server has offered no token of the approved swarm".into()))
+}

@@ -1,0 +1,40 @@
+//! The Docker swarm that runs the replicas of apps with `node: Any`.
+//!
+//! - `formation`, in the server, keeps a SwarmMember for each machine while such an app exists.
+//! - `member`, in each agent, enters the swarm once root has approved that.
+//! - The Network controller creates an overlay for each app, and `container/replicas` the services.
+
+use hearth_engine::controller::Wait;
+use hearth_engine::{Key, Query, Store};
+use hearth_kinds::SwarmMember;
+use hearth_meta::Reason;
+use hearth_meta::node::MAIN;
+
+mod formation;
+mod member;
+
+pub use formation::keep_formed;
+pub(crate) use member::SwarmMemberController;
+
+pub(crate) fn manager_key() -> Key {
+    Key::of::<SwarmMember>("", MAIN)
+}
+
+pub(crate) fn list_members(store: &Store) -> Vec<SwarmMember> {
+    store
+        .on_all_nodes()
+        .list(&Query::of::<SwarmMember>())
+        .items
+        .iter()
+        .filter_map(|it| it.typed().ok())
+        .collect()
+}
+
+/// `None` once the swarm exists.
+pub(crate) fn wait_for_swarm(store: &Store) -> Option<Wait> {
+    let manager = store.get(&manager_key()).filter(|it| !it.is_terminating());
+    let status = manager.map(|it| it.status().clone()).unwrap_or_default();
+    let cause = status["message"].as_str().map(|message| format!(": {message}")).unwrap_or_default();
+    let wait = Wait::new(Reason::DependencyNotReady, format!("Waiting for the swarm{cause}"));
+    status["fingerprint"].is_null().then(|| wait.on(vec![manager_key().reference()]))
+}

@@ -1,0 +1,156 @@
+//! `SwarmMember`: the place of one machine in the Docker swarm that runs replicas. The first machine is its only manager.
+
+use std::net::Ipv4Addr;
+use std::sync::Arc;
+
+use hearth_meta::node::MAIN;
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::kind::{Kind, Locality, Placement, Rights};
+use crate::network::Subnet;
+use crate::{Settings, network};
+
+/// A token of Docker Swarm is this, the fingerprint, a dash and a secret.
+const TOKEN_PREFIX: &str = "SWMTKN-1-";
+const FINGERPRINT_LENGTH: usize = 50;
+
+/// Desired state of a machine in the Docker swarm. It has the name of the machine. Hearth keeps one for each machine while
+/// an App has `node: Any`, and sets all fields but `excluded`.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "SwarmMember",
+    plural = "swarmmembers",
+    singular = "swarmmember",
+    status = "SwarmMemberStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"Address","type":"string","jsonPath":".status.address","description":"Its address in the swarm"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not in the swarm"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct SwarmMemberSpec {
+    /// Whether the machine stays out of the swarm. The first machine cannot.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub excluded: bool,
+    /// The swarm to join. The first machine has none, and creates one.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub manager: Option<SwarmIdentity>,
+    /// Addresses of all members. The ports of the swarm are closed to others.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub peers: Vec<Ipv4Addr>,
+    /// Subnet through which the machine reaches its replicas, as a /24. Defaults to a free one from Hearth's pool.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub subnet: Option<String>,
+}
+
+/// Where the manager of a swarm is, and how it is recognized.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct SwarmIdentity {
+    /// Address of the manager.
+    pub address: Ipv4Addr,
+    /// Digest of the swarm's certificate authority, as in its tokens.
+    pub fingerprint: String,
+}
+
+/// Observed state of a SwarmMember.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct SwarmMemberStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// Its address in the swarm, once it is approved.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<Ipv4Addr>,
+    /// Docker's ID of the machine, once it is in the swarm.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub node_id: Option<String>,
+    /// Digest of the swarm's certificate authority. Only the manager reports it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub fingerprint: Option<String>,
+    /// Why the machine cannot be in the swarm.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub obstacle: Option<String>,
+}
+
+impl HasCommonStatus for SwarmMemberStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+/// The fingerprint in a token. Docker joins only a manager whose authority has it.
+pub fn parse_fingerprint(token: &str) -> Option<&str> {
+    let (fingerprint, secret) = token.strip_prefix(TOKEN_PREFIX)?.split_once('-')?;
+    (is_fingerprint(fingerprint) && secret.bytes().all(|byte| byte.is_ascii_alphanumeric()))
+        .then_some(fingerprint)
+}
+
+fn is_fingerprint(text: &str) -> bool {
+    text.len() == FINGERPRINT_LENGTH && text.bytes().all(|byte| byte.is_ascii_alphanumeric())
+}
+
+/// The warning for root, who approves a membership.
+pub fn sentence(fingerprint: Option<&str>, subnet: &str) -> String {
+    match fingerprint {
+        None => format!(
+            "This machine manages a Docker swarm, with the network {subnet}. Its root is root on every machine that joins."
+        ),
+        Some(fingerprint) => format!(
+            "This machine joins a Docker swarm, with the network {subnet}. Root of the manager becomes root here. Approve \
+             only if `sudo docker swarm join-token -q worker` on the first machine begins with {TOKEN_PREFIX}{fingerprint}."
+        ),
+    }
+}
+
+impl Kind for SwarmMember {
+    const RIGHTS: Rights = Rights::AdminsOnly;
+    const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
+    const LOCALITY: Locality = Locality::Machine;
+    const NOT_EXPORTED: Option<&'static str> = Some("Hearth creates them for apps with node: Any");
+
+    fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
+        let (spec, is_main) = (&new.spec, new.metadata.name.as_deref() == Some(MAIN));
+        let is_subnet = |text: &String| {
+            text.parse().is_ok_and(|it: Subnet| it.prefix_len() == 24 && it.to_string() == *text)
+        };
+        let rules = [
+            (
+                spec.manager.is_none() == is_main,
+                "spec.manager",
+                "is required for every machine but main, which has none",
+            ),
+            (!(spec.excluded && is_main), "spec.excluded", "cannot be set for main, which manages the swarm"),
+            (
+                spec.manager.as_ref().is_none_or(|it| is_fingerprint(&it.fingerprint)),
+                "spec.manager.fingerprint",
+                "must be the 50 letters and digits in status.fingerprint of main",
+            ),
+            (spec.subnet.as_ref().is_none_or(is_subnet), "spec.subnet", "must be a /24 such as 10.89.4.0/24"),
+        ];
+        rules
+            .into_iter()
+            .filter(|(holds, ..)| !holds)
+            .map(|(_, field, message)| Problem::new(field, message))
+            .collect()
+    }
+
+    fn extend(info: KindInfo, settings: &Settings) -> KindInfo {
+        let pool = settings.network_pool;
+        KindInfo {
+            default: network::default,
+            claims: Some(network::claims),
+            allocate: Arc::new(move |object, holder| network::allocate(object, pool, holder)),
+            ..info
+        }
+    }
+}

@@ -1,0 +1,5 @@
+apiVersion: hearth.dev/v1
+kind: SwarmMember
+metadata: { name: main }
+spec:
+  excluded: true

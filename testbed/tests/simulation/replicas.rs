@@ -1,0 +1,136 @@
+//! Apps with `node: Any`: the swarm forms after root's approvals, and the app behaves like any other.
+
+use std::net::Ipv4Addr;
+use std::time::Duration;
+
+use futures::FutureExt;
+use hearth_backends::contract::swarm::manager_runs_and_replaces_replicas;
+use hearth_backends::swarm::{SwarmState, Worker};
+use hearth_backends::{Services, Swarm};
+use hearth_controllers::app::validate_inline_compose;
+use hearth_fake::Behaviour;
+use hearth_kinds::App;
+use hearth_simulation::settle::key;
+use serde_json::{Value, json};
+
+use crate::machines::{home, wait_until_ready};
+use crate::manifests::{app, secret, with};
+use crate::simulation::Simulation;
+
+const MOMENT: Duration = Duration::from_secs(20);
+
+fn pages(version: u32, fields: &Value) -> Value {
+    let image = format!("registry.home/web:{version}");
+    let web = json!({ "image": image, "expose": ["8080"], "environment": { "WORD": "${WORD}" } });
+    let values =
+        json!([{ "name": "WORD", "valueFrom": { "secretKeyRef": { "name": "door", "key": "word" } } }]);
+    with(
+        with(
+            app("pages", &json!({ "web": web })),
+            &json!({ "node": "Any", "replicas": 2, "values": values }),
+        ),
+        fields,
+    )
+}
+
+fn status(simulation: &Simulation, kind: &str, name: &str) -> Value {
+    simulation.store().get(&key(kind, name)).unwrap().status().clone()
+}
+
+fn swarm_state(simulation: &Simulation, node: &str) -> SwarmState {
+    Swarm::inspect(&simulation.machine_of(node)).now_or_never().unwrap().unwrap().state
+}
+
+/// Applies an object, and returns the containers of the replicas after a moment.
+fn change(simulation: &mut Simulation, object: &Value) -> Vec<String> {
+    simulation.apply(object);
+    simulation.wait(MOMENT).unwrap();
+    let services = Services::list(&simulation.machine_of("main")).now_or_never().unwrap().unwrap();
+    services.into_iter().flat_map(|service| service.tasks).filter_map(|task| task.container_id).collect()
+}
+
+#[test]
+fn swarm_forms_after_approvals_and_ends_with_last_app() {
+    let mut simulation = Simulation::split(1);
+    simulation.start();
+    simulation.check_invariants();
+    simulation.add_machine("attic").unwrap();
+    simulation.apply(&secret("sesame"));
+    assert!(change(&mut simulation, &pages(1, &json!({}))).is_empty());
+    for node in ["main", "attic"] {
+        assert_eq!(status(&simulation, "SwarmMember", &format!("/{node}"))["reason"], "ApprovalRequired");
+        assert_eq!(swarm_state(&simulation, node), SwarmState::Outside);
+        simulation.approve_grants_on(node).unwrap();
+        simulation.wait(MOMENT).unwrap();
+        assert_eq!(swarm_state(&simulation, node), SwarmState::Active);
+    }
+    let member = status(&simulation, "SwarmMember", "/attic");
+    let worker: Worker =
+        serde_json::from_value(json!({ "id": member["nodeId"], "address": member["address"] })).unwrap();
+    for (is_ready, nodes) in [(true, ["attic", "main"]), (false, ["main", "main"]), (true, ["attic", "main"])]
+    {
+        simulation.machine_of("main").set_worker(&worker, is_ready);
+        wait_until_ready(&mut simulation);
+        assert_eq!(
+            status(&simulation, "App", "pages")["replicas"],
+            json!({ "desired": 2, "ready": 2, "nodes": nodes })
+        );
+    }
+    simulation.check_restart_after(MOMENT).unwrap();
+
+    simulation.delete("App", "pages");
+    simulation.wait(MOMENT * 2).unwrap();
+    for node in ["main", "attic"] {
+        assert_eq!(swarm_state(&simulation, node), SwarmState::Outside);
+    }
+}
+
+#[test]
+fn replicas_follow_scale_secret_state_and_updates() {
+    let mut simulation = home(2, &[]);
+    simulation.apply(&secret("sesame"));
+    let first = change(&mut simulation, &pages(1, &json!({})));
+    let revision = status(&simulation, "App", "pages")["revision"].clone();
+    let scaled = change(&mut simulation, &pages(1, &json!({ "replicas": 3 })));
+    assert_eq!((scaled.len(), &scaled[..2]), (3, &first[..]));
+    assert_eq!(status(&simulation, "App", "pages")["revision"], revision);
+
+    let replaced = change(&mut simulation, &secret("other"));
+    assert!(replaced.len() == 3 && replaced.iter().all(|id| !scaled.contains(id)));
+    assert!(change(&mut simulation, &pages(1, &json!({ "state": "Stopped" }))).is_empty());
+    assert_eq!(change(&mut simulation, &pages(1, &json!({}))).len(), 2);
+
+    let updated = change(&mut simulation, &pages(2, &json!({})));
+    assert_eq!(status(&simulation, "App", "pages")["update"]["phase"], "Succeeded");
+    simulation.machine_of("main").set_behaviour("registry.home/web:3", Behaviour::Unhealthy);
+    for _ in 0..10 {
+        assert_eq!(change(&mut simulation, &pages(3, &json!({}))), updated);
+        assert_eq!(simulation.store().get(&key("Route", "pages")).unwrap().spec()["mode"], "Upstream");
+    }
+    assert_eq!(status(&simulation, "App", "pages")["update"]["phase"], "RolledBack");
+}
+
+#[test]
+fn what_replicas_cannot_have_is_refused_with_reason() {
+    let parse = |fields: &Value| serde_json::from_value::<App>(pages(1, fields)).unwrap();
+    let with_data = "services: { web: { image: 'web:1', volumes: ['./data:/data'] } }";
+    for (fields, reason) in [
+        (json!({ "compose": with_data }), "a data directory is on one machine"),
+        (json!({ "permissions": { "devices": [{ "path": "/dev/dri" }] } }), "a device is on one machine"),
+        (json!({ "permissions": { "hostNetwork": true } }), "share the ports of a machine"),
+        (json!({ "node": "attic" }), "needs an app that was created with node: Any"),
+    ] {
+        let app = parse(&fields);
+        let problems = [hearth_kinds::app::validate(&app, None), validate_inline_compose(&app)].concat();
+        assert!(problems.iter().any(|problem| problem.to_string().contains(reason)), "{problems:?}");
+    }
+    let moved = hearth_kinds::app::validate(&parse(&json!({ "node": "main" })), Some(&parse(&json!({}))));
+    assert_eq!(moved[0].field, "spec.node");
+}
+
+#[test]
+fn fake_swarm_keeps_its_contract() {
+    let machine = Simulation::new(3).machine_of("main");
+    let contract = manager_runs_and_replaces_replicas(&machine, (Ipv4Addr::LOCALHOST, "web:1"), async || {});
+    contract.now_or_never().unwrap();
+}
