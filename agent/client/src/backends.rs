@@ -24,6 +24,8 @@ pub const CHANGE_PATH: &str = "/v1/change";
 pub const UNPACK_PATH: &str = "/v1/unpack";
 /// Followed by `/` and the file with the offset as a segment. The body is a block of an upload.
 pub const UPLOAD_PATH: &str = "/v1/upload";
+/// Followed by `/` and the id of a side of a copy as a segment. The body has bytes of the other side.
+pub const RELAY_PATH: &str = "/v1/relay";
 
 #[async_trait]
 impl Transport for Client {
@@ -39,6 +41,10 @@ impl Transport for Client {
         let body = Body::from_stream(content.map_err(move |error| recorded.get_or_init(|| error).clone()));
         let result = self.request(Method::POST, &format!("{UNPACK_PATH}/{}", to_segment(&new)), body).await;
         result.map(drop).map_err(|error| cause.get().cloned().unwrap_or(error))
+    }
+
+    async fn push_bytes(&self, id: &str, bytes: Vec<u8>) -> Result<(), BackendError> {
+        self.request(Method::POST, &format!("{RELAY_PATH}/{}", to_segment(&id)), bytes.into()).await.map(drop)
     }
 
     async fn write(&self, at: &FileRef, offset: u64, bytes: Vec<u8>) -> Result<(), BackendError> {

@@ -14,6 +14,7 @@ mod folders;
 mod originals;
 mod paths;
 pub(crate) mod probes;
+mod relay;
 pub(crate) mod requests;
 mod shares;
 mod throttle;

@@ -31,6 +31,12 @@ pub trait Host: Send + Sync {
     #[read(FindDevices, target = pattern, remote = Devices)]
     async fn find_devices(&self, pattern: &str) -> Result<Vec<Device>, BackendError>;
 
+    /// The kind of its processors, such as `aarch64`.
+    #[read(ReadArchitecture, remote = Architecture)]
+    async fn architecture(&self) -> Result<String, BackendError> {
+        Ok(std::env::consts::ARCH.into())
+    }
+
     /// Returns [`BackendError::ApprovalRequired`] if the machine would refuse a grant of the object with this UID.
     #[read(CheckApproval, target = uid, needs_declaration, remote = Approval)]
     async fn check_approval(&self, _uid: &str) -> Result<(), BackendError> {

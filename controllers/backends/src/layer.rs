@@ -72,6 +72,7 @@ impl<T: Clone + Send + 'static> Observation for Option<T> {
 
 impl Observation for () {}
 impl Observation for bool {}
+impl Observation for String {}
 impl Observation for BTreeMap<String, Vec<u8>> {}
 
 /// A backend behind a layer. It implements the backend's trait.

@@ -31,6 +31,9 @@ pub trait Transport: Debug + Send + Sync {
 
     /// Writes a block of an upload. As JSON, it would cost more than the disk.
     async fn write(&self, at: &FileRef, offset: u64, bytes: Vec<u8>) -> Result<(), BackendError>;
+
+    /// Delivers bytes of a copy between machines.
+    async fn push_bytes(&self, id: &str, bytes: Vec<u8>) -> Result<(), BackendError>;
 }
 
 /// Everything that the server can ask of the agent's backends.
@@ -62,6 +65,10 @@ pub enum AgentRequest {
     },
     /// Its result is the bytes themselves, and not JSON.
     ReadBlock(Block),
+    /// Its result is an encoded [`Output`](crate::relay::Output).
+    PullBytes {
+        id: String,
+    },
     Addresses,
     InterfaceRanges,
     /// It has no arguments: the agent measures its own data directory and nothing else.

@@ -23,6 +23,11 @@ impl AppController {
         desired: &Desired<App>,
         cx: &StepContext,
     ) -> Result<(), StepError> {
+        let node = hearth_meta::node::node_of(&desired.object.metadata);
+        if self.store.by_uid(desired.uid()).is_some_and(|app| app.node() != node) {
+            // The app has moved since this was planned, and the controller of its new machine keeps it.
+            return Ok(());
+        }
         match step {
             AppStep::Move(work) => self.move_data(work, desired.uid(), cx).await,
             AppStep::SaveFiles | AppStep::SaveRecord { .. } => {

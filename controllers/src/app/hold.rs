@@ -1,4 +1,4 @@
-//! Keeps an app stopped for a Backup, a Restore or an export.
+//! Keeps an app stopped for a Backup, a Restore, a Move or an export.
 //!
 //! The request is the phase in their status, so it ends with them whatever happens, and the App's spec is not touched.
 //! An export is an annotation with a time, so it ends too.
@@ -66,7 +66,7 @@ fn current_item(run: &Object) -> Option<&str> {
     items.find(|item| !is_finished(item))?["item"].as_str()
 }
 
-pub(super) fn is_in_use(store: &Store, instance: &str) -> bool {
+pub(crate) fn is_in_use(store: &Store, instance: &str) -> bool {
     let Some(Key { namespace, name, .. }) = store.by_uid(instance).map(|app| app.key()) else { return false };
     let item = Item::App { namespace, name }.to_string();
     let mut runs = [Query::of::<Restore>(), Query::of::<Backup>()]
@@ -75,7 +75,7 @@ pub(super) fn is_in_use(store: &Store, instance: &str) -> bool {
     runs.any(|run| current_item(&run) == Some(&item))
 }
 
-pub(super) fn has_changed(old: &Object, new: &Object) -> bool {
+pub(crate) fn has_changed(old: &Object, new: &Object) -> bool {
     [held_instance, preparing_instance, current_item].iter().any(|read| read(old) != read(new))
 }
 
@@ -116,6 +116,8 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
     let purpose = match holder.kind.as_str() {
         "Restore" => "its data is restored",
         "Backup" => "its data is copied for a backup",
+        "Move" => "it moves to another machine",
+        "Return" => "it returns to its old machine",
         _ => "its data is exported",
     };
     let wait = Wait::new(Reason::Applying, format!("Stopped while {purpose}"));
@@ -136,7 +138,7 @@ pub(super) fn is_restore(holder: &ObjectRef) -> bool {
     holder.kind == "Restore"
 }
 
-pub(super) fn is_running(container: &Container) -> bool {
+pub(crate) fn is_running(container: &Container) -> bool {
     container.status.as_ref().is_some_and(|status| status.state.as_deref() == Some("running"))
 }
 

@@ -29,8 +29,13 @@ pub(super) struct StorageObservation {
     is_in_use: bool,
 }
 
-fn desired_place(app: &App) -> Place {
-    Place::of(app.spec.storage.as_deref())
+/// While the app leaves its machine, `spec.storage` names a Disk of the other one.
+fn desired_place(app: &App, placement: &Placement) -> Place {
+    if super::moving::is_leaving(app) {
+        placement.place.clone()
+    } else {
+        Place::of(app.spec.storage.as_deref())
+    }
 }
 
 /// The Apps that are on a Disk, or are meant to be.
@@ -47,7 +52,8 @@ impl AppController {
     ) -> Result<StorageObservation, Unavailable> {
         let placement = self.moves.find_placement(desired.uid()).await.map_err(unavailable)?;
         let mut unusable =
-            [&[placement.place.clone(), desired_place(&desired.object)], &placement.copies[..]].concat();
+            [&[placement.place.clone(), desired_place(&desired.object, &placement)], &placement.copies[..]]
+                .concat();
         unusable.retain(|place| place.disk().is_some_and(|disk| !is_usable(&self.store, disk)));
         let is_disk_removed =
             placement.place.disk().is_some_and(|it| self.store.get(&Key::of::<Disk>("", it)).is_none());
@@ -79,7 +85,8 @@ fn wait_for(place: &Place, purpose: &str) -> Plan<AppStep> {
 impl StorageObservation {
     /// The place that the data can be moved to now.
     fn destination(&self, desired: &Desired<App>) -> Option<Place> {
-        let to = Some(desired_place(&desired.object)).filter(|to| *to != self.placement.place);
+        let to =
+            Some(desired_place(&desired.object, &self.placement)).filter(|to| *to != self.placement.place);
         to.filter(|to| !desired.deleting && !self.unusable.contains(to) && !self.is_in_use)
     }
 
@@ -90,7 +97,9 @@ impl StorageObservation {
 
     fn find_obsolete_copy(&self, desired: &Desired<App>) -> Option<&Place> {
         let is_needed = |copy: &Place| {
-            !desired.deleting && *copy == desired_place(&desired.object) && *copy != self.placement.place
+            !desired.deleting
+                && *copy == desired_place(&desired.object, &self.placement)
+                && *copy != self.placement.place
         };
         let is_free = !self.is_in_use && !self.keeps_app_stopped();
         self.placement.copies.iter().find(|copy| is_free && !self.unusable.contains(copy) && !is_needed(copy))
@@ -110,7 +119,7 @@ pub(super) fn plan_deletion(desired: &Desired<App>, observed: &AppObservation) -
 
 /// What goes before everything else that the app does.
 pub(super) fn plan_urgent(desired: &Desired<App>, observed: &AppObservation) -> Option<Plan<AppStep>> {
-    let (storage, to) = (&observed.storage, desired_place(&desired.object));
+    let (storage, to) = (&observed.storage, desired_place(&desired.object, &observed.storage.placement));
     let Placement { place, closed_for, is_empty, .. } = &storage.placement;
     let when_stopped = |plan| Some(stop(observed).unwrap_or(plan));
     match closed_for {
@@ -133,7 +142,7 @@ pub(super) fn plan_idle(
     observed: &AppObservation,
     plan: Plan<AppStep>,
 ) -> Plan<AppStep> {
-    let (storage, to) = (&observed.storage, desired_place(&desired.object));
+    let (storage, to) = (&observed.storage, desired_place(&desired.object, &observed.storage.placement));
     if !plan.steps.is_empty() || plan.holds_slot || observed.updates.journal.transaction.is_some() {
         return plan;
     }

@@ -178,6 +178,10 @@ reasons! {
     RestoreFailed: NeedsInput, "Correct what the message names and restore again; then remove this attempt with `hearth delete KIND/NAME`";
     /// An app could not be moved into Hearth, and the original runs again.
     ImportFailed: NeedsInput, "Correct what the message names; then remove the stopped app with `hearth uninstall --data`, and this attempt with `hearth delete KIND/NAME`";
+    /// An app could not be moved to another machine, and stays where it was.
+    MoveFailed: NeedsInput, "Correct what the message names, and try again with `hearth delete KIND/NAME`; or set spec.node of the app back";
+    /// A machine that was lost has returned with a stopped copy of an app that is now on another one.
+    CopyLeftBehind: NeedsInput, "Take what you need from the directories that the message names; then delete the copy";
     /// The server of a notification channel cannot be reached, or refuses its messages.
     DeliveryFailed: Retrying, "Correct what the message names; Hearth tries again by itself, and at once with `hearth notify test`";
     /// The spec contains a value that is not allowed.

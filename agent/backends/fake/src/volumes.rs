@@ -42,6 +42,10 @@ pub(crate) struct Disk {
     pub(crate) databases: BTreeMap<String, Option<u32>>,
     /// By UID.
     pub(crate) snapshots: BTreeMap<String, StoredSnapshot>,
+    /// Copies from another machine, by their instance and path.
+    pub(crate) arrivals: BTreeMap<String, Node>,
+    #[serde(skip)]
+    pub(crate) passes: crate::relay::Passes,
     /// The counter from which ids of directories are generated.
     last_id: u64,
 }

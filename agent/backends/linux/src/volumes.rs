@@ -8,6 +8,8 @@
 //! instances/<instance>/.hearth-copy/       the copy of its State that backups read
 //! instances/<instance>/.hearth-download/   restored State, until it replaces the data
 //! instances/<instance>/.hearth-import/     the copy of an original's directory, until it replaces the data
+//! instances/<instance>/.hearth-arriving/   data directories from another machine, until they are complete
+//! instances/.hearth-receipts/              which files from another machine are current
 //! instances/.hearth-staging/               restored files, until they are moved to their place
 //! instances/.hearth-reserve/               empty files with allocated blocks, for writes on a full disk
 //! ```
@@ -26,6 +28,7 @@
 //!
 //! The marker is an extended attribute, since some databases refuse to start in a directory that contains a file.
 
+mod arrivals;
 mod content;
 mod data_dir;
 pub(crate) mod deletion;
@@ -159,7 +162,7 @@ impl LinuxVolumes {
     }
 
     /// Disk access may block for long, so it runs outside of the async threads.
-    async fn run_blocking<T: Send + 'static>(
+    pub(crate) async fn run_blocking<T: Send + 'static>(
         &self,
         work: impl FnOnce(&Disk) -> Result<T, BackendError> + Send + 'static,
     ) -> Result<T, BackendError> {

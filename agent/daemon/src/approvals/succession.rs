@@ -3,11 +3,13 @@
 //! A rollback deletes the Containers of an app and creates them again, also at night after a failed update. So the
 //! approval of a Container passes to its successor of the same name and app. That gives a compromised server nothing:
 //! it could as well keep the first Container and change its program.
+//! For the same reason it is shared with the placeholder by which a move asks for it before the Container arrives.
 
 use std::collections::{BTreeMap, BTreeSet};
 
 use hearth_agent_client::approvals::Grant;
 use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::r#move::PLACEHOLDER_FOR;
 use hearth_kinds::{Container, Network};
 use hearth_meta::labels::OWNER_UID;
 
@@ -16,12 +18,26 @@ use super::record::Record;
 impl Record {
     /// Removes the approvals that have ended, and passes on those of replaced Containers.
     pub(super) fn follow(&mut self, store: &Store) {
+        self.share_with_placeholders(store);
         let (mut approved, mut apps) = (BTreeSet::new(), BTreeMap::new());
         for (grant, app) in self.approved.iter().filter_map(|grant| self.find_holder(grant, store)) {
             apps.extend(app.map(|app| (grant.uid.clone(), app)));
             approved.insert(grant);
         }
         (self.approved, self.apps) = (approved, apps);
+    }
+
+    fn share_with_placeholders(&mut self, store: &Store) {
+        for placeholder in store.list(&Query::of::<Container>()).items {
+            let container = placeholder.annotation(PLACEHOLDER_FOR).and_then(|uid| store.by_uid(uid));
+            for grant in container.iter().flat_map(|container| Grant::list(container)) {
+                let same = Grant::list(&placeholder).into_iter().find(|it| it.privilege == grant.privilege);
+                let pair = same
+                    .map(|same| [same, grant])
+                    .filter(|pair| pair.iter().any(|it| self.approved.contains(it)));
+                self.approved.extend(pair.into_iter().flatten());
+            }
+        }
     }
 
     /// Returns the grant that the approval covers now, with the UID of its app if it belongs to a Container.

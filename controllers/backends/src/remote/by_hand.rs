@@ -8,6 +8,7 @@ use crate::containers::ObservedContainer;
 use crate::files::{Block, FileRef};
 use crate::folders::FolderRef;
 use crate::probes::CheckResult;
+use crate::relay::Output;
 use crate::volumes::DataDir;
 use crate::{BackendError, BackendEvent, Op};
 
@@ -59,6 +60,16 @@ pub(crate) async fn write(
     bytes: Vec<u8>,
 ) -> Result<(), BackendError> {
     remote.transport()?.write(at, offset, bytes).await
+}
+
+pub(crate) async fn pull_bytes(remote: &Remote, id: &str) -> Result<Output, BackendError> {
+    Output::decode(
+        remote.transport()?.send(&Message::ByHand(AgentRequest::PullBytes { id: id.into() })).await?,
+    )
+}
+
+pub(crate) async fn push_bytes(remote: &Remote, id: &str, bytes: Vec<u8>) -> Result<(), BackendError> {
+    remote.transport()?.push_bytes(id, bytes).await
 }
 
 pub(crate) fn mount_path(remote: &Remote, folder: &FolderRef, subfolder: &str) -> String {

@@ -14,6 +14,10 @@ use crate::app::render::Rendering;
 
 /// The services whose ports are not published now.
 pub(super) fn closed_services(observed: &AppObservation) -> Vec<String> {
+    if let Some(rendering) = observed.moving.is_on_trial().then(|| observed.rendering()).flatten() {
+        // A move keeps the version, so nothing migrates.
+        return rendering.services().iter().filter(|it| !it.job).map(|it| it.name.clone()).collect();
+    }
     let transaction = observed.updates.journal.transaction.as_ref();
     let revertible = transaction.filter(|it| it.stage == Stage::Starting && it.snapshot.is_some());
     let Some(transaction) = revertible else { return Vec::new() };

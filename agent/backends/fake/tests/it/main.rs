@@ -23,3 +23,5 @@ mod names;
 mod shares;
 #[cfg(test)]
 mod backups;
+#[cfg(test)]
+mod relay;

@@ -184,7 +184,7 @@ fn unverified(time: Timespec) -> Timespec {
     Timespec { tv_sec: time.tv_sec ^ 1, ..time }
 }
 
-fn name_file(path: &[u8], error: &io::Error) -> io::Error {
+pub(crate) fn name_file(path: &[u8], error: &io::Error) -> io::Error {
     io::Error::new(
         error.kind(),
         format!("{}: {error}", String::from_utf8_lossy(path).trim_start_matches("./")),

@@ -12,13 +12,14 @@ use hearth_backends::volumes::DataDir;
 use sha2::{Digest as _, Sha256};
 
 use super::directory::Directory;
-use super::snapshots::{COPY_DIR, DOWNLOAD_DIR, SNAPSHOTS_DIR};
+use super::snapshots::{COPY_DIR, DOWNLOAD_DIR, RECEIVED_DIR, SNAPSHOTS_DIR};
 use super::{Disk, check_instance};
 use crate::folders::mounts::PROTECTED;
 use crate::place::{self, Movable};
 
 /// What is beside the data directories of an instance, and is created again in a new place.
-pub(crate) const LEFT_BEHIND: [&str; 3] = [COPY_DIR, DOWNLOAD_DIR, super::fill::STAGING_DIR];
+pub(crate) const LEFT_BEHIND: [&str; 5] =
+    [COPY_DIR, DOWNLOAD_DIR, RECEIVED_DIR, super::fill::STAGING_DIR, super::arrivals::ARRIVALS_DIR];
 
 /// The directory that has a subdirectory with the data of an instance.
 pub(super) enum DataRoot {

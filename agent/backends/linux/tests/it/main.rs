@@ -26,3 +26,5 @@ mod real_tunnel;
 mod tailnet;
 #[cfg(test)]
 mod releases;
+#[cfg(test)]
+mod relay;

@@ -164,7 +164,7 @@ impl<C: Copier> Pass<'_, C> {
     }
 }
 
-fn delete(directory: &File, name: &CStr) -> io::Result<()> {
+pub(crate) fn delete(directory: &File, name: &CStr) -> io::Result<()> {
     let directory = Directory::from_open(directory.try_clone()?.into(), "the copy".into());
     deletion::delete(&directory, name).map_err(io::Error::other)
 }

@@ -129,7 +129,7 @@ pub(crate) fn open_parent<'a>(top: &File, path: &'a [u8]) -> io::Result<(File, &
     Ok((directory.split(is_separator).try_fold(top.try_clone()?, open_dir)?, name))
 }
 
-pub(super) fn create_symlink(
+pub(crate) fn create_symlink(
     parent: BorrowedFd<'_>,
     name: &[u8],
     target: &[u8],
@@ -141,7 +141,7 @@ pub(super) fn create_symlink(
     Ok(rustix::fs::utimensat(parent, name, &times(node), AtFlags::SYMLINK_NOFOLLOW)?)
 }
 
-pub(super) fn create_pipe(parent: BorrowedFd<'_>, name: &[u8], node: &Node) -> io::Result<()> {
+pub(crate) fn create_pipe(parent: BorrowedFd<'_>, name: &[u8], node: &Node) -> io::Result<()> {
     rustix::fs::mknodat(parent, name, FileType::Fifo, private_mode(), 0)?;
     set_metadata(&walk::open(parent, name, OFlags::empty())?, node)
 }

@@ -1,0 +1,154 @@
+//! `Move`: the way of an app from one machine to another.
+
+use std::collections::BTreeMap;
+
+use hearth_meta::{CommonStatus, HasCommonStatus, Problem, Time};
+use kube::CustomResource;
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+use crate::kind::{Kind, Locality, Placement, Rights};
+
+/// Label on the Images and stopped Containers with which a Move prepares a machine: UID of the Move.
+pub const MOVE_LABEL: &str = "hearth.dev/move";
+/// Annotation on such a Container: UID of the Container whose approvals it shares.
+pub const PLACEHOLDER_FOR: &str = "hearth.dev/placeholder-for";
+
+/// The move of an app with its data to another machine, or the copy that it left on a lost one. Hearth creates it when
+/// `spec.node` of an App changes. Deleting one that has failed tries again.
+#[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[kube(
+    group = "hearth.dev",
+    version = "v1",
+    kind = "Move",
+    plural = "moves",
+    singular = "move",
+    namespaced,
+    status = "MoveStatus",
+    derive = "PartialEq",
+    printcolumn = r#"{"name":"Status","type":"string","jsonPath":".status.summary","description":"Summary of the state"}"#,
+    printcolumn = r#"{"name":"From","type":"string","jsonPath":".spec.from","description":"Machine that the app leaves"}"#,
+    printcolumn = r#"{"name":"To","type":"string","jsonPath":".spec.to","description":"Machine that the app moves to"}"#,
+    printcolumn = r#"{"name":"Phase","type":"string","jsonPath":".status.phase","description":"How far it has come"}"#,
+    printcolumn = r#"{"name":"Why","type":"string","jsonPath":".status.message","description":"Why it is not Ready"}"#,
+    printcolumn = r#"{"name":"Age","type":"date","jsonPath":".metadata.creationTimestamp","description":"Time since creation"}"#
+)]
+#[serde(rename_all = "camelCase")]
+pub struct MoveSpec {
+    /// Name of the App.
+    #[schemars(length(min = 1))]
+    pub app: String,
+    /// UID of the App.
+    #[schemars(length(min = 1))]
+    pub instance: String,
+    /// Name of the Machine that the app leaves.
+    #[schemars(length(min = 1))]
+    pub from: String,
+    /// Name of the Machine that the app moves to.
+    #[schemars(length(min = 1))]
+    pub to: String,
+    /// Whether the app has left without its data. Its containers on `from` are removed, and its data there is kept.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub left_behind: bool,
+    /// Deletes the data that was left behind, which cannot be undone. It is the only field that can change.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub discard: bool,
+}
+
+/// How far a Move has come. Each phase is recorded before its work begins.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum MovePhase {
+    /// The new machine gets the images and is checked. For a copy that was left behind, its machine has not answered yet.
+    #[default]
+    Preparing,
+    /// The data is copied while the app runs.
+    Copying,
+    /// The app stops, and its shared databases are dumped.
+    Stopping,
+    /// The last changes are copied.
+    Finishing,
+    /// The app is assigned to the new machine.
+    Switching,
+    /// The app starts there, and visitors are kept out until it works.
+    Starting,
+    /// The app is open, and the original is deleted.
+    Releasing,
+    /// Nothing of the app is left on the old machine.
+    Done,
+    /// The app stops on the new machine, and is assigned to the old one again.
+    Returning,
+    /// The unfinished copy is deleted.
+    Discarding,
+    /// The move has failed or was cancelled.
+    Returned,
+    /// The old machine has data of the app, about which a person has to decide.
+    LeftBehind,
+}
+
+/// Observed state of a Move.
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct MoveStatus {
+    /// Fields that every status has.
+    #[serde(flatten)]
+    pub common: CommonStatus,
+    /// How far it has come.
+    #[serde(default)]
+    pub phase: MovePhase,
+    /// Time at which the phase began.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub since: Option<Time>,
+    /// Why the app stays on the old machine. A move that was cancelled has none.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub failure: Option<String>,
+    /// Whether the app was allowed to start on the new machine.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub started: bool,
+    /// The marker of each data directory that was copied whole or left behind, by its path. No other is ever deleted.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub directories: BTreeMap<String, String>,
+    /// Where the data that was left behind is on its machine.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub host_paths: Vec<String>,
+}
+
+impl HasCommonStatus for MoveStatus {
+    fn common(&self) -> &CommonStatus {
+        &self.common
+    }
+    fn common_mut(&mut self) -> &mut CommonStatus {
+        &mut self.common
+    }
+}
+
+impl Move {
+    pub fn phase(&self) -> MovePhase {
+        self.status.as_ref().map(|status| status.phase).unwrap_or_default()
+    }
+
+    pub fn failure(&self) -> Option<&str> {
+        self.status.as_ref()?.failure.as_deref()
+    }
+}
+
+impl Kind for Move {
+    const RIGHTS: Rights = Rights::Read;
+    const PLACEMENT: Placement = Placement::Server;
+    const LOCALITY: Locality = Locality::Shared;
+    const NOT_EXPORTED: Option<&'static str> = Some("a Move happens once; export its App");
+
+    fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
+        let (spec, mut problems) = (&new.spec, Vec::new());
+        if spec.from == spec.to {
+            problems.push(Problem::new("spec.to", "must be another machine than spec.from"));
+        }
+        if spec.discard && !spec.left_behind {
+            problems.push(Problem::new("spec.discard", "applies only to a copy that was left behind"));
+        }
+        if old.is_some_and(|old| *spec != MoveSpec { discard: spec.discard, ..old.spec.clone() }) {
+            problems.push(Problem::new("spec", "is immutable but for discard; change spec.node of the App"));
+        }
+        problems
+    }
+}

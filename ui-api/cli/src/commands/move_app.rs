@@ -1,0 +1,215 @@
+//! `hearth move`: sets `spec.node` of an app, and follows its Move.
+
+use std::time::Duration;
+
+use clap::Args;
+use hearth_backends::snapshots::rounded_up;
+use hearth_kinds::Move;
+use hearth_kinds::r#move::MovePhase;
+use hearth_meta::Reason;
+use hearth_meta::node::node_of_value;
+use http::Method;
+use serde_json::{Value, json};
+
+use super::install::parse_app;
+use crate::client::{Client, JSON, MERGE_PATCH, parse_answer};
+use crate::complete;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+use crate::resource::Target;
+
+/// A few terabytes through the network.
+const TIMEOUT: Duration = Duration::from_hours(72);
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+
+/// Move an app with its data to another machine.
+///
+/// The data is copied while the app runs, and the app stops only for the last changes. The original is deleted once the
+/// app works on the new machine, and so are the snapshots of its updates. Naming the old machine cancels a move, and
+/// repeating the command tries a failed one again.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth move gitea cellar\n  hearth move gitea attic --discard-copy")]
+pub(super) struct MoveApp {
+    /// Name of the app.
+    #[arg(value_name = "APP", add = complete::names_of("app"))]
+    name: String,
+    /// The machine; the first one is called main.
+    #[arg(add = complete::names_of("machine"))]
+    machine: String,
+    /// The disk of that machine for the app's data, instead of the one with Hearth's own.
+    #[arg(long)]
+    disk: Option<String>,
+    /// Move nothing, but delete the old copy that the app has left on that machine.
+    #[arg(long, conflicts_with = "disk")]
+    discard_copy: bool,
+    /// Only check the request; change nothing.
+    #[arg(long)]
+    dry_run: bool,
+    /// Do not ask before a copy is deleted.
+    #[arg(long)]
+    yes: bool,
+    /// Return once the request is stored.
+    #[arg(long)]
+    no_wait: bool,
+}
+
+pub(super) async fn run(args: MoveApp, client: &Client, out: &Output) -> Outcome {
+    let app = parse_app(&args.name, client)?;
+    let work = async {
+        match args.discard_copy {
+            true => discard_copy(&args, &app, client, out).await,
+            false => move_app(&args, &app, client, out).await,
+        }
+    };
+    tokio::time::timeout(client.wait_timeout(TIMEOUT), work).await.map_err(|_| {
+        Failure::new(Exit::TimedOut, format!("the move of {app} has not ended"))
+            .hint("it continues; see `hearth get moves`")
+    })?
+}
+
+/// Without those that are being deleted.
+async fn list_moves(app: &Target, client: &Client) -> Result<Vec<(Target, Move)>, Failure> {
+    let namespace = app.namespace.as_deref().unwrap_or_default();
+    let list = client.get(&format!("/apis/hearth.dev/v1/namespaces/{namespace}/moves")).await?;
+    let is_meant =
+        |it: &&Value| it["spec"]["app"] == app.name && it["metadata"]["deletionTimestamp"].is_null();
+    let found = list["items"].as_array().into_iter().flatten().filter(is_meant);
+    found.filter_map(|it| Target::from_object(it).map(|target| Ok((target, parse_answer(it)?)))).collect()
+}
+
+async fn move_app(args: &MoveApp, app: &Target, client: &Client, out: &Output) -> Outcome {
+    let (stored, machine) = (client.get_existing(app).await?, args.machine.as_str());
+    let node = node_of_value(&stored);
+    let is_declared = stored["spec"]["node"].as_str().unwrap_or(node) == machine;
+    let storage = match &args.disk {
+        None if is_declared => stored["spec"]["storage"].clone(),
+        None if node == machine => stored["status"]["storage"].clone(),
+        disk => json!(disk),
+    };
+    if is_declared && storage == stored["spec"]["storage"] {
+        out.record(app, "unchanged");
+    } else {
+        let path =
+            format!("{}?fieldManager=hearth{}", app.path(), if args.dry_run { "&dryRun=All" } else { "" });
+        client
+            .send(
+                Method::PATCH,
+                &path,
+                MERGE_PATCH,
+                &json!({ "spec": { "node": machine, "storage": storage } }),
+            )
+            .await?;
+        out.record(app, "changed");
+    }
+    if args.dry_run {
+        out.note("the request is valid; nothing was changed (dry run)");
+        return Ok(Exit::Done);
+    }
+    for (target, record) in list_moves(app, client).await? {
+        if is_declared && record.spec.to == machine && record.failure().is_some() {
+            client.send(Method::DELETE, &target.path(), JSON, &json!({})).await?;
+        }
+    }
+    if args.no_wait {
+        out.line(&format!("{app} moves to {machine}; see `hearth get moves`"));
+        return Ok(Exit::Done);
+    }
+    follow(app, machine, client, out).await
+}
+
+async fn follow(app: &Target, machine: &str, client: &Client, out: &Output) -> Outcome {
+    use MovePhase::{Discarding, Done, Releasing, Returned};
+    let mut shown = None;
+    loop {
+        let (stored, mut moves) = (client.get_existing(app).await?, list_moves(app, client).await?);
+        moves.retain(|(_, it)| !it.spec.left_behind && stored["metadata"]["uid"] == it.spec.instance);
+        let node = node_of_value(&stored);
+        let current =
+            moves.iter().find(|(_, it)| !matches!(it.phase(), Releasing | Done | Discarding | Returned));
+        let failure = moves.iter().filter(|(_, it)| it.spec.to == machine).find_map(|(_, it)| it.failure());
+        out.record_fields(app, json!({ "node": node }));
+        let line = match (current, failure) {
+            _ if stored["spec"]["node"].as_str().unwrap_or(node) != machine => {
+                return Err(Failure::new(Exit::Unhealthy, "the move was cancelled"));
+            }
+            (Some((_, record)), _) => Some(describe(record)?),
+            (None, Some(failure)) if node != machine => {
+                let failure = Failure::new(Exit::Unhealthy, format!("{app} stays on {node}. {failure}"));
+                return Err(failure.hint(format!(
+                    "repeat the command to try again, or end it with `hearth move {} {node}`",
+                    app.name
+                )));
+            }
+            (None, _)
+                if node == machine
+                    && !moves.iter().any(|(_, it)| is_releasing(it))
+                    && stored["status"]["summary"] != "Progressing" =>
+            {
+                out.line(&format!("{app} is on {machine}"));
+                return Ok(Exit::Done);
+            }
+            (None, _) => stored["status"]["message"].as_str().map(str::to_owned),
+        };
+        if shown != line {
+            line.iter().for_each(|line| out.note(line));
+            shown = line;
+        }
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+/// An old machine that does not answer is not waited for.
+fn is_releasing(record: &Move) -> bool {
+    let reason = record.status.as_ref().and_then(|status| status.common.reason);
+    record.phase() == MovePhase::Releasing && matches!(reason, Some(Reason::Starting | Reason::Applying))
+}
+
+/// Fails if a person has to act.
+fn describe(record: &Move) -> Result<String, Failure> {
+    let common = record.status.clone().unwrap_or_default().common;
+    let message = common.message.unwrap_or_else(|| "Checking the machine".into());
+    if matches!(common.reason, Some(Reason::ApprovalRequired | Reason::ImagePullFailed)) {
+        return Err(Failure::new(Exit::Unhealthy, message)
+            .hint("the app keeps running, and the move then continues by itself"));
+    }
+    let amount = common.progress.and_then(|it| {
+        // In steps of a tenth, since each is a line.
+        let tenths = it.done?.saturating_mul(10).checked_div(it.of?)?.clamp(0, 10);
+        Some(format!(
+            ": directory {} of {}, {} % of {}",
+            it.index,
+            it.total,
+            tenths * 10,
+            rounded_up(it.of?.unsigned_abs())
+        ))
+    });
+    Ok(message + &amount.unwrap_or_default())
+}
+
+async fn discard_copy(args: &MoveApp, app: &Target, client: &Client, out: &Output) -> Outcome {
+    let machine = &args.machine;
+    let is_meant = |(_, it): &(Target, Move)| it.phase() == MovePhase::LeftBehind && it.spec.from == *machine;
+    let Some((target, record)) = list_moves(app, client).await?.into_iter().find(is_meant) else {
+        let failure = Failure::new(Exit::NotFound, format!("no copy of {app} is known on {machine}"));
+        return Err(
+            failure.hint("`hearth get moves` lists it with the phase LeftBehind once that machine answers")
+        );
+    };
+    let effect =
+        format!("this deletes {} on {machine}", record.status.unwrap_or_default().host_paths.join(", "));
+    if args.dry_run {
+        out.note(&format!("{effect}; nothing was changed (dry run)"));
+        return Ok(Exit::Done);
+    }
+    if !args.yes {
+        prompt::confirm(&effect, "add --yes to confirm", out).await?;
+    }
+    client.patch(&target, &json!({ "spec": { "discard": true } })).await?;
+    while !args.no_wait && client.find(&target).await?.is_some() {
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    let result = if args.no_wait { "deleting" } else { "deleted" };
+    out.record(&target, result);
+    out.line(&format!("{result} the old copy of {app} on {machine}"));
+    Ok(Exit::Done)
+}
