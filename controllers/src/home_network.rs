@@ -5,6 +5,8 @@
 //! - **Owns** Hearth's rules in the packet filter. The proxy and the server follow the networks in its status.
 //! - **Triggered by** changes of those objects, and of the addresses that names lead to. The rest is checked once a minute.
 //! - **When the filter cannot be used** the ports are open, and the status says so.
+//!
+//! A joined machine runs it for a reduced copy, and also keeps its apps from calling the proxy past the link.
 
 use std::collections::BTreeSet;
 use std::sync::Arc;
@@ -25,6 +27,7 @@ use hearth_kinds::permissions::{HostPort, Protocol};
 use hearth_kinds::{
     Container, HomeNetwork, HomeNetworkSpec, HomeNetworkStatus, MediaServer, Power, RemoteAccess, Share,
 };
+use hearth_meta::node::{MAIN, node_of};
 use hearth_meta::{ClaimHolder, Reason, Summary};
 
 use crate::errors::{step_error, unavailable};
@@ -94,7 +97,8 @@ impl HomeNetworkController {
         Self { store, perimeter, host, names, server_ports }
     }
 
-    async fn read(&self, spec: &HomeNetworkSpec) -> Result<HomeObservation, Unavailable> {
+    async fn read(&self, home: &HomeNetwork) -> Result<HomeObservation, Unavailable> {
+        let spec = &home.spec;
         let surroundings = self.perimeter.surroundings().await.map_err(unavailable)?;
         let networks = machine::networks(&surroundings.addresses, spec.profile);
         let mut ports = self.granted_ports().await?;
@@ -113,6 +117,7 @@ impl HomeNetworkController {
             ports,
             networks: spec.all_networks(&networks),
             blocks_metadata: spec.profile.is_hosted(),
+            remote_proxy: home.proxy_location().filter(|_| node_of(&home.metadata) != MAIN),
         };
         let state = self.perimeter.inspect_filter(&filter).await.map_err(|error| error.to_string());
         let mut names = machine::names(&surroundings);
@@ -179,7 +184,7 @@ impl Controller for HomeNetworkController {
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let Some(object) = self.store.get(&key()) else { return Ok(Vec::new()) };
-        let observed = self.read(&load(&self.store).spec).await?;
+        let observed = self.read(&load(&self.store)).await?;
         Ok(vec![ExternalResource {
             uid: object.uid().to_owned(),
             // Without a lineage the rules are never removed as an orphan.
@@ -192,7 +197,7 @@ impl Controller for HomeNetworkController {
     }
 
     async fn observe(&self, desired: &Desired<HomeNetwork>) -> Result<HomeObservation, Unavailable> {
-        self.read(&desired.object.spec).await
+        self.read(&desired.object).await
     }
 
     /// Missing rules are no drift, since every restart of the machine removes them.
@@ -271,6 +276,9 @@ impl Step for WriteFilter {
     fn event(&self) -> (&'static str, String) {
         let ports = Vec::from_iter(self.0.ports.iter().map(ToString::to_string)).join(", ");
         let message = match ports.is_empty() {
+            true if self.0.remote_proxy.is_some() => {
+                "Updated the rules for the apps of a joined machine".into()
+            }
             true if self.0.blocks_metadata => "Blocked the provider's metadata service for apps".into(),
             true => "Removed the rules for ports that answer only at home".into(),
             false => format!("Limited these ports to the home: {ports}"),

@@ -10,7 +10,8 @@ use hearth_backends::Host;
 use hearth_backends::host::Listener;
 use hearth_engine::controller::Unavailable;
 use hearth_engine::{Key, Store};
-use hearth_kinds::permissions::{PortGrant, Protocol, port_claim};
+use hearth_kinds::permissions::{PortGrant, Protocol, port_claim_on};
+use hearth_meta::node::MAIN;
 
 use crate::errors::unavailable;
 
@@ -22,7 +23,8 @@ pub struct PortProblem {
     pub free_port: Option<u16>,
 }
 
-/// Why `app` cannot have a port. The message may name any object or program, so it is for admins only.
+/// Why `app` cannot have a port of the machine whose view of the store is given. The message may name any object or
+/// program, so it is for admins only.
 ///
 /// # Errors
 /// If the machine cannot be read.
@@ -95,5 +97,6 @@ fn taken(store: &Store, listeners: &[Listener], port: u16, protocol: Protocol, u
 }
 
 fn claim_holder(store: &Store, port: u16, protocol: Protocol) -> Option<Key> {
-    store.holder(&port_claim(port, protocol, "")).map(|holder| holder.key())
+    let node = store.joined_node().unwrap_or(MAIN);
+    store.holder(&port_claim_on(node, port, protocol, "")).map(|holder| holder.key())
 }

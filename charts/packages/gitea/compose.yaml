@@ -18,7 +18,7 @@ services:
       GITEA__security__SECRET_KEY: ${SECRET_KEY:?set a long random text}
       GITEA__server__ROOT_URL: ${HEARTH_APP_URL:-http://localhost:3000}/
       GITEA__server__DOMAIN: ${HEARTH_APP_HOST:-localhost}
-      GITEA__server__SSH_DOMAIN: ${HEARTH_APP_HOST:-localhost}
+      GITEA__server__SSH_DOMAIN: ${HEARTH_PORTS_HOST:-localhost}
       GITEA__server__SSH_PORT: "2222"
       GITEA__server__SSH_LISTEN_PORT: "2222"
     configs:

@@ -2,11 +2,12 @@ apiVersion: hearth.dev/v1
 kind: Package
 metadata: { name: gitea }
 spec:
-  version: 1.27.2-3
+  version: 1.27.2-4
   follow: "*.*.*-rootless"
   releaseNotes: >-
     People can sign in with their Hearth account, once you turn that on at the app's page. Visitors cannot register,
-    unless you allow it. Existing accounts and their passwords stay as they are.
+    unless you allow it. Existing accounts and their passwords stay as they are. On a joined machine, Gitea shows that
+    machine's address for SSH.
   title: Gitea
   summary: Your own place for code and its history
   description: |

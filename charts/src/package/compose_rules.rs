@@ -62,7 +62,7 @@ fn example(variable: &str) -> &'static str {
     match variable {
         "TZ" => "Europe/Paris",
         "HEARTH_APP_URL" => "http://app.local",
-        "HEARTH_APP_HOST" | "HEARTH_APP_HOST_NAMES" => "app.local",
+        "HEARTH_APP_HOST" | "HEARTH_APP_HOST_NAMES" | "HEARTH_PORTS_HOST" => "app.local",
         "HEARTH_OIDC_ISSUER" => "http://hearth.local/hearth/oidc",
         "HEARTH_OIDC_CLIENT_ID" => "00000000-0000-4000-8000-000000000000",
         _ => "10.89.0.0/16",

@@ -38,6 +38,8 @@ pub enum Notice {
     HomeOnly,
     /// The server cannot be asked who the visitor is.
     ServerAway,
+    /// The app is on a joined machine, and does not answer.
+    MachineAway,
     /// The visitor is not signed in.
     SignIn,
 }
@@ -72,7 +74,7 @@ impl Notice {
     fn refresh_seconds(self) -> Option<u32> {
         match self {
             Self::Starting | Self::Updating | Self::Stopped | Self::Failed => Some(2),
-            Self::ServerAway => Some(5),
+            Self::ServerAway | Self::MachineAway => Some(5),
             Self::NoApp | Self::HomeOnly | Self::SignIn => None,
         }
     }
@@ -100,6 +102,12 @@ impl Notice {
                 "Hearth is not answering",
                 "It cannot check who you are right now, perhaps because it is restarting. \
                  This page opens the app as soon as Hearth is back.",
+                "",
+            ),
+            Self::MachineAway => (
+                "{app} cannot be reached",
+                "It runs on another machine, which may be switched off or cut off from the network. \
+                 This page opens the app as soon as it is back.",
                 "",
             ),
             Self::SignIn => (

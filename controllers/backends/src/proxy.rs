@@ -16,6 +16,11 @@ pub const IDENTITY_HEADERS: [&str; 3] = ["Remote-User", "Remote-Name", "Remote-G
 /// The path at which the proxy notifies the server of a visitor whom it has refused.
 pub const REFUSED_PATH: &str = "/hearth/v1/refused-visitor";
 
+/// The file name of a socket in [`Listeners::relay_folder`].
+pub fn relay_socket_name(is_https: bool) -> &'static str {
+    if is_https { "https.sock" } else { "http.sock" }
+}
+
 #[backend(Proxy)]
 pub trait Proxy: Send + Sync {
     /// Reads the configuration in one request.
@@ -71,6 +76,9 @@ pub struct Listeners {
     pub home_only: Option<HomeOnly>,
     /// The request headers with `_` in their name that reach apps.
     pub underscore_headers: Vec<String>,
+    /// The folder, in the proxy's own file system, with the sockets for calls of apps on joined machines. Each connection
+    /// begins with the caller's address in the PROXY protocol.
+    pub relay_folder: Option<String>,
 }
 
 /// The certificate for all names directly in a domain.
@@ -155,6 +163,12 @@ pub enum RouteAction {
     ReverseProxy {
         /// `host:port`, reachable from the proxy.
         address: String,
+    },
+    /// A reverse proxy to whichever socket answers. If none does, the page is sent with status 503.
+    Balanced {
+        /// As paths in the proxy's own file system.
+        sockets: Vec<String>,
+        html: String,
     },
     /// A page or a reverse proxy, only for requests that Hearth's server allows. None passes while it does not answer.
     Protected { check: AccessCheck, action: Box<RouteAction> },

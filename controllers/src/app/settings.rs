@@ -2,8 +2,10 @@
 
 use std::sync::Arc;
 
-use hearth_kinds::App;
+use hearth_engine::{Key, Store};
 use hearth_kinds::network::Pool;
+use hearth_kinds::{App, Machine};
+use hearth_meta::node::node_of;
 use hearth_meta::oidc::ISSUER_PATH;
 
 use crate::domain::ServedDomain;
@@ -28,6 +30,8 @@ pub struct AppSettings {
     pub is_hosted: bool,
     /// Read from the store for each reconcile.
     pub domain: Option<ServedDomain>,
+    /// The address of the app's machine, if that is a joined one. Also read for each reconcile.
+    pub machine_address: Option<String>,
 }
 
 impl Default for AppSettings {
@@ -42,11 +46,19 @@ impl Default for AppSettings {
             network_pool: Pool::DEFAULT,
             is_hosted: false,
             domain: None,
+            machine_address: None,
         }
     }
 }
 
 impl AppSettings {
+    /// These settings with what the store says now.
+    pub(super) fn for_app(&self, store: &Store, app: &App) -> Self {
+        let machine = store.get(&Key::of::<Machine>("", node_of(&app.metadata)));
+        let machine_address = machine.and_then(|it| it.status()["address"].as_str().map(str::to_owned));
+        Self { domain: crate::domain::find_served(store), machine_address, ..self.clone() }
+    }
+
     /// The address of an app, once its slug is chosen.
     pub fn url(&self, app: &App) -> Option<String> {
         Some(self.origin(scheme(app), &app.spec.host()?))
@@ -128,6 +140,8 @@ impl AppSettings {
             ("TZ", Some(self.time_zone.clone())),
             ("HEARTH_INSTANCE_ID", Some(uid)),
             ("HEARTH_APP_URL", url),
+            // The names of an app lead to the proxy, which is on the first machine.
+            ("HEARTH_PORTS_HOST", self.machine_address.clone().or(host.clone())),
             ("HEARTH_APP_HOST", host),
             ("HEARTH_APP_HOST_NAMES", Some(host_names.join(" "))),
             ("HEARTH_APP_SCHEME", Some(scheme.to_owned())),

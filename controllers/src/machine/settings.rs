@@ -3,6 +3,7 @@
 //! - **Reads** both, once a minute and when the Machine changes.
 //! - **Owns** nothing: deleting the Machine leaves them as they are.
 //! - **Reports** a manual change and waits for a decision.
+//! - **On a joined machine** it also reports a packet filter that fails, since the HomeNetwork has the first one's status.
 
 use std::sync::Arc;
 
@@ -12,10 +13,11 @@ use hearth_backends::system::SystemSettings;
 use hearth_engine::accept_change::accept_field;
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
-    StepError, Unavailable,
+    StepError, Unavailable, Watch, Watches,
 };
-use hearth_engine::{Query, Store};
-use hearth_kinds::{Machine, MachineSpec, MachineStatus};
+use hearth_engine::{Key, Object, Query, Store};
+use hearth_kinds::{HomeNetwork, Machine, MachineSpec, MachineStatus};
+use hearth_meta::node::MAIN;
 use hearth_meta::{FieldDiff, Reason, Summary};
 use serde_json::Value;
 
@@ -40,6 +42,12 @@ fn steps(spec: &MachineSpec, observed: &SystemSettings) -> Vec<MachineStep> {
     name.map(MachineStep::SetName).into_iter().chain(zone.map(MachineStep::SetTimeZone)).collect()
 }
 
+fn find_filter_problem(store: &Store) -> Option<String> {
+    let home = store.get(&crate::home_network::key()).filter(|home| home.node() != MAIN)?;
+    let status = home.typed::<HomeNetwork>().ok()?.status?.common;
+    status.message.filter(|_| matches!(status.summary, Some(Summary::Degraded | Summary::Failed)))
+}
+
 #[async_trait]
 impl Controller for MachineController {
     type Kind = Machine;
@@ -48,6 +56,13 @@ impl Controller for MachineController {
     type Step = MachineStep;
 
     const NAME: &'static str = "machine";
+
+    fn watches(&self) -> Watches {
+        let own = |home: &Object, _: &Store| {
+            Vec::from_iter((home.node() != MAIN).then(|| Key::of::<Machine>("", home.node())))
+        };
+        Watches { owned: Vec::new(), related: vec![Watch::of::<HomeNetwork>(own)] }
+    }
 
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let Some(machine) = self.store.list(&Query::of::<Machine>()).items.pop() else {
@@ -95,7 +110,11 @@ impl Controller for MachineController {
         observed: Result<&SystemSettings, &Unavailable>,
         outcome: &Outcome<MachineStep>,
     ) -> StatusReport<Machine> {
-        let common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+        let mut common = outcome.common_status(desired.deleting, observed.map(|_| ()), Reason::InSync);
+        if let Some(problem) = find_filter_problem(&self.store) {
+            (common.summary, common.reason) = (Some(Summary::Degraded), Some(Reason::BackendUnavailable));
+            common.message = Some(format!("Its packet filter is not in effect: {problem}"));
+        }
         let conditions =
             vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
         let mut status = MachineStatus { common, ..desired.object.status.clone().unwrap_or_default() };

@@ -8,6 +8,7 @@ pub(super) fn describe(action: &RouteAction) -> String {
     match action {
         RouteAction::StaticPage { status, .. } => format!("page with status {status}"),
         RouteAction::ReverseProxy { address } => format!("reverse proxy to {address}"),
+        RouteAction::Balanced { sockets, .. } => format!("reverse proxy to {}", sockets.join(", ")),
         RouteAction::Protected { check, action } => {
             format!("{} behind the sign-in (exempt: [{}])", describe(action), check.exempt.join(", "))
         }

@@ -74,6 +74,7 @@ pub(super) fn plan(desired: &[Desired<Route>], observed: &RouteObservation) -> L
         ports,
         home_only: home_only(desired, observed),
         underscore_headers: observed.home.spec.underscore_headers.clone(),
+        relay_folder: observed.relay_folder.clone(),
     }
 }
 

@@ -29,6 +29,8 @@ fn observe(routes: Vec<ObservedRoute>) -> RouteObservation {
         proxy: ObservedProxy { etag: "t".into(), routes, ..ObservedProxy::default() },
         blocked_ports: super::listeners::BlockedPorts::default(),
         upstreams: BTreeMap::new(),
+        remote: BTreeMap::new(),
+        relay_folder: None,
         home: hearth_kinds::HomeNetwork::new("home", hearth_kinds::HomeNetworkSpec::default()),
         aliases: Default::default(),
         public: Default::default(),

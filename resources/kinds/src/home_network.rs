@@ -4,6 +4,7 @@ use std::net::{IpAddr, Ipv4Addr};
 use std::sync::Arc;
 
 use hearth_meta::name::check_host_name;
+use hearth_meta::node::Locality;
 use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem};
 pub use ipnet::IpNet;
 use kube::CustomResource;
@@ -13,6 +14,10 @@ use serde_json::Value;
 
 use crate::Settings;
 use crate::kind::{Kind, Placement, Rights};
+
+mod joined;
+
+pub use joined::{PROXY_LOCATION, ProxyLocation};
 
 /// The name of the only HomeNetwork.
 pub const NAME: &str = "home";
@@ -244,6 +249,7 @@ impl Kind for HomeNetwork {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement =
         Placement::Agent { status_fields: &["machineNetworks", "machineNames", "refusedAt"] };
+    const LOCALITY: Locality = Locality::Shared;
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {
         validate(new, old)

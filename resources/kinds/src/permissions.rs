@@ -169,6 +169,15 @@ pub fn port_claim(port: u16, protocol: Protocol, field: &'static str) -> Claim {
     Claim { space: "port", name: format!("{port}/{protocol}"), field }
 }
 
+/// Like [`port_claim`], for any machine.
+pub fn port_claim_on(node: &str, port: u16, protocol: Protocol, field: &'static str) -> Claim {
+    let claim = port_claim(port, protocol, field);
+    match node {
+        hearth_meta::node::MAIN => claim,
+        _ => Claim { name: format!("{} on {node}", claim.name), ..claim },
+    }
+}
+
 /// A shared folder that is mounted into a service.
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
 pub struct FolderGrant {

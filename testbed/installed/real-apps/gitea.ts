@@ -9,7 +9,7 @@ import { curl, eventually, form, quote, type Session, type Visit } from './home'
 const GITEA = 'http://gitea.local';
 const OWN_PASSWORD = 'chosen-by-anna';
 
-export async function openGitea({ laptop, directory, id, password }: Visit): Promise<Session> {
+export async function openGitea({ laptop, directory, id, password, portsHost }: Visit): Promise<Session> {
   if (!password) await submitSetupPage(laptop);
   const account = `admin:${password ?? OWN_PASSWORD}`;
   const api = async (path: string, ...words: string[]) =>
@@ -45,7 +45,7 @@ export async function openGitea({ laptop, directory, id, password }: Visit): Pro
         const repositories = await api(`user/repos?page=${page}`);
         if (repositories.length === 0) return notes;
         for (const { name } of repositories) {
-          const url = `ssh://git@gitea.local:2222/admin/${name}.git`;
+          const url = `ssh://git@${portsHost ?? 'gitea.local'}:2222/admin/${name}.git`;
           notes.push(await atLaptop(`rm -rf copy; git clone --quiet ${url} copy; touch copy/note; cat copy/note`));
         }
       }

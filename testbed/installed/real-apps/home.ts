@@ -18,6 +18,8 @@ export interface Visit extends Home {
   id: string;
   /** The password that `hearth install` showed. Only Hearth's packages have one. */
   password?: string;
+  /** Where its granted ports answer, if it is on a joined machine. */
+  portsHost?: string;
 }
 
 /** What Anna does with an app from her laptop. */

@@ -4,6 +4,7 @@ use hearth_backends::notice::Notice;
 use hearth_backends::proxy::{AccessCheck, CHECK_PATH, CHECKED_URI, IDENTITY_HEADERS, RouteAction};
 use serde_json::{Value, json};
 
+use crate::balanced;
 use crate::parse::{parse_action, texts};
 use crate::render::{self, SOCKET_PREFIX};
 
@@ -63,6 +64,7 @@ pub(crate) fn open_app(address: &str) -> Value {
 pub(crate) fn protected(check: &AccessCheck, action: &RouteAction) -> Value {
     let answer = match action {
         RouteAction::ReverseProxy { address } => app_proxy(address, &[]),
+        RouteAction::Balanced { sockets, html } => balanced::handler(app_proxy("", &[]), sockets, html),
         action => render::action(action),
     };
     json!({

@@ -5,6 +5,7 @@
 //! - `listeners`: both conversions for HTTPS and the ports of routes. Pure.
 //! - `access`: both conversions for routes behind the sign-in, and what no app may receive. Pure.
 //! - `home`: both conversions for the refusal of visitors who are not at home. Pure.
+//! - `balanced`, `relayed`: both conversions for requests to apps on joined machines, and from them. Pure.
 //! - `options`: time limits, and headers with `_`. Pure.
 //! - [`proxy`]: the API calls.
 //!
@@ -29,6 +30,8 @@ mod wildcard;
 pub mod parse;
 mod listeners;
 mod access;
+mod balanced;
+mod relayed;
 mod home;
 mod options;
 pub mod proxy;

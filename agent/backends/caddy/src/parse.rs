@@ -6,11 +6,12 @@ use hearth_backends::proxy::{
 use serde_json::Value;
 
 use crate::render::{self, Listen, SERVER};
-use crate::{access, home, listeners, options, wildcard};
+use crate::{access, balanced, home, listeners, options, relayed, wildcard};
 
 /// Converts the configuration, except for its certificates. `etag` is the version that was read.
 pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedProxy {
     let mut rest = config.clone();
+    let relay_folder = relayed::take(&mut rest);
     let (home_only, underscore_headers) = (home::take(&mut rest, listen), options::take(&mut rest));
     let (wildcard, ports) = (wildcard::take(&mut rest, listen), listeners::port_routes(&rest));
     let routes = rest
@@ -28,7 +29,8 @@ pub fn observed_from(config: &Value, listen: &Listen, etag: String) -> ObservedP
         Some(Value::Array(routes)) => routes.iter().map(route_from).collect(),
         _ => Vec::new(),
     };
-    let listeners = Listeners { https_hosts: Vec::new(), wildcard, ports, home_only, underscore_headers };
+    let listeners =
+        Listeners { https_hosts: Vec::new(), wildcard, ports, home_only, underscore_headers, relay_folder };
     ObservedProxy { base_problem, routes, listeners, https_problem: None, etag }
 }
 
@@ -82,7 +84,7 @@ pub(crate) fn parse_action(handler: &Value) -> Option<RouteAction> {
                 None => RouteAction::ReverseProxy { address },
             }
         }
-        "subroute" => access::parse_protected(handler)?,
+        "subroute" => access::parse_protected(handler).or_else(|| balanced::parse(handler))?,
         _ => return None,
     })
 }

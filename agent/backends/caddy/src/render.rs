@@ -8,7 +8,7 @@ use hearth_backends::proxy::{AccessCheck, AllowedHosts, ProxyRoute, RouteAction}
 use hearth_kinds::network::Subnet;
 use serde_json::{Value, json};
 
-use crate::access;
+use crate::{access, balanced};
 
 /// The id of the route for all hosts that have no route of their own.
 pub const CATCH_ALL: &str = "hearth-catchall";
@@ -149,6 +149,7 @@ pub(crate) fn action(action: &RouteAction) -> Value {
     match action {
         RouteAction::StaticPage { status, html } => page(*status, html),
         RouteAction::ReverseProxy { address } => access::open_app(address),
+        RouteAction::Balanced { sockets, html } => balanced::handler(access::open_app(""), sockets, html),
         RouteAction::Protected { check, action } => access::protected(check, action),
         RouteAction::Dashboard { socket } | RouteAction::Issuer { socket } => {
             reverse_proxy(&format!("{SOCKET_PREFIX}{socket}"), &[])
@@ -238,6 +239,9 @@ pub fn check(routes: &[ProxyRoute]) -> Result<(), BackendError> {
             _ if hosts.is_empty() => report("it has no host and would match every request".into()),
             RouteAction::StaticPage { status, .. } if !(200..600).contains(status) => {
                 report(format!("{status} is not a valid HTTP status"));
+            }
+            RouteAction::Balanced { sockets, .. } if !sockets.iter().all(|path| is_socket(path)) => {
+                report("each upstream must be the path of a socket".into());
             }
             RouteAction::ReverseProxy { address } if !is_address(address) => {
                 report(format!("address {address:?} must be host:port"));

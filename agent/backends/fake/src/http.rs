@@ -99,6 +99,8 @@ fn response_of(state: &State, route: Option<ObservedRoute>, client: Ipv4Addr) ->
         Some(ObservedRoute::Managed(route)) => match route.action {
             RouteAction::StaticPage { status, html } => page(status, &html),
             RouteAction::ReverseProxy { address } => forward(state, &address),
+            // A fake machine knows no other, so that always answers.
+            RouteAction::Balanced { .. } => page(200, ""),
             RouteAction::Protected { check, action }
                 if check.exempt.iter().any(|it| contains(it, client)) =>
             {
@@ -124,7 +126,9 @@ fn find_route(state: &State, host: &str, client: Ipv4Addr) -> Option<ObservedRou
     let is_for = |hosts: &[String]| hosts.iter().any(|own_host| own_host.eq_ignore_ascii_case(host));
     let is_from = |range: &String| contains(range, client);
     let answers = |route: &&StoredRoute| match route {
-        StoredRoute::Page(_, hosts, ..) | StoredRoute::Forward(_, hosts, _) => is_for(hosts),
+        StoredRoute::Page(_, hosts, ..)
+        | StoredRoute::Forward(_, hosts, _)
+        | StoredRoute::Balanced(_, hosts, ..) => is_for(hosts),
         StoredRoute::RefuseApps(_, ranges, allowed) => {
             ranges.iter().any(is_from)
                 && !allowed.iter().any(|(subnet, hosts)| is_from(subnet) && is_for(hosts))

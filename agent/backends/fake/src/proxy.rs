@@ -36,6 +36,8 @@ pub(crate) struct ProxyState {
     pub(crate) home_only: Option<HomeOnly>,
     #[serde(default)]
     underscore_headers: Vec<String>,
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    relay_folder: Option<String>,
     /// Incremented by each actual change.
     version: u64,
     /// HTTP servers other than containers: address and response body.
@@ -81,6 +83,8 @@ pub(crate) enum StoredRoute {
     Page(String, Vec<String>, u16, String),
     /// Id, hosts, address.
     Forward(String, Vec<String>, String),
+    /// Id, hosts, sockets, HTML.
+    Balanced(String, Vec<String>, Vec<String>, String),
     /// Id, address ranges, and each subnet with its allowed hosts.
     RefuseApps(String, Vec<String>, Vec<(String, Vec<String>)>),
     /// Id, hosts, socket.
@@ -105,6 +109,9 @@ impl StoredRoute {
             }
             Self::Forward(id, hosts, address) => {
                 managed(id, hosts, RouteAction::ReverseProxy { address: address.clone() })
+            }
+            Self::Balanced(id, hosts, sockets, html) => {
+                managed(id, hosts, RouteAction::Balanced { sockets: sockets.clone(), html: html.clone() })
             }
             Self::RefuseApps(id, ranges, allowed) => {
                 let allowed = allowed.iter().cloned().map(|(subnet, hosts)| AllowedHosts { subnet, hosts });
@@ -151,6 +158,11 @@ impl From<ObservedRoute> for StoredRoute {
             }) => Self::Forward(id, hosts, address),
             ObservedRoute::Managed(ProxyRoute {
                 id,
+                hosts,
+                action: RouteAction::Balanced { sockets, html },
+            }) => Self::Balanced(id, hosts, sockets, html),
+            ObservedRoute::Managed(ProxyRoute {
+                id,
                 action: RouteAction::RefuseApps { ranges, allowed },
                 ..
             }) => {
@@ -192,6 +204,7 @@ impl ProxyState {
                 ports: self.ports.iter().filter_map(StoredPort::to_route).collect(),
                 home_only: self.home_only.clone(),
                 underscore_headers: self.underscore_headers.clone(),
+                relay_folder: self.relay_folder.clone(),
             },
             https_problem: None,
             etag: format!("state {}", self.version),
@@ -220,6 +233,7 @@ impl ProxyState {
         self.wildcard.clone_from(&listeners.wildcard);
         self.home_only.clone_from(&listeners.home_only);
         self.underscore_headers.clone_from(&listeners.underscore_headers);
+        self.relay_folder.clone_from(&listeners.relay_folder);
         self.ports = listeners.ports.iter().cloned().map(StoredPort::new).collect();
     }
 
@@ -232,6 +246,7 @@ impl ProxyState {
         self.ports.clear();
         self.home_only = None;
         self.underscore_headers.clear();
+        self.relay_folder = None;
     }
 }
 
@@ -320,6 +335,7 @@ fn check(routes: &[ProxyRoute]) -> Result<(), BackendError> {
             RouteAction::Protected { .. } => false,
             RouteAction::StaticPage { status, .. } => (200..600).contains(status),
             RouteAction::ReverseProxy { address } => is_address(address),
+            RouteAction::Balanced { sockets, .. } => sockets.iter().all(|path| path.starts_with('/')),
             RouteAction::Dashboard { socket } | RouteAction::Issuer { socket } => socket.starts_with('/'),
             RouteAction::RefuseApps { .. } | RouteAction::Unchanged { .. } => true,
         };

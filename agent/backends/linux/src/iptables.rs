@@ -1,4 +1,4 @@
-//! Hearth's chains of iptables, to which `PREROUTING` of the table `mangle` leads.
+//! Hearth's chains of iptables, to which `PREROUTING` of the table `mangle` or `nat` leads.
 
 use std::fmt;
 use std::path::Path;
@@ -14,12 +14,19 @@ const MAX_PREFIX_LENGTH: usize = 23;
 
 /// Displayed as its name.
 #[derive(Clone, Debug)]
-pub(crate) struct Chain(String);
+pub(crate) struct Chain {
+    name: String,
+    table: &'static str,
+}
 
 impl Chain {
     /// `purpose` has at most four letters.
     pub(crate) fn new(name_prefix: &str, purpose: &str) -> Self {
-        Self(format!("{name_prefix:.MAX_PREFIX_LENGTH$}-{purpose}"))
+        Self { name: format!("{name_prefix:.MAX_PREFIX_LENGTH$}-{purpose}"), table: "mangle" }
+    }
+
+    pub(crate) fn in_nat_table(self) -> Self {
+        Self { table: "nat", ..self }
     }
 
     pub(crate) fn jump(&self) -> String {
@@ -28,7 +35,7 @@ impl Chain {
 
     /// The jump and the rules, each with whether a packet has matched it.
     pub(crate) fn load(&self, tool: &str) -> Result<Vec<(String, bool)>, BackendError> {
-        let listing = program::run(&[tool, "-w", "-t", "mangle", "-S", "-v"], "")?;
+        let listing = program::run(&[tool, "-w", "-t", self.table, "-S", "-v"], "")?;
         let parse = |line: &str| {
             let mut words: Vec<&str> = line.split_whitespace().collect();
             let counters = words.iter().position(|word| *word == "-c").filter(|at| at + 3 <= words.len())?;
@@ -47,7 +54,7 @@ impl Chain {
     pub(crate) fn replace(&self, tool: &str, rules: &[String]) -> Result<(), BackendError> {
         let jumps = self.load(tool)?.into_iter().filter(|(rule, _)| *rule == self.jump());
         // Declaring the chain creates or empties it.
-        let mut lines = vec!["*mangle".to_owned(), format!(":{self} - [0:0]")];
+        let mut lines = vec![format!("*{}", self.table), format!(":{self} - [0:0]")];
         lines.extend(jumps.map(|(rule, _)| rule.replacen("-A", "-D", 1)));
         match rules.split_first() {
             Some((jump, rules)) => lines.extend([&[jump.replacen("-A", "-I", 1)], rules].concat()),
@@ -60,7 +67,7 @@ impl Chain {
 
 impl fmt::Display for Chain {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        f.write_str(&self.0)
+        f.write_str(&self.name)
     }
 }
 

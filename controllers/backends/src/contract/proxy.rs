@@ -84,6 +84,7 @@ macro_rules! proxy_contract_tests {
             unknown_host_returns_not_found_page
             reverse_proxy_route_reaches_upstream
             unreachable_upstream_returns_bad_gateway
+            reads_back_balanced_routes
             refuses_requests_of_apps_unless_allowed
             dashboard_route_matches_names_and_every_address
             port_answers_visitors_and_allowed_apps
@@ -301,6 +302,17 @@ async fn unreachable_upstream_returns_bad_gateway(fixture: &dyn ProxyFixture) {
     let address = fixture.unreachable_address().await;
     reset(fixture, &[forward("a", &address)]).await;
     assert_eq!(fixture.http_get("a.local").await.0, 502);
+}
+
+async fn reads_back_balanced_routes(fixture: &dyn ProxyFixture) {
+    for count in [1, 3] {
+        let sockets = (0..count).map(|index| format!("/nowhere/app-{index}")).collect();
+        let action = RouteAction::Balanced { sockets, html: "<p>{away}".into() };
+        let route = ProxyRoute { action, ..forward("a", "") };
+        reset(fixture, std::slice::from_ref(&route)).await;
+        let observed = fixture.proxy().read().await.expect("the proxy answers");
+        assert_eq!(observed.routes, [ObservedRoute::Managed(route), ObservedRoute::CatchAll]);
+    }
 }
 
 /// The requests of the fixture come from the loopback, which here plays the subnet of an app.

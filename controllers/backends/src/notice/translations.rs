@@ -25,6 +25,12 @@ fn german(notice: Notice) -> Words {
              Wenn du zu Hause bist, kann ein Admin dein Netzwerk in Hearth unter Adressen hinzufügen.",
             "",
         ),
+        Notice::MachineAway => (
+            "{app} ist nicht erreichbar",
+            "Die App läuft auf einem anderen Rechner, der vielleicht ausgeschaltet oder vom Netzwerk getrennt ist. \
+             Diese Seite öffnet die App, sobald sie wieder da ist.",
+            "",
+        ),
         Notice::ServerAway => (
             "Hearth antwortet nicht",
             "Hearth kann gerade nicht prüfen, wer du bist, vielleicht wegen eines Neustarts. \
@@ -58,6 +64,12 @@ fn french(notice: Notice) -> Words {
              Si vous êtes à la maison, un admin peut ajouter votre réseau dans Hearth, à la page Adresses.",
             "",
         ),
+        Notice::MachineAway => (
+            "{app} est injoignable",
+            "L’appli tourne sur une autre machine, peut-être éteinte ou coupée du réseau. \
+             Cette page ouvrira l’appli dès son retour.",
+            "",
+        ),
         Notice::ServerAway => (
             "Hearth ne répond pas",
             "Hearth ne peut pas vérifier qui vous êtes pour le moment, peut-être parce qu’il redémarre. \
@@ -89,6 +101,12 @@ fn spanish(notice: Notice) -> Words {
             "Solo en casa",
             "Esta dirección solo responde a los dispositivos de casa. Conéctate a la red de casa o a su VPN. \
              Si estás en casa, un administrador puede añadir tu red en Hearth, en Direcciones.",
+            "",
+        ),
+        Notice::MachineAway => (
+            "No se puede conectar con {app}",
+            "La app está en otra máquina, que quizá esté apagada o desconectada de la red. \
+             Esta página abrirá la app en cuanto vuelva.",
             "",
         ),
         Notice::ServerAway => (

@@ -1,10 +1,11 @@
 //! Rules for the grants of an App that need neither its compose file nor the machine.
 
+use hearth_meta::node::{ANY, MAIN, node_of_value};
 use hearth_meta::{Claim, ClaimHolder, DeviceClass, GRANTABLE_CAPABILITIES, Problem};
 use serde::Deserialize;
 use serde_json::Value;
 
-use super::{Permissions, Protocol, port_claim};
+use super::{Permissions, Protocol, port_claim_on};
 use crate::fields::check_unique;
 use crate::folder::check_mount;
 
@@ -81,7 +82,14 @@ pub(crate) fn protected_fields(app: &Value) -> &'static [&'static str] {
 pub(crate) fn claims(app: &Value) -> Vec<Claim> {
     let granted = permissions(app).host_ports(None);
     let field = |port| if granted.contains(&port) { PORTS } else { "spec.mainPort" };
-    host_ports(app).into_iter().map(|port| port_claim(port.0, port.1, field(port))).collect()
+    let on = |node| host_ports(app).into_iter().map(move |it| port_claim_on(node, it.0, it.1, field(it)));
+    nodes(app).flat_map(on).collect()
+}
+
+/// An app that moves has its ports on both machines, so a conflict refuses the move before anything is copied.
+fn nodes(app: &Value) -> impl Iterator<Item = &str> {
+    let (current, desired) = (node_of_value(app), app["spec"]["node"].as_str().filter(|node| *node != ANY));
+    [current].into_iter().chain(Some(desired.unwrap_or(MAIN)).filter(|desired| *desired != current))
 }
 
 /// Proposes another port for each one that is claimed. The store names the holder.
@@ -89,7 +97,9 @@ pub(crate) fn propose_ports(app: &Value, holder: &dyn Fn(&Claim) -> ClaimHolder)
     let own = host_ports(app);
     let mut problems = Vec::new();
     for (index, grant) in permissions(app).ports.iter().enumerate() {
-        let is_claimed = |port: u16| holder(&port_claim(port, grant.protocol, PORTS)).is_other();
+        let is_claimed = |port: u16| {
+            nodes(app).any(|node| holder(&port_claim_on(node, port, grant.protocol, PORTS)).is_other())
+        };
         let is_free = |port: &u16| !is_claimed(*port) && !own.contains(&(*port, grant.protocol));
         if is_claimed(grant.host_port)
             && let Some(free) = (grant.host_port..=u16::MAX).find(is_free)

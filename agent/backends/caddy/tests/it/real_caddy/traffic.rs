@@ -12,6 +12,8 @@ use hearth_backends::proxy::{
 
 use super::{Fixture, fixture, free_port};
 
+mod machines;
+
 /// Serves an app as `a.local` and at a new port, which it returns.
 async fn serve_app(fixture: &Fixture) -> u16 {
     serve_wrapped_app(fixture, |action| action).await

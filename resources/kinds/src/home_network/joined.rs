@@ -1,0 +1,64 @@
+//! What a joined machine learns of the HomeNetwork.
+
+use std::net::Ipv4Addr;
+
+use serde::{Deserialize, Serialize};
+
+use super::{HomeNetwork, HomeNetworkSpec, Profile, Reach};
+use crate::network::Subnet;
+
+/// The annotation of the HomeNetwork with the [`ProxyLocation`] as JSON. The server keeps it while machines are joined.
+pub const PROXY_LOCATION: &str = "hearth.dev/proxy-location";
+
+/// Each combination of a range, an address and a port becomes a rule of the packet filter.
+const MAX_RULES: usize = 10_000;
+
+/// Where the proxy of the first machine listens, and from where apps call it.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(rename_all = "camelCase")]
+pub struct ProxyLocation {
+    pub addresses: Vec<Ipv4Addr>,
+    pub http_port: u16,
+    pub https_port: u16,
+    /// The first and the last port of each range.
+    pub route_ports: Vec<(u16, u16)>,
+    /// The address ranges of apps, such as `10.89.0.0/16`.
+    pub app_ranges: Vec<String>,
+}
+
+impl ProxyLocation {
+    /// Each range of apps with each address and each range of ports of the proxy.
+    pub fn combinations(&self) -> impl Iterator<Item = (Subnet, Ipv4Addr, (u16, u16))> {
+        let ports = || {
+            let own = [self.http_port, self.https_port].map(|port| (port, port));
+            own.into_iter().chain(self.route_ports.iter().copied()).filter(|(first, last)| first <= last)
+        };
+        let ranges = self.app_ranges.iter().filter_map(|range| range.parse::<Subnet>().ok());
+        let pairs = ranges.flat_map(|range| self.addresses.iter().map(move |address| (range, *address)));
+        pairs
+            .flat_map(move |(range, address)| ports().map(move |ports| (range, address, ports)))
+            .take(MAX_RULES)
+    }
+}
+
+impl HomeNetwork {
+    pub fn proxy_location(&self) -> Option<ProxyLocation> {
+        serde_json::from_str(self.metadata.annotations.as_ref()?.get(PROXY_LOCATION)?).ok()
+    }
+}
+
+impl HomeNetworkSpec {
+    /// Only what the packet filter of a joined machine needs. The neighbours of one that `is_elsewhere` are strangers, like
+    /// those of a rented server.
+    #[must_use]
+    pub fn for_joined_machine(self, is_elsewhere: bool) -> Self {
+        Self {
+            profile: if is_elsewhere { Profile::Hosted } else { self.profile },
+            // The reach concerns the proxy, the API and shares, which that machine does not have.
+            reach: Reach::Everybody,
+            networks: self.networks,
+            proxies: self.proxies,
+            ..Self::default()
+        }
+    }
+}
