@@ -21,6 +21,7 @@ const PAGES = {
   '/notifications': /goes wrong/,
   '/account': /Hello/,
   '/settings': /Settings/,
+  '/settings/machines': /one machine/,
   '/advanced': /Everything/,
   '/advanced/machine': /machine/,
   '/advanced/support': /help/,

@@ -28,6 +28,8 @@ export const paths = {
   notifications: '/notifications',
   account: '/account',
   settings: '/settings',
+  machines: '/settings/machines',
+  newMachine: '/settings/machines?add=true',
   advanced: '/advanced',
   machine: '/advanced/machine',
   tokens: '/advanced/access',
@@ -43,6 +45,8 @@ export const paths = {
   /** A folder in Files. The slash keeps the router from reading a name such as `1.50` as a number. */
   folder: ({ share, path, trash }: FilePlace) =>
     `/files/${encode(share)}${path || trash ? `?path=${encode(`/${path}`)}` : ''}${trash ? '&trash=true' : ''}`,
+  /** Usage or Disks, for one of several machines. */
+  ofMachine: (page: string, machine?: string) => (machine ? `${page}?machine=${encode(machine)}` : page),
   backupKey: (target: string) => `/backups/${encode(target)}/key`,
   diskKey: (disk: string) => `/disks/${encode(disk)}/key`,
   /** The backups on a target, or only those of one item, such as `app/immich`. */

@@ -76,6 +76,7 @@ const pages = [
   page(paths.notifications, () => import('./pages/notifications/notifications')),
   page(paths.account, () => import('./pages/account/account')),
   page(paths.settings, () => import('./pages/settings/settings')),
+  page(paths.machines, () => import('./pages/machines/machines')),
   page(paths.advanced, () => import('./pages/advanced/advanced')),
   page(paths.machine, () => import('./pages/advanced/machine/machine')),
   page(paths.tokens, () => import('./pages/advanced/tokens')),

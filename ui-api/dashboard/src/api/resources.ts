@@ -41,6 +41,7 @@ export type Image = Resource<Spec<'Image'>, Status<'Image'>>;
 export type Import = Resource<Spec<'Import'>, Status<'Import'>>;
 export type Machine = Resource<Spec<'Machine'>, Status<'Machine'>>;
 export type MediaServer = Resource<Spec<'Mediaserver'>, Status<'Mediaserver'>>;
+export type Move = Resource<Spec<'Move'>, Status<'Move'>>;
 export type NetworkChange = Resource<Spec<'Networkchange'>, Status<'Networkchange'>>;
 export type MdnsName = Resource<Spec<'Mdnsname'>, Status<'Mdnsname'>>;
 export type NotificationChannel = Resource<Spec<'Notificationchannel'>, Status<'Notificationchannel'>>;
@@ -53,6 +54,7 @@ export type Snapshot = Resource<Spec<'Snapshot'>, Status<'Snapshot'>>;
 export type Route = Resource<Spec<'Route'>, Status<'Route'>>;
 export type Folder = Resource<Spec<'Folder'>, Status<'Folder'>>;
 export type Share = Resource<Spec<'Share'>, Status<'Share'>>;
+export type SwarmMember = Resource<Spec<'Swarmmember'>, Status<'Swarmmember'>>;
 export type User = Resource<Spec<'User'>, Status<'User'>>;
 export type Volume = Resource<Spec<'Volume'>, Status<'Volume'>>;
 

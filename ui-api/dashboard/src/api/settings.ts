@@ -5,6 +5,7 @@ import { isStatus } from './errors';
 import type { components as Requests } from './generated/requests';
 import type { components as Responses } from './generated/responses';
 import { useObjects } from './live';
+import { MAIN } from './machines';
 import { collectionPath, type Machine, type MediaServer, type NetworkChange, objectPath } from './resources';
 
 export type MachineSettings = Responses['schemas']['MachineSettings'];
@@ -25,7 +26,8 @@ export function useMachineSettings(isNeeded: boolean) {
   });
 }
 
-export const useMachine = (): Machine | undefined => useObjects<Machine>('machines').items[0];
+export const useMachine = (name = MAIN) =>
+  useObjects<Machine>('machines').items.find(({ metadata }) => metadata.name === name);
 
 function create(plural: string, kind: string, name: string, spec: object): Promise<void> {
   const body = { apiVersion: 'hearth.dev/v1', kind, metadata: { name }, spec };
@@ -34,11 +36,12 @@ function create(plural: string, kind: string, name: string, spec: object): Promi
 
 const ignoreMissing = (error: unknown) => (isStatus(error, 404) ? undefined : Promise.reject(error));
 
-export async function saveMachine(spec: { hostName?: string; timeZone?: string; updates?: object }): Promise<void> {
-  const changed = await request(objectPath('machines', { name: 'main' }), { ...MERGE, body: { spec } }).catch(
-    ignoreMissing,
-  );
-  if (!changed) await create('machines', 'Machine', 'main', spec);
+export async function saveMachine(
+  spec: { hostName?: string; timeZone?: string; updates?: object },
+  name = MAIN,
+): Promise<void> {
+  const changed = await request(objectPath('machines', { name }), { ...MERGE, body: { spec } }).catch(ignoreMissing);
+  if (!changed && name === MAIN) await create('machines', 'Machine', MAIN, spec);
 }
 
 export function requestPower(action: PowerAction): Promise<void> {

@@ -1,10 +1,12 @@
 /** Drives, the Disks on them, and the place of folders. */
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { t } from '../texts/texts';
 import type { Requests, Responses } from './bodies';
 import { openedBundle } from './bundle';
 import { request } from './client';
 import { isStatus } from './errors';
 import { useObjects } from './live';
+import { isOn, MAIN, machineOf, nodeField, onMachine } from './machines';
 import { type App, collectionPath, type Disk, type Folder, objectPath, type Resource } from './resources';
 
 export type Drive = Responses['Drive'];
@@ -17,12 +19,19 @@ const API_VERSION = 'hearth.dev/v1';
 /** A drive that is plugged in causes no event. */
 const POLL_INTERVAL_MS = 5000;
 
-export const useDisks = () => useObjects<Disk>('disks');
+/** Those of one machine, or else of all. */
+export function useDisks(machine?: string) {
+  const disks = useObjects<Disk>('disks');
+  return machine ? { ...disks, items: disks.items.filter(isOn(machine)) } : disks;
+}
 
-export function useStorage(disks: Disk[]) {
+/** The disk of Hearth's own data, which is no Disk. */
+export const ownDiskName = (machine: string) => (machine === MAIN ? t.storage.ownDisk : t.machines.ownDisk(machine));
+
+export function useStorage(disks: Disk[], machine: string) {
   return useQuery({
-    queryKey: ['storage', ...disks.map(({ metadata }) => metadata.resourceVersion)],
-    queryFn: () => request<Responses['Storage']>(PATH),
+    queryKey: ['storage', machine, ...disks.map(({ metadata }) => metadata.resourceVersion)],
+    queryFn: () => request<Responses['Storage']>(onMachine(PATH, machine)),
     refetchInterval: POLL_INTERVAL_MS,
     placeholderData: keepPreviousData,
     enabled: !openedBundle(),
@@ -34,8 +43,13 @@ function patchSpec(plural: string, { metadata }: Pick<Resource, 'metadata'>, spe
   return request(objectPath(plural, metadata), { method: 'PATCH', contentType, body: { spec } });
 }
 
-export function createDisk(name: string, spec: Disk['spec']): Promise<Disk> {
-  const body = { apiVersion: API_VERSION, kind: 'Disk', metadata: { name }, spec };
+export function createDisk(machine: string, name: string, spec: Disk['spec']): Promise<Disk> {
+  const body = {
+    apiVersion: API_VERSION,
+    kind: 'Disk',
+    metadata: { name },
+    spec: { ...spec, node: nodeField(machine) },
+  };
   return request(collectionPath('disks'), { method: 'POST', body });
 }
 
@@ -70,7 +84,7 @@ export async function moveAppFiles(app: App, path: string, disk: string, descrip
     .replace(/[^a-z0-9]/g, '-')
     .slice(0, 63)
     .replace(/-+$/, '');
-  const spec = { description, storage: disk || undefined };
+  const spec = { description, storage: disk || undefined, node: nodeField(machineOf(app)) };
   const body = { apiVersion: API_VERSION, kind: 'Folder', metadata: { name, namespace }, spec };
   await request(collectionPath('folders', namespace), { method: 'POST', body }).catch((error) => {
     // An earlier attempt may have come this far.

@@ -3,6 +3,7 @@
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import type { Responses } from './bodies';
 import { request } from './client';
+import { MAIN, onMachine } from './machines';
 import { isMember } from './role';
 
 type Usage = { items: Responses['ContainerUsage'][] };
@@ -16,9 +17,9 @@ export type MachineUsage = Responses['MachineUsage'];
 /** The server measures once a minute. */
 const HISTORY = { refetchInterval: 30_000, placeholderData: keepPreviousData };
 
-export function useMachineUsage(period: Period) {
-  const queryFn = () => request<MachineUsage>(`/hearth/v1/usage/machine?period=${period}`);
-  return useQuery({ ...HISTORY, queryKey: ['usage', 'machine', period], queryFn });
+export function useMachineUsage(period: Period, machine = MAIN) {
+  const queryFn = () => request<MachineUsage>(onMachine(`/hearth/v1/usage/machine?period=${period}`, machine));
+  return useQuery({ ...HISTORY, queryKey: ['usage', 'machine', machine, period], queryFn });
 }
 
 /** The averages of all apps, or the history of one. */

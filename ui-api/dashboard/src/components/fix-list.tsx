@@ -1,17 +1,30 @@
-import { CircleArrowUp, FileText, Globe, HardDrive, LifeBuoy, Lightbulb, Settings2, Wrench } from 'lucide-react';
+import {
+  CircleArrowUp,
+  FileText,
+  Globe,
+  HardDrive,
+  LifeBuoy,
+  Lightbulb,
+  Server,
+  Settings2,
+  Terminal,
+  Wrench,
+} from 'lucide-react';
 import { openedBundle } from '../api/bundle';
 import type { Issue } from '../api/overview';
 import { clock } from '../lib/format';
 import { canVisit, paths } from '../paths';
 import { t } from '../texts/texts';
 import { FixButton } from './fix-button';
-import { findDisk, fixWords, isAboutSettings, issueAdvice, issueTitle } from './issue-words';
+import { findDisk, fixWords, isAboutMachines, isAboutSettings, issueAdvice, issueTitle } from './issue-words';
+import { MachineApproval } from './machine-approval';
 import './fix-list.css';
 
 const ICONS = { logs: FileText, updates: CircleArrowUp, configuration: Settings2 };
 
 /** What a person can do about an issue: plain words, the fixes, and then the exact message. */
 export function FixList({ issue }: { issue: Issue }) {
+  const { machine } = issue.params;
   const next = issue.cause?.nextTryAt;
   return (
     <>
@@ -23,6 +36,15 @@ export function FixList({ issue }: { issue: Issue }) {
             {next && <p>{t.issues.nextTry(clock(new Date(next), true))}</p>}
           </div>
         </li>
+        {issue.reason === 'ApprovalOnMachine' && machine && (
+          <li>
+            <Terminal className="i" aria-hidden="true" />
+            <div>
+              <MachineApproval machine={machine} />
+              {issue.cause?.object.kind === 'SwarmMember' && <p>{t.machines.replicas.risk}</p>}
+            </div>
+          </li>
+        )}
         {issue.fixes.map((fix, index) => {
           const Icon = fix.open ? ICONS[fix.open.view] : Wrench;
           return (
@@ -55,12 +77,21 @@ export function FixList({ issue }: { issue: Issue }) {
           <li>
             <HardDrive className="i" aria-hidden="true" />
             <div>{t.storage.seeDisk}</div>
-            <a className={`btn ${issue.fixes.length > 0 ? 'plain' : ''}`} href={paths.disks}>
+            <a className={`btn ${issue.fixes.length > 0 ? 'plain' : ''}`} href={paths.ofMachine(paths.disks, machine)}>
               {t.storage.title}
             </a>
           </li>
         )}
-        {isAboutSettings(issue) && canVisit(paths.settings) && (
+        {isAboutMachines(issue) && canVisit(paths.machines) && location.pathname !== paths.machines && (
+          <li>
+            <Server className="i" aria-hidden="true" />
+            <div>{t.machines.see}</div>
+            <a className={`btn ${issue.fixes.length > 0 ? 'plain' : ''}`} href={paths.machines}>
+              {t.machines.title}
+            </a>
+          </li>
+        )}
+        {isAboutSettings(issue) && !machine && canVisit(paths.settings) && (
           <li>
             <Settings2 className="i" aria-hidden="true" />
             <div>{t.settings.see}</div>

@@ -1,5 +1,6 @@
 /** The server's overview in the language of this person. A code without words keeps the server's English. Pure. */
 import { isBackupKind } from '../api/backup-targets';
+import { MAIN } from '../api/machines';
 import type { Fix, Issue, Overview, Subject } from '../api/overview';
 import { refKey } from '../api/resources';
 import { exact, memory } from '../lib/format';
@@ -12,6 +13,9 @@ export const SEVERITY_MARKS = { Failed: 'fault', NeedsYou: 'need', Degraded: 'fl
 const MAX_NAMED = 3;
 
 export function subjectName({ object, chain }: Subject): string {
+  if (object.kind === 'SwarmMember' || (object.kind === 'Machine' && object.name !== MAIN)) return object.name;
+  // Its name is that of its app, and a hash.
+  if (object.kind === 'Move') return displayName(object.name.replace(/-\w+$/, ''));
   return (
     t.backups.subjects[object.kind] ?? t.settings.subjects[object.kind] ?? chain[0]?.label ?? displayName(object.name)
   );
@@ -21,6 +25,7 @@ export function subjectName({ object, chain }: Subject): string {
 export function sentenceOf({ sentence, work }: Overview): string[] {
   const [only] = work;
   if (sentence.code === 'Working' && sentence.count === 1 && only) {
+    if (only.object.kind === 'Move') return [`${workTitle(only)}.`];
     const ofSettings = t.settings.work[only.object.kind];
     if (ofSettings) return [`${ofSettings}.`];
     const ofBackups = t.backups.work[only.object.kind];
@@ -44,11 +49,26 @@ export const isAboutSettings = ({ cause, reason, params }: Issue) =>
   reason === 'UpgradeFailed' ||
   CHECKS_OF_UPDATES.includes(params.check ?? '');
 
+export const isMachinesKind = (object?: { kind: string }) => object?.kind === 'Move' || object?.kind === 'SwarmMember';
+
+/** Whether it is solved on the page Machines. */
+export const isAboutMachines = (issue: Issue) =>
+  isMachinesKind(issue.cause?.object) || (issue.params.machine !== undefined && isAboutSettings(issue));
+
 /** The name of the Disk that causes it. */
 export const findDisk = ({ cause }: Issue) =>
   ['Disk', 'Erasure'].includes(cause?.object.kind ?? '') ? cause?.object.name : undefined;
 
 export function issueTitle(issue: Issue): string {
+  const { machine } = issue.params;
+  if (!machine) return titleOf(issue);
+  if (issue.reason === 'MachineUnreachable') return t.machines.doesNotAnswer(machine);
+  const isSwarmApproval = issue.reason === 'ApprovalOnMachine' && issue.cause?.object.kind === 'SwarmMember';
+  if (isSwarmApproval) return t.machines.replicas.approve(machine);
+  return t.machines.on(titleOf({ ...issue, title: issue.title.replace(` (on ${machine})`, '') }), machine);
+}
+
+function titleOf(issue: Issue): string {
   const { reason, affected, params, message, cause } = issue;
   if (isBackupApproval(issue)) return t.backups.approval[cause?.object.kind === 'Restore' ? 'Restore' : 'BackupTarget'];
   if (isNetworkApproval(issue)) return t.settings.network.approve;
@@ -95,6 +115,7 @@ export function fixWords({ id, params, title }: Fix): { title: string; effect?: 
 }
 
 export function workTitle(work: Subject): string {
+  if (work.object.kind === 'Move') return t.machines.move.work(subjectName(work));
   const ofSettings = t.settings.work[work.object.kind];
   if (ofSettings) return ofSettings;
   if (isRemoval(work)) return t.app.removingApp(subjectName(work));

@@ -16,6 +16,7 @@ import { issues } from './de/issues';
 import { languages } from './de/languages';
 import { machine } from './de/machine';
 import { machineUpdates } from './de/machine-updates';
+import { machines } from './de/machines';
 import { notifications } from './de/notifications';
 import { oidc } from './de/oidc';
 import { pages } from './de/pages';
@@ -70,6 +71,7 @@ export const de: Translation = {
   issues,
   languages,
   machine,
+  machines,
   notifications,
   oidc,
   ownBackup,

@@ -16,6 +16,7 @@ import { issues } from './en/issues';
 import { languages } from './en/languages';
 import { machine } from './en/machine';
 import { machineUpdates } from './en/machine-updates';
+import { machines } from './en/machines';
 import { notifications } from './en/notifications';
 import { oidc } from './en/oidc';
 import { pages } from './en/pages';
@@ -53,6 +54,7 @@ export const en = {
   issues,
   languages,
   machine,
+  machines,
   notifications,
   oidc,
   ownBackup,

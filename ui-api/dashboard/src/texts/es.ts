@@ -16,6 +16,7 @@ import { issues } from './es/issues';
 import { languages } from './es/languages';
 import { machine } from './es/machine';
 import { machineUpdates } from './es/machine-updates';
+import { machines } from './es/machines';
 import { notifications } from './es/notifications';
 import { oidc } from './es/oidc';
 import { pages } from './es/pages';
@@ -70,6 +71,7 @@ export const es: Translation = {
   issues,
   languages,
   machine,
+  machines,
   notifications,
   oidc,
   ownBackup,

@@ -16,6 +16,7 @@ import { issues } from './fr/issues';
 import { languages } from './fr/languages';
 import { machine } from './fr/machine';
 import { machineUpdates } from './fr/machine-updates';
+import { machines } from './fr/machines';
 import { notifications } from './fr/notifications';
 import { oidc } from './fr/oidc';
 import { pages } from './fr/pages';
@@ -70,6 +71,7 @@ export const fr: Translation = {
   issues,
   languages,
   machine,
+  machines,
   notifications,
   oidc,
   ownBackup,

@@ -51,6 +51,8 @@ export interface components {
             drives: components["schemas"]["ErasedDrive"][];
             /** @default false */
             encrypted?: boolean;
+            /** @description Name of the Machine that has the drives; by default `main`, or that of the mirror. */
+            node?: string | null;
             /**
              * @description Whether the Disk is a mirror that exists, and lacks a drive.
              * @default false
@@ -106,6 +108,14 @@ export interface components {
         };
         /** @description What happens if the name is taken. */
         IfExists: "Refuse" | "KeepBoth" | "Replace";
+        /** @description The body of `POST /hearth/v1/machines/NAME/token`. */
+        JoinTokenRequest: {
+            /**
+             * @description Whether the machine is outside the home, and connects through the WireGuard of remote access.
+             * @default false
+             */
+            remote?: boolean;
+        };
         /** @description The body of `POST /hearth/v1/backup-targets/NAME/key/show`. */
         KeyRequest: {
             /** @description An approver's password. The agent asks for it once the key was confirmed. */
@@ -123,6 +133,16 @@ export interface components {
             s3?: components["schemas"]["S3Location"] | null;
             /** @description A directory of an SFTP server. */
             sftp?: components["schemas"]["SftpLocation"] | null;
+        };
+        /** @description The body of `POST /hearth/v1/machines/NAME/recover`. */
+        MachineRecoveryRequest: {
+            /**
+             * @description Only find the backups, and change nothing.
+             * @default false
+             */
+            dryRun?: boolean;
+            /** @description The machine that gets them. */
+            to: string;
         };
         /** @description `POST /hearth/v1/app-requests` */
         NewAppRequest: {
@@ -219,6 +239,8 @@ export interface components {
             name?: string | null;
             /** @default null */
             namespace?: string | null;
+            /** @description Name of the Machine for the app; by default `main`, unless only another one has what the app needs. */
+            node?: string | null;
             /**
              * @description Name of a package in the catalogue.
              * @default null

@@ -159,6 +159,8 @@ export interface components {
             name: string;
             /** @description What to do about it; empty if nothing is wrong. */
             next?: string;
+            /** @description The joined machine that was checked; absent for `main`. */
+            node?: string;
             status: components["schemas"]["CheckStatus"];
             /** @description Which disk, drive or pool was checked, if there can be several. */
             subject?: string;
@@ -223,7 +225,7 @@ export interface components {
              */
             service?: string;
         };
-        Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "ReachUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "CheckFailed" | components["schemas"]["Reason"];
+        Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "ReachUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | components["schemas"]["Reason"];
         /** @description What happens to a difference. */
         DiffState: "Pending" | "Applying" | "Drifted" | "Blocked";
         DiskLevel: {
@@ -537,6 +539,8 @@ export interface components {
             /** @description With the password itself instead of its name. */
             firstSignIn: components["schemas"]["FirstSignIn"] | null;
             grants: components["schemas"]["Grant"][];
+            /** @description The machines to choose from, if there is a choice. The plan is for `spec.node` of its app, or else for `main`. */
+            machines?: components["schemas"]["MachineChoice"][];
             /** @description Memory that the app needs, if the catalogue knows it. */
             memory: string | null;
             /** @description `None` if it is unknown. */
@@ -615,6 +619,14 @@ export interface components {
             namespace: string | null;
         };
         ItemKind: ("AppData" | "Snapshots" | "Folder") | "RemovedApp" | "BackupCopy";
+        /** @description What lets one computer join. It is shown only once, and ends every earlier token of that machine. */
+        JoinToken: {
+            /** @description What to run on that computer. */
+            command: string;
+            /** Format: date-time */
+            expiresAt: string;
+            token: string;
+        };
         /** @description A resource that is kept for its object until that is created again. */
         KeptResource: {
             kind: string;
@@ -633,6 +645,30 @@ export interface components {
             /** @description When it last became ready or not ready. */
             since?: string;
             summary: components["schemas"]["Summary"] | null;
+        };
+        /** @description The machine `main` is the first of the list. A figure that cannot be read now is absent. */
+        ListedMachine: {
+            address: string | null;
+            apps: components["schemas"]["ObjectRef"][];
+            connection: components["schemas"]["MachineConnection"];
+            /** @description Since when nothing is known of it and of its apps. */
+            disconnectedAt: string | null;
+            /** @description That of Hearth's data is first. */
+            disks: components["schemas"]["DiskLevel"][];
+            health: components["schemas"]["MachineHealth"];
+            /** @description What is wrong with it or with something on it, each in one English sentence. The worst is first. */
+            issues: string[];
+            memory: components["schemas"]["Capacity"] | null;
+            name: string;
+            /** Format: uint32 */
+            processors: number | null;
+            /**
+             * Format: float
+             * @description In the last minute. 1 is one processor that is always busy.
+             */
+            processorsUsed: number | null;
+            /** @description The version of Hearth that it runs, or ran last. */
+            version: string | null;
         };
         /** @description An app that runs without Hearth, in the answer of `GET /hearth/v1/originals`. */
         ListedOriginal: {
@@ -666,6 +702,16 @@ export interface components {
             name: string;
             reason: string;
         };
+        MachineChoice: {
+            /** @description What it lacks for the app; absent if the app fits. */
+            lacks: components["schemas"]["MachineLack"] | null;
+            memory: components["schemas"]["Capacity"] | null;
+            name: string;
+            /** @description The same in one English sentence, with the details. */
+            obstacle: string | null;
+        };
+        MachineConnection: ("Connected" | "Disconnected") | "Invited";
+        MachineHealth: ("Good" | "Warning" | "Unknown") | "Failing";
         MachineInterface: {
             /** @description Such as `192.168.1.20/24`. */
             address: string | null;
@@ -676,6 +722,15 @@ export interface components {
             isFixed: boolean;
             name: string;
             nameServers: string[];
+        };
+        /** @enum {string} */
+        MachineLack: "Connection" | "Disk" | "Folder" | "Device" | "Memory" | "Port";
+        /** @description The answer of `POST /hearth/v1/machines/NAME/recover`. */
+        MachineRecovery: {
+            /** @description All that is still on the lost machine, with folders first. */
+            items: components["schemas"]["RecoveredItem"][];
+            /** @description Such as a target that cannot be read, and may have newer backups. */
+            warnings: string[];
         };
         /** @description `GET /hearth/v1/machine`: what the machine has at present. The kinds Machine and NetworkChange change it. */
         MachineSettings: {
@@ -969,7 +1024,21 @@ export interface components {
         /** @description The kind of answer to a question. */
         QuestionType: "Text" | "Password" | "Number" | "Boolean" | "Choice";
         /** @description A stable code for the state of an object. */
-        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "ImportFailed" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
+        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
+        RecoveredItem: {
+            /** @description The name of that backup. */
+            backup: string | null;
+            /** @description Such as `app/gitea` or `folder/films`. */
+            item: string;
+            /** @description Why it stays on the lost machine. */
+            problem: string | null;
+            /** @description The name of the Restore that is working on it. */
+            restore: string | null;
+            /** @description The BackupTarget with its last backup. */
+            target: string | null;
+            /** @description The time of that backup. */
+            time: string | null;
+        };
         RecoveryStatus: {
             /**
              * @default {
@@ -1015,6 +1084,8 @@ export interface components {
             tokens?: string[];
             /** @description Why the machine could not be read. The fields below are then absent. */
             unavailable?: string;
+            /** @description Why joined machines could not be read, one sentence for each. `instances` lacks theirs. */
+            unavailableMachines?: string[];
             /** @default [] */
             volumes: components["schemas"]["LostVolume"][];
         };
@@ -1244,6 +1315,8 @@ export interface components {
             folders: string[];
             lineage: string | null;
             name: string;
+            /** @description The joined machine that it is on; absent for `main`. */
+            node?: string;
             /** @description Why its record cannot be read. */
             unreadable: string | null;
         };

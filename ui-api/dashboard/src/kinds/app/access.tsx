@@ -12,7 +12,8 @@ import './access.css';
 const texts = t.access;
 
 const ownersOf = ({ metadata: { namespace = HOUSEHOLD } }: App) => (namespace === HOUSEHOLD ? [] : [namespace]);
-const hasOwnPorts = ({ spec: { permissions } }: App) => permissions?.hostNetwork || Boolean(permissions?.ports?.length);
+export const hasOwnPorts = ({ spec: { permissions } }: App) =>
+  permissions?.hostNetwork || Boolean(permissions?.ports?.length);
 
 export function AccessFact({ app, action }: { app: App; action: ReactNode }) {
   const { who = 'Everyone', people = [], publicPaths = [] } = app.spec.access ?? {};

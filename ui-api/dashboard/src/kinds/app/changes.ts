@@ -36,6 +36,8 @@ function actionOf(verb: Change['verb'], all: Difference[]): string {
     differences.some(({ field, desired }) => desired && field.includes(name)),
   );
   if (request) return request[1];
+  const machine = differences.find(({ field }) => field === 'spec.node')?.desired;
+  if (machine) return t.machines.move.changed(machine);
   const [first] = differences;
   if (differences.length === 1 && first?.field === 'spec.access.setup.done') return t.access.setup.changed;
   if (differences.length === 1 && first?.field === 'spec.exposure') return t.exposure.changed;

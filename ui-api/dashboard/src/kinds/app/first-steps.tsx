@@ -1,5 +1,6 @@
 /** What a person has to do once after installing an app. */
 import { useObjects } from '../../api/live';
+import { isOn, MAIN } from '../../api/machines';
 import { usePackageOf } from '../../api/packages';
 import { type App, DISPLAY_NAME, type Folder, HOUSEHOLD, type Share } from '../../api/resources';
 import { isMember } from '../../api/role';
@@ -59,7 +60,7 @@ function StepLinks({ app }: { app: App }) {
 
 /** The folders of an app into which nobody can put files yet. */
 function UnsharedFolders({ app }: { app: App }) {
-  const folders = useObjects<Folder>('folders').items;
+  const folders = useObjects<Folder>('folders').items.filter(isOn(MAIN));
   const shares = useObjects<Share>('shares');
   const top = (path: string) => path.split('/')[0];
   const isUnshared = ({ metadata: { namespace, name } }: Folder) =>

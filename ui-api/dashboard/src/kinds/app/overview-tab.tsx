@@ -29,6 +29,7 @@ import { describeChange } from './changes';
 import { ExposureFact } from './exposure-fact';
 import { OidcFact } from './oidc-fact';
 import { SignInFact } from './passwords';
+import { PlacementFact } from './placement/fact';
 import { PutBackDialog } from './put-back-dialog';
 import { SetupFact } from './setup';
 import { describeOffer, describeOutcome, hasOffer, updateProgress } from './updates/status';
@@ -95,6 +96,7 @@ function AppFacts({ app }: { app: App }) {
         </Fact>
       )}
       {status?.port && !spec.secureContext && <PortFact port={status.port} />}
+      <PlacementFact app={app} />
       <SignInFact app={app} />
       {status?.url && <AccessFact app={app} action={change(t.access.title)} />}
       {status?.url && <ExposureFact app={app} />}
@@ -192,7 +194,11 @@ function LatestChanges({ app }: { app: App }) {
   const names = usePeopleNames();
   const [chosen, setChosen] = useState<Change<App['spec']>>();
   const [latest, before] = data;
-  const canUndo = latest?.verb === 'update' && before && before.generation !== latest.generation;
+  const canUndo =
+    latest?.verb === 'update' &&
+    before &&
+    before.generation !== latest.generation &&
+    before.spec?.node === latest.spec?.node;
   return (
     <>
       <h2>{texts.latestChanges}</h2>

@@ -1,5 +1,6 @@
 import { Check, History, X } from 'lucide-react';
 import { useState } from 'react';
+import { machineOf } from '../../api/machines';
 import type { App } from '../../api/resources';
 import { useAction } from '../../components/use-action';
 import { t } from '../../texts/texts';
@@ -29,7 +30,12 @@ export function RemoveDialog({ app, onClose }: { app: App; onClose: () => void }
             <X className="i" aria-hidden="true" />
             <span>
               <b>{texts.dataRemoved}</b>{' '}
-              <DataSize kind="AppData" namespace={app.metadata.namespace} name={app.metadata.name} />
+              <DataSize
+                kind="AppData"
+                machine={machineOf(app)}
+                namespace={app.metadata.namespace}
+                name={app.metadata.name}
+              />
             </span>
           </li>
         ) : (

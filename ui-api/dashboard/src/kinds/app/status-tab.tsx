@@ -17,7 +17,7 @@ import { describeChange } from './changes';
 import { describeEvent } from './events';
 import { partState } from './part-state';
 import { partName } from './parts';
-import { appState, reasonOf } from './status';
+import { appState, reasonOf, unknownSince } from './status';
 import { useExistingApp, useParts } from './use-app';
 import { useTrouble } from './use-home';
 
@@ -67,7 +67,7 @@ export default function StatusTab() {
           )}
           <section>
             <h2>{texts.parts}</h2>
-            <Parts app={app} />
+            {unknownSince(app) ? <Mark name="wait">{appState(app, now).short}</Mark> : <Parts app={app} />}
           </section>
         </div>
         <aside>

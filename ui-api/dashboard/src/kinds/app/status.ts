@@ -1,7 +1,7 @@
 /** The state of an app in words. Pure; every screen uses the same. */
 import type { SharedApp } from '../../api/overview';
 import { type App, type CommonStatus, type Container, DISPLAY_NAME } from '../../api/resources';
-import { bytes, clock } from '../../lib/format';
+import { bytes, clock, dayAndTime } from '../../lib/format';
 import { displayName, findKnownApp } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
 import { updateProgress } from './updates/status';
@@ -42,8 +42,15 @@ export function namedPurpose(name: string): string | undefined {
   return t.purposes[findKnownApp(name)?.id ?? ''];
 }
 
+/** Since when its machine has not answered. The rest of its status is from before. */
+export function unknownSince({ status }: Pick<App, 'status'>): Date | undefined {
+  const since = new Date(status?.message?.match(/Not known since (\S+), because the machine/)?.[1] ?? '');
+  return Number.isNaN(since.getTime()) ? undefined : since;
+}
+
 /** Whether the app's page answers now. */
 export function canOpen({ spec, status, metadata }: App): boolean {
+  if (unknownSince({ status })) return false;
   const services = status?.services ?? [];
   const main =
     services.find(({ name }) => name === spec.mainService) ?? services.find(({ type }) => type === 'Service');
@@ -69,9 +76,15 @@ export function appState(app: App, now: Date): AppState {
   const isOpen = canOpen(app);
   const state = (mark: Mark, words: { sentence: string; short: string }) => ({ mark, ...words, canOpen: isOpen });
   const pause = pausedUntil(app, now);
+  const since = unknownSince(app);
 
   if (metadata.deletionTimestamp) return state('removing', states.removing);
+  if (since) {
+    const time = since.toDateString() === now.toDateString() ? clock(since) : dayAndTime(since);
+    return state('wait', { sentence: t.machines.appUnknownSince(time), short: t.machines.unknownSince(time) });
+  }
   if (pause) return state('paused', t.app.pausedUntil(clock(pause)));
+  if (/^(move|return)\//.test(status?.stoppedFor ?? '')) return state('busy', t.machines.move.state);
   if (status?.stoppedFor)
     return state('busy', status.stoppedFor.startsWith('restore/') ? states.restoring : states.backingUp);
   const update = updateProgress(app);

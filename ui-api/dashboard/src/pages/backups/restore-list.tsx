@@ -14,13 +14,14 @@ const texts = t.backups.run;
 const SHOWN_FOR_MS = 24 * 60 * 60_000;
 
 /** A failed restore stays until it is dismissed. The result of a good restore test is on its target. */
-export function RestoreList() {
+export function RestoreList({ isShown = () => true }: { isShown?: (restore: Restore) => boolean }) {
   const now = useNow();
   const isNews = ({ spec, status }: Restore) =>
     status?.phase !== 'Succeeded' || (!spec.test && now.getTime() - Date.parse(status.finishedAt ?? '') < SHOWN_FOR_MS);
   const created = ({ metadata }: Restore) => metadata.creationTimestamp ?? '';
   const restores = useRestores()
     .items.filter(isNews)
+    .filter(isShown)
     .sort((a, b) => created(b).localeCompare(created(a)));
   if (restores.length === 0) return null;
   return (

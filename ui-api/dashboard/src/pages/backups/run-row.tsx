@@ -4,6 +4,7 @@ import { useOverview } from '../../api/overview';
 import { type Resource, refKey } from '../../api/resources';
 import { FixButton } from '../../components/fix-button';
 import { issueTitle } from '../../components/issue-words';
+import { MachineApproval } from '../../components/machine-approval';
 import { useAction } from '../../components/use-action';
 import { Row } from '../../kinds/app/updates/rows';
 import { t } from '../../texts/texts';
@@ -65,6 +66,7 @@ export function ApprovalButton({
 }) {
   const key = refKey({ kind, name: metadata.name });
   const issue = useOverview()?.issues.find(({ cause }) => cause && refKey(cause.object) === key);
+  if (issue?.reason === 'ApprovalOnMachine') return <MachineApproval machine={issue.params.machine ?? ''} />;
   const fix = issue?.fixes.find(({ id }) => id === 'Approve');
   return issue && fix ? <FixButton look="main" fix={fix} title={issueTitle(issue)} asksAtOnce={asksAtOnce} /> : null;
 }

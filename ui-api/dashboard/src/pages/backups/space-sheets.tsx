@@ -1,6 +1,7 @@
 /** The forms of a space for a friend. */
 import { useState } from 'react';
 import { changeSpace, createCode, createSpace, removeSpace, spaceName, useSpaces } from '../../api/backup-spaces';
+import { MAIN } from '../../api/machines';
 import { useRemoteAccess } from '../../api/remote';
 import type { BackupSpace } from '../../api/resources';
 import { isHosted } from '../../api/sign-in';
@@ -26,7 +27,7 @@ interface SpaceProps {
 /** Offers a space, or changes `space`. */
 export function SpaceSheet({ space, onClose }: Pick<SpaceProps, 'onClose'> & Partial<SpaceProps>) {
   const taken = useSpaces().items.map(({ metadata }) => metadata.name);
-  const disks = listMounted(useDisks().items, 'folders');
+  const disks = listMounted(useDisks(MAIN).items, 'folders');
   const endpoint = useRemoteAccess().access?.status?.endpoint?.replace(/:\d+$/, '');
   const send = async (value: (name: string) => string) => {
     const [title, address] = [value('name').trim(), value('address').trim().replace(/\.$/, '').toLowerCase()];

@@ -1,4 +1,5 @@
-import { useState } from 'react';
+import { use, useState } from 'react';
+import { ShownMachine } from '../../api/machines';
 import type { Disk } from '../../api/resources';
 import { changeDisk, createDisk } from '../../api/storage';
 import { t } from '../../texts/texts';
@@ -20,9 +21,10 @@ export function freeParts(disks: Disk[]): string[] {
 export function CombineSheet({ disks, whole, onClose }: { disks: Disk[]; whole?: Disk; onClose: () => void }) {
   const [chosen, setChosen] = useState<string[]>([]);
   const combine = [...(whole?.spec.combine ?? []), ...chosen];
+  const machine = use(ShownMachine);
   const send = async (value: (name: string) => string) => {
     if (combine.length < 2) throw new Error(texts.choose);
-    await (whole ? changeDisk(whole, { combine }) : createDisk(value('name').trim(), { combine }));
+    await (whole ? changeDisk(whole, { combine }) : createDisk(machine, value('name').trim(), { combine }));
     onClose();
   };
   const title = whole ? texts.add : texts.button;

@@ -1,4 +1,7 @@
+import { use } from 'react';
+import { MAIN, ShownMachine, useFurtherMachines } from '../../api/machines';
 import { useDisks, useStorage } from '../../api/storage';
+import { MachineTabs } from '../../components/machine-tabs';
 import { SheetButton } from '../../components/sheet-button';
 import { useTitle } from '../../components/use-title';
 import { paths } from '../../paths';
@@ -7,21 +10,34 @@ import { Failure, Forbidden, Loading } from '../../ui/states';
 import { CombineSheet, freeParts } from './combine-sheet';
 import { DiskRow } from './disk-row';
 import { DriveRow } from './drive-row';
+import { FolderSheet } from './folder-sheet';
 import { Places } from './places';
 import './disks.css';
 
 const texts = t.storage;
 
 export default function DisksPage() {
-  const { items: disks, isComplete, denial } = useDisks();
-  const { data, error, refetch, isLoading } = useStorage(disks);
+  return (
+    <MachineTabs>
+      <Disks />
+    </MachineTabs>
+  );
+}
+
+function Disks() {
+  const machine = use(ShownMachine);
+  const { items: disks, isComplete, denial } = useDisks(machine);
+  const { data, error, refetch, isLoading } = useStorage(disks, machine);
+  const isMain = machine === MAIN;
+  const isOnly = useFurtherMachines().length === 0 && isMain;
   useTitle(texts.title);
   if (denial) return <Forbidden denial={denial} />;
   if (!isComplete) return <Loading lines={4} />;
+  const sentence = disks.length > 0 ? texts.some(disks.length) : texts.none;
   const drives = data?.drives ?? [];
   return (
     <div className="storage">
-      <h1>{disks.length > 0 ? texts.some(disks.length) : texts.none}</h1>
+      <h1>{isOnly ? sentence : t.machines.storageOf(machine)}</h1>
       <p className="soft lead">{texts.lead}</p>
       <ul className="storage-list">
         {disks.map((disk) => (
@@ -33,6 +49,9 @@ export default function DisksPage() {
         ))}
       </ul>
       <div className="acts">
+        {!isMain && (
+          <SheetButton sheet={(onClose) => <FolderSheet onClose={onClose} />}>{t.shares.create.title}</SheetButton>
+        )}
         {freeParts(disks).length > 1 && (
           <SheetButton sheet={(onClose) => <CombineSheet {...{ disks, onClose }} />}>
             {texts.combine.button}
@@ -54,7 +73,7 @@ export default function DisksPage() {
           ))}
         </ul>
       </section>
-      {disks.length > 0 && <Places disks={disks} />}
+      {(disks.length > 0 || !isMain) && <Places disks={disks} />}
     </div>
   );
 }

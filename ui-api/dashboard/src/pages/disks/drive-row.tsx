@@ -1,4 +1,6 @@
 import { HardDrive } from 'lucide-react';
+import { use } from 'react';
+import { ShownMachine } from '../../api/machines';
 import { createDisk, type Drive, type Partition } from '../../api/storage';
 import { SheetButton } from '../../components/sheet-button';
 import { t } from '../../texts/texts';
@@ -34,8 +36,9 @@ export function DriveRow({ drive, drives }: { drive: Drive; drives: Drive[] }) {
 }
 
 function AddSheet({ partition, onClose }: { partition: Partition; onClose: () => void }) {
+  const machine = use(ShownMachine);
   const send = (value: (name: string) => string) =>
-    createDisk(value('name').trim(), { uuid: partition.uuid }).then(onClose);
+    createDisk(machine, value('name').trim(), { uuid: partition.uuid }).then(onClose);
   return (
     <Sheet isOpen onClose={onClose} title={texts.addTitle} subtitle={texts.addLead}>
       <CredentialForm button={texts.addButton} send={send}>

@@ -1,5 +1,6 @@
 /** Shows the drives that will be erased, and asks for the end of each serial number. */
-import { Fragment, useState } from 'react';
+import { Fragment, use, useState } from 'react';
+import { nodeField, ShownMachine } from '../../api/machines';
 import { type Drive, erase } from '../../api/storage';
 import { t } from '../../texts/texts';
 import { Field, Select, Tick } from '../../ui/field';
@@ -26,13 +27,20 @@ export function EraseSheet({ drives, first, mirror, onClose }: EraseSheetProps) 
     (drive) => drive.device !== first?.device && (!drive.obstacle || drive.formerMirror === mirror),
   );
   const chosen = [first ?? [], others.filter((drive) => drive.fingerprint === fingerprint)].flat();
+  const machine = use(ShownMachine);
   const send = async (value: (name: string) => string) => {
     const confirmed = chosen.map(({ device, fingerprint }) => ({
       device,
       fingerprint,
       serialEnd: value(device).trim(),
     }));
-    await erase({ disk: mirror ?? value('name').trim(), drives: confirmed, encrypted, replacement: !!mirror });
+    await erase({
+      disk: mirror ?? value('name').trim(),
+      drives: confirmed,
+      encrypted,
+      replacement: !!mirror,
+      node: nodeField(machine),
+    });
     onClose();
   };
   const choice = (

@@ -1,4 +1,7 @@
-/** Creates a folder on a Disk: an empty one, or one for files that are there. */
+/** Creates a folder on a Disk: an empty one, or one for files that are there. Without a Disk it is on the machine's own. */
+
+import { use } from 'react';
+import { MAIN, nodeField, ShownMachine } from '../../api/machines';
 import { DISPLAY_NAME, type Disk } from '../../api/resources';
 import { createFolder } from '../../api/shares';
 import type { MountedDisk } from '../../api/storage';
@@ -11,18 +14,24 @@ import { CredentialForm } from '../sign-in/credential-form';
 
 const texts = t.storage.folder;
 
-export function FolderSheet({ disk, mounted, onClose }: { disk: Disk; mounted: MountedDisk; onClose: () => void }) {
-  const top = disk.status?.mountPoint ?? '';
+export function FolderSheet({ disk, mounted, onClose }: { disk?: Disk; mounted?: MountedDisk; onClose: () => void }) {
+  const machine = use(ShownMachine);
+  const top = disk?.status?.mountPoint ?? '';
   const { entries } = useEntries();
   const send = async (value: (name: string) => string) => {
     const [title, path] = [value('title').trim(), value('path')];
     if (!title) throw new Error(t.shares.create.nameEmpty);
     const metadata = { name: networkName(title) || unusedName(entries), annotations: { [DISPLAY_NAME]: title } };
-    await createFolder(metadata, path ? { path } : { storage: mounted.name });
+    await createFolder(metadata, { ...(path ? { path } : { storage: mounted?.name }), node: nodeField(machine) });
     onClose();
   };
   return (
-    <Sheet isOpen onClose={onClose} title={texts.title(mounted.name)}>
+    <Sheet
+      isOpen
+      onClose={onClose}
+      title={texts.title(mounted?.name ?? machine)}
+      subtitle={machine !== MAIN && t.machines.folderOn(machine)}
+    >
       <CredentialForm button={t.shares.create.action} send={send}>
         {(problem) => (
           <>
@@ -33,15 +42,17 @@ export function FolderSheet({ disk, mounted, onClose }: { disk: Disk; mounted: M
               label={t.shares.create.name}
               problem={problem('metadata.name')}
             />
-            <Select name="path" label={texts.contents} problem={problem('spec.path')}>
-              <option value="">{texts.empty}</option>
-              {mounted.directories.map((directory) => (
-                <option key={directory} value={`${top}/${directory}`}>
-                  {texts.existing(directory)}
-                </option>
-              ))}
-              <option value={top}>{texts.whole}</option>
-            </Select>
+            {mounted && (
+              <Select name="path" label={texts.contents} problem={problem('spec.path')}>
+                <option value="">{texts.empty}</option>
+                {mounted.directories.map((directory) => (
+                  <option key={directory} value={`${top}/${directory}`}>
+                    {texts.existing(directory)}
+                  </option>
+                ))}
+                <option value={top}>{texts.whole}</option>
+              </Select>
+            )}
           </>
         )}
       </CredentialForm>

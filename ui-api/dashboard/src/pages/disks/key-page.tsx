@@ -2,6 +2,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { useNavigate, useParams } from '@tanstack/react-router';
 import { useState } from 'react';
+import { machineOf, nodeField } from '../../api/machines';
 import { confirmRecoveryKey, showRecoveryKey, useDisks } from '../../api/storage';
 import { useTitle } from '../../components/use-title';
 import { paths } from '../../paths';
@@ -57,11 +58,12 @@ export default function DiskKeyPage() {
 
 function Confirmation({ name }: { name: string }) {
   const navigate = useNavigate();
-  const needsPassphrase = !useDisks().items.find(({ metadata }) => metadata.name === name)?.status?.unlocksItself;
+  const disk = useDisks().items.find(({ metadata }) => metadata.name === name);
+  const needsPassphrase = !disk?.status?.unlocksItself;
   const send = async (value: (name: string) => string) => {
     if (value('passphrase') !== value('again')) throw new Error(texts.differs);
     await confirmRecoveryKey(name, { key: value('key').trim(), passphrase: value('passphrase') || undefined });
-    await navigate({ to: paths.disks });
+    await navigate({ href: paths.ofMachine(paths.disks, disk && nodeField(machineOf(disk))) });
   };
   return (
     <>

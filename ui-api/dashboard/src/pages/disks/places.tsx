@@ -1,8 +1,10 @@
 /** On which disk each folder and each app's data is, and moving them. */
 import type { ReactNode } from 'react';
+import { use } from 'react';
 import { useObjects } from '../../api/live';
+import { isOn, machineOf, ShownMachine } from '../../api/machines';
 import { type App, type Disk, type Folder, isRestoreTest } from '../../api/resources';
-import { listMounted, moveApp, moveAppFiles, moveFolder } from '../../api/storage';
+import { listMounted, moveApp, moveAppFiles, moveFolder, ownDiskName } from '../../api/storage';
 import { SheetButton } from '../../components/sheet-button';
 import { appName } from '../../kinds/app/status';
 import { capitalise } from '../../lib/field-name';
@@ -15,12 +17,15 @@ import { CredentialForm } from '../sign-in/credential-form';
 
 const texts = t.storage.places;
 /** The empty name means the disk of Hearth's data. */
-const diskName = (name?: string | null) => name || t.storage.ownDisk;
+const diskName = (name: string, machine: string) => name || ownDiskName(machine);
 
 export function Places({ disks }: { disks: Disk[] }) {
+  const machine = use(ShownMachine);
   const { entries } = useEntries();
-  const folders = useObjects<Folder>('folders').items;
-  const apps = useObjects<App>('apps').items.filter((app) => !isRestoreTest(app));
+  const folders = useObjects<Folder>('folders').items.filter(isOn(machine));
+  // The spec of an app that is moving away names a disk of the other machine.
+  const staysHere = (app: App) => machineOf(app) === machine && (app.spec.node ?? machine) === machine;
+  const apps = useObjects<App>('apps').items.filter((app) => !isRestoreTest(app) && staysHere(app));
   const choices = ['', ...listMounted(disks, 'folders')];
   const forApps = ['', ...listMounted(disks, 'apps')];
   const titleOf = ({ metadata }: Folder) =>
@@ -78,13 +83,14 @@ interface MovableRowProps extends Pick<PlaceRowProps, 'title' | 'choices' | 'mov
 }
 
 function MovableRow({ object: { spec, status }, path, title, choices, move }: MovableRowProps) {
+  const machine = use(ShownMachine);
   const [desired, place] = [spec.storage ?? '', status?.storage ?? ''];
   const { done, of } = status?.progress ?? {};
-  const moving = texts.moving(diskName(desired));
+  const moving = texts.moving(diskName(desired, machine));
   const others = path ? [] : choices.filter((disk) => disk !== desired);
   return (
     <PlaceRow title={title} lead={texts.moveLead} choices={others} move={move}>
-      <p className="soft">{path ?? diskName(place)}</p>
+      <p className="soft">{path ?? diskName(place, machine)}</p>
       {desired !== place && <p>{moving}</p>}
       {status?.message && !['Progressing', 'Ready'].includes(status.summary ?? '') && (
         <p>{capitalise(status.message)}</p>
@@ -104,6 +110,7 @@ interface PlaceRowProps {
 }
 
 function PlaceRow({ title, lead, choices, move, children }: PlaceRowProps) {
+  const machine = use(ShownMachine);
   const sheet = (onClose: () => void) => (
     <Sheet isOpen onClose={onClose} title={texts.moveTitle(title)} subtitle={lead}>
       <CredentialForm button={texts.move} send={(value) => move(value('disk')).then(onClose)}>
@@ -111,7 +118,7 @@ function PlaceRow({ title, lead, choices, move, children }: PlaceRowProps) {
           <Select name="disk" label={texts.to}>
             {choices.map((disk) => (
               <option key={disk} value={disk}>
-                {diskName(disk)}
+                {diskName(disk, machine)}
               </option>
             ))}
           </Select>

@@ -2,6 +2,7 @@
 import { useNavigate } from '@tanstack/react-router';
 import { Folder } from 'lucide-react';
 import { openedBundle } from '../../api/bundle';
+import { MAIN, machineOf } from '../../api/machines';
 import { HOUSEHOLD } from '../../api/resources';
 import { isMember } from '../../api/role';
 import { usePerson } from '../../api/session';
@@ -30,9 +31,11 @@ export default function FilesPage() {
 
 function Folders() {
   const { folders, error, refetch } = useFolders();
-  const closed = useEntries().entries.filter(
-    ({ namespace, name }) => !isMember() && namespace === HOUSEHOLD && folders?.every((open) => open.name !== name),
-  );
+  const closed = useEntries()
+    .entries.filter(({ source }) => !source || machineOf(source) === MAIN)
+    .filter(
+      ({ namespace, name }) => !isMember() && namespace === HOUSEHOLD && folders?.every((open) => open.name !== name),
+    );
   const personal = folders?.filter(({ namespace }) => namespace !== HOUSEHOLD);
   const common = folders?.filter(({ namespace }) => namespace === HOUSEHOLD) ?? [];
   useTitle(texts.title);

@@ -1,6 +1,7 @@
 import { useQuery } from '@tanstack/react-query';
 import { openedBundle } from '../../api/bundle';
 import { type DiskItem, measureDisk } from '../../api/disk';
+import { MAIN } from '../../api/machines';
 import { isMember } from '../../api/role';
 import { appName } from '../../kinds/app/status';
 import { bytes } from '../../lib/format';
@@ -15,6 +16,7 @@ import './disk-space.css';
 const texts = t.disk;
 
 interface DiskSpaceProps {
+  machine?: string;
   /** How many of the largest items are shown. */
   rows?: number;
   /** Nothing is measured until the button is pressed. */
@@ -22,11 +24,11 @@ interface DiskSpaceProps {
 }
 
 /** What is large on the server's disk, each with the page on which it can be deleted. Only admins may see it. */
-export function DiskSpace({ rows = Infinity, isOnRequest = false }: DiskSpaceProps) {
+export function DiskSpace({ machine = MAIN, rows = Infinity, isOnRequest = false }: DiskSpaceProps) {
   const isAllowed = !isMember() && !openedBundle();
   const { data, error, refetch, isFetching } = useQuery({
-    queryKey: ['disk'],
-    queryFn: measureDisk,
+    queryKey: ['disk', machine],
+    queryFn: () => measureDisk(machine),
     enabled: isAllowed && !isOnRequest,
     staleTime: 0,
     refetchOnWindowFocus: false,
@@ -37,7 +39,7 @@ export function DiskSpace({ rows = Infinity, isOnRequest = false }: DiskSpacePro
   );
   return (
     <section className="disk-space">
-      <h2>{texts.title}</h2>
+      <h2>{machine === MAIN ? texts.title : t.machines.on(texts.title, machine)}</h2>
       {error && <Failure title={t.shell.loadFailed(texts.what)} error={error} />}
       {data?.capacity && (
         <p className="soft">{texts.free(bytes(data.capacity.freeBytes), bytes(data.capacity.totalBytes))}</p>

@@ -29,6 +29,7 @@ const CHECKS_OF_ISSUE: Record<string, string[]> = {
   ProxyDown: ['proxy', 'edge'],
   NamesUnavailable: ['names'],
   DiskFull: ['disk'],
+  MachineUnreachable: ['agent'],
   ServerPaused: ['paused'],
   NamespacePaused: ['paused'],
 };
@@ -46,12 +47,17 @@ export default function HealthPage() {
   const [isExact, setExact] = useState(openedBundle() !== undefined);
   useTitle(texts.title);
   if (!issues) return <Loading lines={8} />;
-  const repeated = issues.flatMap(({ reason, params }) => params.check ?? CHECKS_OF_ISSUE[reason] ?? []);
-  const repeats = ['objects', 'controllers', 'issue', ...repeated];
+  const repeatedOn = (machine?: string) =>
+    issues
+      .filter(({ params }) => params.machine === machine)
+      .flatMap(({ reason, params }) => params.check ?? CHECKS_OF_ISSUE[reason] ?? []);
+  const repeats = ({ name, node }: Check) =>
+    ['objects', 'controllers', 'issue', ...repeatedOn(node ?? undefined)].includes(name);
   const [awake, snoozed] = [issues.filter(isAwake), issues.filter((issue) => !isAwake(issue))];
-  const checks = (data ?? []).filter(({ name, status }) => status === 'Ok' || !repeats.includes(name));
+  const checks = (data ?? []).filter((check) => check.status === 'Ok' || !repeats(check));
   const problems = checks.filter(({ status }) => status !== 'Ok');
   const fine = checks.filter(({ status }) => status === 'Ok');
+  const fullDisk = issues.find(({ reason }) => reason === 'DiskFull');
   const needed = awake.length + problems.length;
   return (
     <>
@@ -88,7 +94,7 @@ export default function HealthPage() {
         {!data && !error && <Loading lines={8} />}
         <ul className="checks">
           {problems.map((check) => (
-            <CheckRow key={check.name + check.message} check={check} isExact={isExact} />
+            <CheckRow key={check.name + check.node + check.message} check={check} isExact={isExact} />
           ))}
         </ul>
         {fine.length > 0 && (
@@ -96,14 +102,14 @@ export default function HealthPage() {
             <summary>{texts.allFine(fine.length)}</summary>
             <ul className="checks">
               {fine.map((check) => (
-                <CheckRow key={check.name + check.message} check={check} isExact={isExact} />
+                <CheckRow key={check.name + check.node + check.message} check={check} isExact={isExact} />
               ))}
             </ul>
             <Tick label={texts.exact} checked={isExact} onChange={setExact} />
           </details>
         )}
       </section>
-      <DiskSpace isOnRequest={!issues.some(({ reason }) => reason === 'DiskFull')} />
+      <DiskSpace machine={fullDisk?.params.machine} isOnRequest={!fullDisk} />
       {!openedBundle() && <HelpLink />}
     </>
   );
@@ -119,13 +125,20 @@ function HelpLink() {
   );
 }
 
-function CheckRow({ check: { name, status, message, next, isUnknown }, isExact }: { check: Check; isExact: boolean }) {
+function CheckRow({
+  check: { name, node, status, message, next, isUnknown },
+  isExact,
+}: {
+  check: Check;
+  isExact: boolean;
+}) {
+  const title = texts.names[name] ?? name;
   const passed = status === 'Ok' && !isUnknown && texts.passed[name];
   const mark = isUnknown && status === 'Ok' ? 'wait' : MARKS[status];
   return (
     <li>
       <Mark name={mark} label={t.app.marks[mark]} />
-      <b>{texts.names[name] ?? name}</b>
+      <b>{node ? t.machines.on(title, node) : title}</b>
       <span>
         {capitalise(isExact ? message : passed || plainMessage(message))}
         {next && (

@@ -42,6 +42,7 @@ export default function HomePage() {
   const updating = home.apps.filter(updateProgress).length;
   const isOnlyUpdating = overview.sentence.code === 'Working' && overview.sentence.count === updating;
   const sentence = isOnlyUpdating ? [t.update.page.running(updating)] : sentenceOf(overview);
+  const fullDisk = issues.find(({ reason }) => reason === 'DiskFull');
   const backups = canVisit(paths.backups) && <BackupLine now={now} />;
   return (
     <>
@@ -55,7 +56,7 @@ export default function HomePage() {
       <p className="report soft">{total === 0 ? t.home.firstReport : !isMachineDown && t.home.report(open, total)}</p>
       {issues.length > 0 && <h2 className="sr">{t.home.issues}</h2>}
       {issues.length > 0 && <IssueList issues={issues} />}
-      {issues.some(({ reason }) => reason === 'DiskFull') && <DiskSpace rows={5} />}
+      {fullDisk && <DiskSpace machine={fullDisk.params.machine} rows={5} />}
       {total > 0 && backups}
       {!openedBundle() && <AppRequests requests={appRequests} apps={home.apps} onInstall={setWanted} />}
       <SetupReminders apps={home.apps} />

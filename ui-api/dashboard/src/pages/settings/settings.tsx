@@ -8,6 +8,7 @@ import { useTitle } from '../../components/use-title';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Failure, Forbidden, Loading } from '../../ui/states';
+import { Machines } from './machines';
 import { NameAndZone } from './name-and-zone';
 import { Network } from './network';
 import { Power } from './power';
@@ -37,6 +38,7 @@ export default function SettingsPage() {
         <LanguagePicker hasAccount={hasAccount} hasAutomatic />
       </section>
       {!isHosted() && !openedBundle() && <Televisions />}
+      <Machines />
       <Power />
       <section className="settings-section">
         <h2>{t.shell.advanced}</h2>

@@ -1,4 +1,5 @@
 import { useObjects } from '../../api/live';
+import { MAIN, machineOf } from '../../api/machines';
 import { DISPLAY_NAME, type Folder, HOUSEHOLD, type MediaServer } from '../../api/resources';
 import { offerToTelevisions } from '../../api/settings';
 import { useAction } from '../../components/use-action';
@@ -23,7 +24,10 @@ export function Televisions({ only }: { only?: string }) {
   const change = useAction(([folder, isOn]: [string, boolean]) => offerToTelevisions(folder, isOn));
   const [server] = servers.items;
   const chosen = server?.spec.folders ?? [];
-  const folders = all.items.map(({ metadata }) => metadata).filter(({ namespace }) => namespace === HOUSEHOLD);
+  const folders = all.items
+    .filter((folder) => machineOf(folder) === MAIN)
+    .map(({ metadata }) => metadata)
+    .filter(({ namespace }) => namespace === HOUSEHOLD);
   const names = folders.flatMap(({ name }) => (name === 'media' ? [name, ...MEDIA_PARTS] : name));
   // A chosen folder always has a switch, also if it no longer exists. A whole folder includes its parts.
   const rows = [...new Set([...names, ...chosen, ...(only ? [only] : [])])]

@@ -2,6 +2,7 @@ import { useParams } from '@tanstack/react-router';
 import { Folder as FolderIcon } from 'lucide-react';
 import { useFileShares } from '../../api/files';
 import { useObjects } from '../../api/live';
+import { MAIN, machineOf, nodeField } from '../../api/machines';
 import { type Issue, useOverview } from '../../api/overview';
 import { type App, type Folder, HOUSEHOLD, refKey, refOf } from '../../api/resources';
 import { isMember } from '../../api/role';
@@ -39,6 +40,8 @@ export default function FolderPage() {
   if (!entry && error) return <Failure title={t.shell.loadFailed(texts.title)} error={error} />;
   if (!entry) return <Empty title={t.shell.notFound}>{t.shell.notFoundHint}</Empty>;
   const { title, received, source } = entry;
+  const machine = source ? machineOf(source) : MAIN;
+  const canBeShared = !isHosted() && machine === MAIN;
   const [mark, state] = stateOf(entry);
   return (
     <div className="shares" key={entry.name}>
@@ -52,6 +55,7 @@ export default function FolderPage() {
             <Mark name={mark}>{state}</Mark>
             {received ? texts.youMay[received.right] : entry.description}
           </p>
+          {machine !== MAIN && <p>{t.machines.folderOn(machine)}</p>}
           {canOpen && <a href={paths.folder({ share: entry.name, path: '' })}>{t.files.open}</a>}
         </div>
       </header>
@@ -59,13 +63,13 @@ export default function FolderPage() {
         {!received && (
           <div>
             <Problems entry={entry} />
-            {!isHosted() && <Rights entry={entry} />}
+            {canBeShared && <Rights entry={entry} />}
             {source && <Apps folder={source} />}
-            {source && namespace === HOUSEHOLD && !isMember() && !isHosted() && <Televisions only={entry.folder} />}
+            {source && namespace === HOUSEHOLD && !isMember() && canBeShared && <Televisions only={entry.folder} />}
             {!isMember() && <Objects entry={entry} />}
           </div>
         )}
-        {!isHosted() && <Connect entry={entry} />}
+        {canBeShared && <Connect entry={entry} />}
       </div>
     </div>
   );
@@ -137,7 +141,9 @@ function Objects({ entry }: { entry: Entry }) {
       {source?.spec.path && <p className="code">{source.spec.path}</p>}
       <p className="folder-state">
         {source && <a href={paths.object('folders', source.metadata)}>{texts.editFolder}</a>}
-        {source && !source.spec.path && <a href={paths.disks}>{t.storage.places.toOtherDisk}</a>}
+        {source && !source.spec.path && (
+          <a href={paths.ofMachine(paths.disks, nodeField(machineOf(source)))}>{t.storage.places.toOtherDisk}</a>
+        )}
         {share && <a href={paths.object('shares', share.metadata)}>{texts.editShare}</a>}
         <RemoveFolderButton entry={entry} />
       </p>

@@ -1,11 +1,11 @@
 import { isBackupKind } from '../../api/backup-targets';
 import type { Subject } from '../../api/overview';
 import { refKey, refOf } from '../../api/resources';
-import { subjectName, workTitle } from '../../components/issue-words';
+import { isMachinesKind, subjectName, workTitle } from '../../components/issue-words';
 import { progressState } from '../../kinds/app/status';
 import { updateProgress } from '../../kinds/app/updates/status';
 import { useHome } from '../../kinds/app/use-home';
-import { paths } from '../../paths';
+import { canVisit, paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Dial } from '../../ui/progress';
 
@@ -41,7 +41,8 @@ function WorkRow({ work }: { work: Subject }) {
   const title = update?.title(subjectName(work)) ?? workTitle(work);
   const { done = 0, detail, short } = update ?? progressState(own?.progress);
   const isBackup = isBackupKind(object);
-  const page = object.kind === 'App' ? paths.app(object, update ? 'updates' : 'status') : isBackup && paths.backups;
+  const general = isBackup ? paths.backups : isMachinesKind(object) && canVisit(paths.machines) && paths.machines;
+  const page = object.kind === 'App' ? paths.app(object, update ? 'updates' : 'status') : general;
   // The steps of a backup are its items, not those of an installation.
   const step = isBackup ? own?.progress && t.app.amount(`${own.progress.index}`, `${own.progress.total}`) : short;
   return (

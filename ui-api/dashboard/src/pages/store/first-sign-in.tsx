@@ -1,4 +1,5 @@
 import { useMachineAddress } from '../../api/addresses';
+import { useFurtherMachine } from '../../api/machines';
 import type { InstallPlan } from '../../api/plan';
 import { InstallProgress } from '../../kinds/app/first-steps';
 import { awaitsSetup } from '../../kinds/app/status';
@@ -8,13 +9,15 @@ import { CopyButton } from '../../ui/copy-button';
 import { Fact, Facts } from '../../ui/facts';
 import { Sheet } from '../../ui/sheet';
 import { Warnings } from './plan-facts';
+import { plannedMachine } from './plan-machine';
 
 const texts = t.add.signIn;
 
 /** Shown after the installation has begun. */
 export function FirstSignIn({ plan, onClose }: { plan: InstallPlan; onClose: () => void }) {
   const { user, password, note } = plan.firstSignIn ?? {};
-  const address = useMachineAddress();
+  const [ofServer, machine] = [useMachineAddress(), useFurtherMachine(plannedMachine(plan))];
+  const address = machine ? (machine.status?.address ?? machine.metadata.name) : ofServer;
   const foot = (
     <>
       <p className="small soft">{password && texts.keep}</p>

@@ -53,7 +53,10 @@ export function PlanFacts({ plan, onRename, onGrant, onAccess }: PlanFactsProps)
     <Facts>
       <Warnings plan={plan} />
       <Address plan={plan} onRename={onRename} />
-      <Lines label={texts.notes} lines={plan.notes.filter((note) => !plan.warnings.includes(note))} />
+      <Lines
+        label={texts.notes}
+        lines={plan.notes.filter((note) => !plan.warnings.includes(note) && !isProposal(note))}
+      />
       {hasPages(plan.app) && <Audience app={plan.app} onAccess={onAccess} />}
       {kinds.map((kind) => (
         <Fact key={kind} label={texts.grants[kind] ?? kind}>
@@ -76,6 +79,9 @@ export function PlanFacts({ plan, onRename, onGrant, onAccess }: PlanFactsProps)
     </Facts>
   );
 }
+
+/** The choice of the machine says the same. */
+const isProposal = (note: string) => note.startsWith('It runs on the machine ');
 
 const hasPages = ({ spec }: App) => Boolean(spec.mainPort) || !spec.permissions?.ports;
 

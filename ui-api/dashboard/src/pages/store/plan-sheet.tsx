@@ -10,6 +10,7 @@ import { isMember } from '../../api/role';
 import { useAction } from '../../components/use-action';
 import { AskAdmin } from '../../kinds/app/ask-admin';
 import { Picture } from '../../kinds/app/picture';
+import { DiskChoice } from '../../kinds/app/placement/disk-choice';
 import { otherProblems, PlanProblems } from '../../kinds/app/plan-problems';
 import { PlanQuestions } from '../../kinds/app/plan-questions';
 import { appName } from '../../kinds/app/status';
@@ -21,8 +22,8 @@ import { Failure, Loading } from '../../ui/states';
 import { FirstSignIn } from './first-sign-in';
 import { shortageOf } from './plan-capacity';
 import { PlanDirectories } from './plan-directories';
-import { PlanDisk } from './plan-disk';
 import { PlanFacts } from './plan-facts';
+import { PlanMachine, plannedMachine } from './plan-machine';
 import { useCopies } from './use-copies';
 
 const texts = t.add.plan;
@@ -49,7 +50,9 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
   });
   const goHome = () => void navigate({ to: paths.home }).then(onClose);
   const action = useAction(async (shown: InstallPlan) => {
-    const result = await install({ ...wanted, ...changes }, shown);
+    // Free memory changes, and with it the proposal.
+    const node = shown.machines?.length ? plannedMachine(shown) : changes.node;
+    const result = await install({ ...wanted, ...changes, node }, shown);
     if (wanted.import) onClose();
     else if (result.firstSignIn) setInstalled(result);
     else goHome();
@@ -104,6 +107,9 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
           onChange={(answers) => setChanges({ ...changes, answers })}
         />
       )}
+      {plan && (
+        <PlanMachine {...{ plan, request }} onChange={(node) => setChanges({ ...changes, node, storage: undefined })} />
+      )}
       {plan?.directories && (
         <PlanDirectories
           directories={plan.directories}
@@ -120,7 +126,8 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
         />
       )}
       {plan && !isMember() && (
-        <PlanDisk
+        <DiskChoice
+          machine={plannedMachine(plan)}
           disk={changes.storage ?? plan.app.spec.storage}
           onChange={(storage) => setChanges({ ...changes, storage })}
         />

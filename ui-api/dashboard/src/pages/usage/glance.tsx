@@ -20,8 +20,14 @@ export function Glance() {
 }
 
 /** How full disks and memory are now, and how busy the processors. */
-export function Levels({ usage: { disks, memory: total, processors, history } }: { usage: MachineUsage }) {
-  const busy = history.series.processors?.slice(-2).findLast((value) => value !== null);
+export function Levels({ usage }: { usage: MachineUsage }) {
+  const busy = usage.history.series.processors?.slice(-2).findLast((value) => value !== null);
+  return <MachineLevels {...usage} busy={busy} />;
+}
+
+type Figures = Pick<MachineUsage, 'disks' | 'memory' | 'processors'> & { busy?: number | null };
+
+export function MachineLevels({ disks, memory: total, processors, busy }: Figures) {
   return (
     <ul className="levels">
       {disks.map(({ mountPoint, capacity: { freeBytes, totalBytes }, daysLeft }, index) => (
@@ -40,7 +46,7 @@ export function Levels({ usage: { disks, memory: total, processors, history } }:
           {texts.memory(memory(total.totalBytes - total.freeBytes), memory(total.totalBytes))}
         </Level>
       )}
-      {busy !== undefined && !!processors && (
+      {typeof busy === 'number' && !!processors && (
         <Level title={t.usage.charts.processor} share={busy / processors}>
           {texts.busy(percent(busy / processors))}
         </Level>

@@ -1,5 +1,7 @@
-import { useState } from 'react';
+import { use, useState } from 'react';
+import { isOn, ShownMachine } from '../../api/machines';
 import { type Period, useAppUsage, useMachineUsage } from '../../api/usage';
+import { MachineTabs } from '../../components/machine-tabs';
 import { formatMetric, PeriodChoice, type ShownMetric, UsageCharts } from '../../components/usage-charts';
 import { useTitle } from '../../components/use-title';
 import { appName } from '../../kinds/app/status';
@@ -15,8 +17,17 @@ const texts = t.usage;
 const METRICS = Object.keys(texts.metrics) as ShownMetric[];
 
 export default function UsagePage() {
+  return (
+    <MachineTabs>
+      <Usage />
+    </MachineTabs>
+  );
+}
+
+function Usage() {
+  const machine = use(ShownMachine);
   const [period, setPeriod] = useState<Period>('hour');
-  const { data, error, refetch } = useMachineUsage(period);
+  const { data, error, refetch } = useMachineUsage(period, machine);
   useTitle(texts.title);
   return (
     <div className="usage">
@@ -31,14 +42,14 @@ export default function UsagePage() {
         />
       )}
       <AppAverages period={period} />
-      <DiskSpace isOnRequest />
+      <DiskSpace machine={machine} isOnRequest />
     </div>
   );
 }
 
 /** The app with the most memory is first, since that is what a home server runs out of. */
 function AppAverages({ period }: { period: Period }) {
-  const { apps } = useHome();
+  const apps = useHome().apps.filter(isOn(use(ShownMachine)));
   const usages = useAppUsage(period).data?.items ?? [];
   const rows = usages
     .flatMap(({ namespace, name, averages }) => {

@@ -84,6 +84,8 @@ export const pages: Translation['pages'] = {
     kinds: {
       Machine: 'Rechner',
       NetworkChange: 'Adressänderung',
+      Move: 'Umzug',
+      SwarmMember: 'Instanzen auf',
       MediaServer: 'Fernseher',
       Share: 'Freigegebener Ordner',
       CatalogSource: 'Katalog',

@@ -354,6 +354,24 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Reparaturen für ${name} sind pausiert`,
     advice: 'Die Apps laufen weiter, aber bis zum Ende der Pause wird nichts eingerichtet oder repariert.',
   },
+  MachineUnreachable: {
+    state: 'ist auf einem Rechner, der nicht antwortet',
+    advice:
+      'Prüfe Strom und Netzwerk des Rechners. Seine Apps laufen vielleicht noch, darum startet Hearth sie nicht von selbst woanders.',
+  },
+  ApprovalOnMachine: {
+    state: 'wartet auf eine Genehmigung',
+    advice: 'Das lässt sich nur an diesem Rechner selbst genehmigen, nicht hier mit einem Passwort.',
+  },
+  MoveFailed: {
+    state: 'ließ sich nicht auf einen anderen Rechner verschieben',
+    advice: 'Die App bleibt mit ihren Daten, wo sie war. Versuche es auf der Seite Rechner erneut oder lass sie dort.',
+  },
+  CopyLeftBehind: {
+    state: 'hat Daten auf dem früheren Rechner zurückgelassen',
+    advice:
+      'Der Rechner ist zurück, und die App läuft dort nicht mehr. Behalte oder lösche die alten Daten auf der Seite Rechner.',
+  },
   NetworkUnconfirmed: {
     state: 'wartet auf deine Bestätigung',
     title: () => 'Bestätige die neue Adresse des Rechners',

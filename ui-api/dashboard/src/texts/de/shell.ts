@@ -24,6 +24,10 @@ export const shell: Translation['shell'] = {
       label: 'Browser abmelden',
       keywords: 'ausloggen logout konto sitzungen geräte passwort passkey notfallcode',
     },
+    machines: {
+      label: 'Rechner hinzufügen',
+      keywords: 'zweiter computer server verbinden',
+    },
     support: { label: 'Hilfe holen', keywords: 'support diagnosepaket' },
     tokens: { label: 'Token erstellen', keywords: 'tokens skript befehlszeile kommandozeile' },
   },

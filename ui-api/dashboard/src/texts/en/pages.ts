@@ -86,6 +86,8 @@ export const pages = {
       Snapshot: 'Copy of the data',
       Machine: 'Machine',
       NetworkChange: 'Change of address',
+      Move: 'Move',
+      SwarmMember: 'Replicas on',
       MediaServer: 'Televisions',
     } as Record<string, string>,
     passwordsOf: (app: string) => `Passwords of ${app}`,

@@ -334,6 +334,23 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `Repairs are paused for ${name}`,
     advice: 'Its apps keep running, but nothing is set up or repaired until the pause ends.',
   },
+  MachineUnreachable: {
+    state: 'is on a machine that does not answer',
+    advice:
+      'Check the machine’s power and network. Its apps may still run, so Hearth does not start them elsewhere by itself.',
+  },
+  ApprovalOnMachine: {
+    state: 'waits for an approval',
+    advice: 'This can be approved only at that machine itself, not with a password here.',
+  },
+  MoveFailed: {
+    state: 'could not move to another machine',
+    advice: 'It stays where it was, with its data. Try again or keep it there, on the page Machines.',
+  },
+  CopyLeftBehind: {
+    state: 'has left data on its former machine',
+    advice: 'That machine is back, and the app no longer runs there. Keep or delete the old data on the page Machines.',
+  },
   NetworkUnconfirmed: {
     state: 'waits for your confirmation',
     title: () => 'Confirm the new address of the machine',

@@ -17,6 +17,10 @@ export const shell = {
       label: 'Sign out a browser',
       keywords: 'log out logout account sessions devices password passkey recovery',
     },
+    machines: {
+      label: 'Add a machine',
+      keywords: 'machines second computer join node',
+    },
     support: { label: 'Get help', keywords: 'support bundle' },
     tokens: { label: 'Create a token', keywords: 'tokens script command line' },
   },

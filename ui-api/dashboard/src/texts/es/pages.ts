@@ -83,6 +83,8 @@ export const pages: Translation['pages'] = {
     kinds: {
       Machine: 'Máquina',
       NetworkChange: 'Cambio de dirección',
+      Move: 'Traslado',
+      SwarmMember: 'Réplicas en',
       MediaServer: 'Televisores',
       Share: 'Carpeta compartida',
       CatalogSource: 'Catálogo',

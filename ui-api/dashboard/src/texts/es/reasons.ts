@@ -343,6 +343,24 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Las reparaciones de ${name} están en pausa`,
     advice: 'Sus apps siguen en marcha, pero no se prepara ni se repara nada hasta que termine la pausa.',
   },
+  MachineUnreachable: {
+    state: 'está en una máquina que no responde',
+    advice:
+      'Comprueba la corriente y la red de la máquina. Puede que sus apps sigan en marcha, así que Hearth no las inicia en otra por su cuenta.',
+  },
+  ApprovalOnMachine: {
+    state: 'espera una aprobación',
+    advice: 'Esto solo se puede aprobar en esa misma máquina, no aquí con una contraseña.',
+  },
+  MoveFailed: {
+    state: 'no se pudo mover a otra máquina',
+    advice: 'Se queda donde estaba, con sus datos. Reinténtalo o déjala allí, en la página Máquinas.',
+  },
+  CopyLeftBehind: {
+    state: 'ha dejado datos en su máquina anterior',
+    advice:
+      'Esa máquina ha vuelto y la app ya no se ejecuta allí. Conserva o elimina los datos antiguos en la página Máquinas.',
+  },
   NetworkUnconfirmed: {
     state: 'espera tu confirmación',
     title: () => 'Confirma la nueva dirección de la máquina',

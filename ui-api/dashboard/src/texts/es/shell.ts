@@ -24,6 +24,10 @@ export const shell: Translation['shell'] = {
       label: 'Cerrar sesión en un navegador',
       keywords: 'salir cuenta sesiones dispositivos contraseña llave de acceso passkey recuperación',
     },
+    machines: {
+      label: 'Añadir una máquina',
+      keywords: 'máquinas segundo equipo ordenador servidor',
+    },
     support: { label: 'Pedir ayuda', keywords: 'paquete de soporte asistencia' },
     tokens: { label: 'Crear un token', keywords: 'tokens script línea de comandos' },
   },

@@ -85,6 +85,8 @@ export const pages: Translation['pages'] = {
     kinds: {
       Machine: 'Machine',
       NetworkChange: 'Changement d’adresse',
+      Move: 'Déplacement',
+      SwarmMember: 'Instances sur',
       MediaServer: 'Téléviseurs',
       Share: 'Dossier partagé',
       CatalogSource: 'Catalogue',

@@ -350,6 +350,24 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Les réparations sont en pause pour ${name}`,
     advice: 'Ses applis restent en marche, mais rien n’est mis en place ni réparé avant la fin de la pause.',
   },
+  MachineUnreachable: {
+    state: 'est sur une machine qui ne répond pas',
+    advice:
+      'Vérifiez l’alimentation et le réseau de la machine. Ses applis tournent peut-être encore, donc Hearth ne les démarre pas ailleurs de lui-même.',
+  },
+  ApprovalOnMachine: {
+    state: 'attend une approbation',
+    advice: 'Cela ne s’approuve que sur la machine elle-même, pas ici avec un mot de passe.',
+  },
+  MoveFailed: {
+    state: 'n’a pas pu changer de machine',
+    advice: 'L’appli reste où elle était, avec ses données. Réessayez ou laissez-la en place, sur la page Machines.',
+  },
+  CopyLeftBehind: {
+    state: 'a laissé des données sur son ancienne machine',
+    advice:
+      'Cette machine est de retour, et l’appli n’y tourne plus. Gardez ou supprimez les anciennes données sur la page Machines.',
+  },
   NetworkUnconfirmed: {
     state: 'attend votre confirmation',
     title: () => 'Confirmez la nouvelle adresse de la machine',

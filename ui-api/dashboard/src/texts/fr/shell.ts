@@ -28,6 +28,10 @@ export const shell: Translation['shell'] = {
       label: 'Déconnecter un navigateur',
       keywords: 'déconnexion deconnexion compte sessions appareils mot de passe clé d’accès récupération',
     },
+    machines: {
+      label: 'Ajouter une machine',
+      keywords: 'machines deuxième ordinateur serveur',
+    },
     support: { label: 'Obtenir de l’aide', keywords: 'rapport assistance support' },
     tokens: { label: 'Créer un jeton', keywords: 'jetons token script ligne de commande' },
   },

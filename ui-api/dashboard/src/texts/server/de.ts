@@ -183,6 +183,13 @@ export const de: Sentences = {
   'The disk {name} is missing': 'Die Festplatte {name} fehlt',
   'The disk is full': 'Die Festplatte ist voll',
   'The disk is running out of space': 'Auf der Festplatte wird der Platz knapp',
+  'No backup has it': 'Keine Sicherung enthält es',
+  'The machine {name} does not answer': 'Der Rechner {name} antwortet nicht',
+  '{phrase} (on {name})': '{phrase} (auf {name})',
+  'The target {name} may have newer backups, but cannot be read: {cause}':
+    'Der Ort {name} hat vielleicht neuere Sicherungen, lässt sich aber nicht lesen: {cause}',
+  'A removed app of this name has left its data on the machine {name}. Choose that one to continue with it.':
+    'Eine entfernte App dieses Namens hat ihre Daten auf dem Rechner {name} hinterlassen. Wähle ihn, um damit weiterzumachen.',
   'Docker does not answer': 'Docker antwortet nicht',
   'Apps cannot be opened': 'Apps lassen sich nicht öffnen',
   'Repairs are paused': 'Reparaturen sind pausiert',

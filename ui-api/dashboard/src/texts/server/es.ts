@@ -183,6 +183,13 @@ export const es: Sentences = {
   'The disk {name} is missing': 'Falta el disco {name}',
   'The disk is full': 'El disco está lleno',
   'The disk is running out of space': 'El disco se está quedando sin espacio',
+  'No backup has it': 'No está en ninguna copia de seguridad',
+  'The machine {name} does not answer': 'La máquina {name} no responde',
+  '{phrase} (on {name})': '{phrase} (en {name})',
+  'The target {name} may have newer backups, but cannot be read: {cause}':
+    'El destino {name} puede tener copias más recientes, pero no se puede leer: {cause}',
+  'A removed app of this name has left its data on the machine {name}. Choose that one to continue with it.':
+    'Una app quitada con este nombre dejó sus datos en la máquina {name}. Elígela para seguir con ellos.',
   'Docker does not answer': 'Docker no responde',
   'Apps cannot be opened': 'No se pueden abrir las apps',
   'Repairs are paused': 'Las reparaciones están en pausa',

@@ -186,6 +186,13 @@ export const fr: Sentences = {
   'The disk {name} is missing': 'Le disque {name} est absent',
   'The disk is full': 'Le disque est plein',
   'The disk is running out of space': 'Le disque manque de place',
+  'No backup has it': 'Aucune sauvegarde ne le contient',
+  'The machine {name} does not answer': 'La machine {name} ne répond pas',
+  '{phrase} (on {name})': '{phrase} (sur {name})',
+  'The target {name} may have newer backups, but cannot be read: {cause}':
+    'L’emplacement {name} a peut-être des sauvegardes plus récentes, mais il est illisible : {cause}',
+  'A removed app of this name has left its data on the machine {name}. Choose that one to continue with it.':
+    'Une appli retirée de ce nom a laissé ses données sur la machine {name}. Choisissez-la pour les retrouver.',
   'Docker does not answer': 'Docker ne répond pas',
   'Apps cannot be opened': 'Les applis ne peuvent pas être ouvertes',
   'Repairs are paused': 'Les réparations sont en pause',

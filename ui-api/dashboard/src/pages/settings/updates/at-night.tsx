@@ -1,4 +1,6 @@
+import { use } from 'react';
 import type { MachineUpdates } from '../../../api/machine-updates';
+import { ShownMachine } from '../../../api/machines';
 import { saveMachine, useMachine } from '../../../api/settings';
 import { useAction } from '../../../components/use-action';
 import { DEFAULT_WINDOW } from '../../../kinds/app/updates/status';
@@ -9,8 +11,13 @@ import { Failure } from '../../../ui/states';
 const texts = t.machineUpdates.atNight;
 
 export function AtNight({ updates }: { updates: MachineUpdates }) {
-  const policy = useMachine()?.spec.updates;
-  const save = useAction((change: object) => saveMachine({ updates: change }));
+  const machine = use(ShownMachine);
+  const [own, ofMain] = [useMachine(machine)?.spec.updates, useMachine()?.spec.updates];
+  // A further machine follows the first one until it has a policy of its own.
+  const policy = own ?? ofMain;
+  const save = useAction((change: object) =>
+    saveMachine({ updates: own ? change : { ...ofMain, ...change } }, machine),
+  );
   const times = policy?.window ?? DEFAULT_WINDOW;
   const choices = (['hearth', 'security', 'restart'] as const).filter(
     (choice) => policy?.[choice] || (choice === 'hearth' ? updates.source : updates.security),

@@ -36,7 +36,10 @@ export function NewVersion({ updates }: { updates: MachineUpdates }) {
             {texts.size(bytes(available.bytes))} {installation === 'Appliance' ? texts.restarts : texts.interrupts}{' '}
             {texts.returns}
           </p>
-          <RequestButton look={isHeld ? undefined : 'main'} send={() => installRelease(available.version)}>
+          <RequestButton
+            look={isHeld ? undefined : 'main'}
+            send={(machine) => installRelease(machine, available.version)}
+          >
             {(isHeld ? texts.retry : texts.install)(available.version)}
           </RequestButton>
         </>

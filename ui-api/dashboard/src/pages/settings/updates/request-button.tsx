@@ -1,11 +1,13 @@
+import { use } from 'react';
 import { useMachineUpdates } from '../../../api/machine-updates';
+import { ShownMachine } from '../../../api/machines';
 import { useAction } from '../../../components/use-action';
 import { t } from '../../../texts/texts';
 import { Button } from '../../../ui/button';
 import { Failure } from '../../../ui/states';
 
 interface Props {
-  send: () => Promise<unknown>;
+  send: (machine: string) => Promise<unknown>;
   unavailable?: string | false;
   look?: 'main';
   children: string;
@@ -14,7 +16,8 @@ interface Props {
 /** Sends a request about updates, and loads their state again. */
 export function RequestButton({ send, unavailable, look, children }: Props) {
   const { refetch } = useMachineUpdates();
-  const action = useAction(() => send().finally(refetch));
+  const machine = use(ShownMachine);
+  const action = useAction(() => send(machine).finally(refetch));
   return (
     <>
       <div className="acts">

@@ -1,0 +1,78 @@
+/** Where an app runs, and moving it. */
+import { useState } from 'react';
+import { useObjects } from '../../../api/live';
+import { ANY, machineOf, useDestinations, useFurtherMachine } from '../../../api/machines';
+import type { App, Move } from '../../../api/resources';
+import { isMember } from '../../../api/role';
+import { SheetButton } from '../../../components/sheet-button';
+import { useAction } from '../../../components/use-action';
+import { paths } from '../../../paths';
+import { t } from '../../../texts/texts';
+import { Button } from '../../../ui/button';
+import { Fact } from '../../../ui/facts';
+import { Select } from '../../../ui/field';
+import { Sheet } from '../../../ui/sheet';
+import { Failure } from '../../../ui/states';
+import { hasOwnPorts } from '../access';
+import { patchApp } from '../actions';
+import { appName, unknownSince } from '../status';
+import { DiskChoice } from './disk-choice';
+import { MoveList } from './move-list';
+import { ReplicasFact } from './replicas';
+import { moveState } from './status';
+
+const texts = t.machines.move;
+
+export default function Placement({ app }: { app: App }) {
+  return app.spec.node === ANY ? <ReplicasFact app={app} /> : <MachineFact app={app} />;
+}
+
+function MachineFact({ app }: { app: App }) {
+  const machine = machineOf(app);
+  const address = useFurtherMachine(machine)?.status?.address;
+  const destinations = useDestinations(machine);
+  const moves = useObjects<Move>('moves').items.filter(({ spec }) => spec.instance === app.metadata.uid);
+  const isMoving = moves.some((move) => moveState(move, app) === 'moving');
+  const action = !isMember() && !isMoving && !unknownSince(app) && destinations.length > 0 && (
+    <SheetButton look="link" sheet={(onClose) => <MoveSheet {...{ app, destinations, onClose }} />}>
+      {texts.start}
+    </SheetButton>
+  );
+  return (
+    <Fact label={t.machines.machine} action={action}>
+      {isMember() ? machine : <a href={paths.machines}>{machine}</a>}
+      {address && hasOwnPorts(app) && <p>{t.machines.portsAt(address)}</p>}
+      <MoveList moves={moves} />
+    </Fact>
+  );
+}
+
+function MoveSheet({ app, destinations, onClose }: { app: App; destinations: string[]; onClose: () => void }) {
+  const [{ node, disk }, choose] = useState<{ node: string; disk?: string }>({ node: destinations[0] ?? '' });
+  const action = useAction(() => patchApp(app, { spec: { node, storage: disk ?? null } }), onClose);
+  const foot = (
+    <>
+      <Button look="plain" onClick={onClose}>
+        {texts.keep(machineOf(app))}
+      </Button>
+      <Button look="main" unavailable={action.unavailable} onClick={() => action.run()}>
+        {texts.confirm(node)}
+      </Button>
+    </>
+  );
+  return (
+    <Sheet isOpen {...{ onClose, foot }} title={texts.question(appName(app))}>
+      <Select label={texts.to} value={node} onChange={({ target }) => choose({ node: target.value })}>
+        {destinations.map((name) => (
+          <option key={name}>{name}</option>
+        ))}
+      </Select>
+      <DiskChoice machine={node} disk={disk} onChange={(disk) => choose({ node, disk })} />
+      <p>{texts.how}</p>
+      <p className="soft">
+        {texts.noUndo} {hasOwnPorts(app) && texts.ports}
+      </p>
+      {action.error && <Failure title={texts.failed(appName(app), node)} error={action.error} />}
+    </Sheet>
+  );
+}
