@@ -16,6 +16,7 @@ use hyper::{Method, Request, Response};
 use hyper_util::rt::TokioIo;
 use serde::Serialize;
 use serde::de::DeserializeOwned;
+use tokio::io::{AsyncRead, AsyncWrite};
 use tokio::net::UnixStream;
 
 use crate::{HEALTH_PATH, MAX_BODY_BYTES, PROTOCOL, PROTOCOL_HEADER};
@@ -41,6 +42,11 @@ pub struct Client {
 pub trait Link: Send + Sync {
     /// The error says why there is no response.
     async fn send(&self, request: Request<Body>) -> Result<Response<Bytes>, BoxError>;
+
+    /// The message for people about a request without a response.
+    fn explain(&self, cause: &str) -> String {
+        format!("{NO_ANSWER} ({cause}); see `systemctl status hearth-agent`")
+    }
 }
 
 struct Socket(PathBuf);
@@ -49,13 +55,21 @@ struct Socket(PathBuf);
 impl Link for Socket {
     async fn send(&self, request: Request<Body>) -> Result<Response<Bytes>, BoxError> {
         let stream = UnixStream::connect(&self.0).await.map_err(|error| error.kind().to_string())?;
-        let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
-        // Dropping the set closes the connection.
-        let mut tasks = tokio::task::JoinSet::new();
-        tasks.spawn(connection);
-        let (head, body) = sender.send_request(request).await?.into_parts();
-        Ok(Response::from_parts(head, to_bytes(Body::new(body), MAX_BODY_BYTES).await?))
+        send_over(stream, request).await
     }
+}
+
+/// Sends one request over a connection of its own.
+pub async fn send_over(
+    stream: impl AsyncRead + AsyncWrite + Send + Unpin + 'static,
+    request: Request<Body>,
+) -> Result<Response<Bytes>, BoxError> {
+    let (mut sender, connection) = hyper::client::conn::http1::handshake(TokioIo::new(stream)).await?;
+    // Dropping the set closes the connection.
+    let mut tasks = tokio::task::JoinSet::new();
+    tasks.spawn(connection);
+    let (head, body) = sender.send_request(request).await?.into_parts();
+    Ok(Response::from_parts(head, to_bytes(Body::new(body), MAX_BODY_BYTES).await?))
 }
 
 impl fmt::Debug for Client {
@@ -88,7 +102,7 @@ impl Client {
 
     pub async fn check_health(&self) -> Result<(), BackendError> {
         let probe = self.exchange(Method::GET, HEALTH_PATH, Body::empty());
-        self.clock.timeout(PROBE_TIMEOUT, probe).await.ok_or_else(|| unavailable("timed out"))?.map(drop)
+        self.clock.timeout(PROBE_TIMEOUT, probe).await.ok_or_else(|| self.unavailable("timed out"))?.map(drop)
     }
 
     pub(crate) async fn request(
@@ -100,8 +114,12 @@ impl Client {
         tokio::select! {
             biased;
             result = Box::pin(self.exchange(method, path, body)) => result,
-            () = Box::pin(self.frozen()) => Err(unavailable("timed out")),
+            () = Box::pin(self.frozen()) => Err(self.unavailable("timed out")),
         }
+    }
+
+    fn unavailable(&self, cause: impl Display) -> BackendError {
+        BackendError::Unavailable(self.link.explain(&cause.to_string()))
     }
 
     /// Resolves when a health check times out. A refused one does not count: a stopping agent completes open requests.
@@ -129,12 +147,13 @@ impl Client {
             .header(PROTOCOL_HEADER, PROTOCOL)
             .body(body)
             .map_err(|error| BackendError::Rejected(format!("invalid request {path}: {error}")))?;
-        let (head, body) = self.link.send(request).await.map_err(unavailable)?.into_parts();
+        let (head, body) =
+            self.link.send(request).await.map_err(|cause| self.unavailable(cause))?.into_parts();
         if head.status.is_success() {
             return Ok(body.into());
         }
         Err(serde_json::from_slice(&body)
-            .unwrap_or_else(|_| unavailable(format!("{} for {path}", head.status))))
+            .unwrap_or_else(|_| self.unavailable(format!("{} for {path}", head.status))))
     }
 }
 
@@ -147,10 +166,6 @@ pub(crate) fn encode(body: &impl Serialize) -> Result<Vec<u8>, BackendError> {
         ))),
         Err(error) => Err(BackendError::Rejected(format!("cannot encode the request: {error}"))),
     }
-}
-
-fn unavailable(cause: impl Display) -> BackendError {
-    BackendError::Unavailable(format!("{NO_ANSWER} ({cause}); see `systemctl status hearth-agent`"))
 }
 
 /// Whether the agent itself is away, rather than a service behind it.

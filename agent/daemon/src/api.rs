@@ -29,6 +29,7 @@ pub fn router(agent: Arc<Agent>) -> Router {
     Router::new()
         .merge(backends::routes())
         .merge(crate::mirror::routes())
+        .merge(crate::joined::api::routes())
         .merge(crate::approvals::api::routes())
         .layer(from_fn_with_state(Arc::new(Semaphore::new(MAX_LARGE_REQUESTS)), limit_large_requests))
         .layer(map_request(check_protocol))

@@ -127,6 +127,10 @@ pub(crate) fn connect_releases(config: &Config) -> LinuxReleases {
     LinuxReleases::new("/".into(), config.agent_dir().join("updates"), is_launched.then_some(versions))
 }
 
+pub(crate) async fn remove_server(config: &Config) -> Result<()> {
+    config.remove_server().await
+}
+
 impl Machine for &Config {
     fn check_executes(&self, executable: &Path) -> Result<()> {
         Ok(hearth_linux::check_executes(executable)?)

@@ -1,21 +1,26 @@
 //! `Machine`: the name, the time zone and the updates of a computer. The one with the server is named `main`.
 
 use hearth_meta::name::check_dns_label;
+use hearth_meta::node::node_of_value;
 use hearth_meta::resource::{Gate, ListObjects};
-use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
+use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
-use crate::DriftPolicy;
 use crate::app::UpdateWindow;
 use crate::kind::{Kind, Locality, Placement, Rights};
+use crate::{DriftPolicy, Settings};
 
 pub mod updates;
 
 /// The name of the Machine that has the server.
 pub const NAME: &str = hearth_meta::node::MAIN;
+/// The fields of the status that the server observes itself, and never takes from an agent.
+pub const LINK_FIELDS: [&str; 4] = ["connection", "disconnectedAt", "version", "address"];
+/// The names of its database servers contain that of a machine.
+const MAX_NAME_LENGTH: usize = 30;
 const MAX_ZONE_BYTES: usize = 64;
 
 /// Desired state of the computer that Hearth runs on. What is left out stays as it is, also after the object is deleted.
@@ -63,6 +68,31 @@ pub struct MachineStatus {
     /// Its time zone.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub time_zone: Option<String>,
+    /// Whether the server reaches it. The machine `main` has neither this nor `version` and `address`.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub connection: Option<Connection>,
+    /// Since when it is Disconnected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
+    pub disconnected_at: Option<Time>,
+    /// The version of Hearth that it ran when it last connected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub version: Option<String>,
+    /// The IP address from which it last connected.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub address: Option<String>,
+}
+
+/// Whether the server reaches a machine.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[schemars(rename = "LinkState")]
+pub enum Connection {
+    /// It has never connected.
+    Invited,
+    /// It answers.
+    Connected,
+    /// It does not answer, or its version does not work with that of the server. Its apps may still run.
+    Disconnected,
 }
 
 impl HasCommonStatus for MachineStatus {
@@ -108,6 +138,28 @@ fn check_apps(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option
     list("Route").iter().any(has_host).then(|| format!("An app answers at {host}; choose another name"))
 }
 
+/// Says why a machine cannot be removed yet. Objects that are being deleted do not count, since a dead machine would
+/// never finish that.
+pub fn check_unused(machine: &Value, list: ListObjects<'_>) -> Option<String> {
+    let name = machine["metadata"]["name"].as_str().filter(|name| *name != NAME)?;
+    let is_on_it = |it: &Value| {
+        (node_of_value(it) == name || it["spec"]["node"] == name)
+            && it["metadata"]["deletionTimestamp"].is_null()
+    };
+    let of_kind = |kind: &'static str| {
+        let objects = list(kind).into_iter().filter(is_on_it);
+        objects.filter_map(move |it| {
+            Some(format!("{}/{}", kind.to_lowercase(), it["metadata"]["name"].as_str()?))
+        })
+    };
+    let users = Vec::from_iter(["App", "Folder", "Disk"].into_iter().flat_map(of_kind)).join(", ");
+    let remedy = match machine["status"]["connection"] == "Disconnected" {
+        true => format!("restore them with `hearth machine recover {name} --to {NAME}`, or delete them"),
+        false => format!("move apps with `hearth move APP {NAME}`, and delete the rest"),
+    };
+    (!users.is_empty()).then(|| format!("the machine {name} still has {users}; {remedy}"))
+}
+
 impl Kind for Machine {
     const RIGHTS: Rights = Rights::AdminsOnly;
     const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
@@ -115,9 +167,21 @@ impl Kind for Machine {
     const HAS_FINALIZER: bool = false;
     const GATE: Option<Gate> = Some(check_apps);
 
+    fn extend(info: KindInfo, _: &Settings) -> KindInfo {
+        KindInfo { deletion_gate: Some(check_unused), ..info }
+    }
+
     fn validate(new: &Self, _old: Option<&Self>) -> Vec<Problem> {
         let checks = [
             ("metadata.name", new.metadata.name.as_deref().and_then(|name| check_name(name).err())),
+            (
+                "metadata.name",
+                new.metadata
+                    .name
+                    .iter()
+                    .any(|name| name.len() > MAX_NAME_LENGTH)
+                    .then(|| format!("must have at most {MAX_NAME_LENGTH} characters")),
+            ),
             ("spec.hostName", new.spec.host_name.as_deref().and_then(|name| check_name(name).err())),
             ("spec.timeZone", new.spec.time_zone.as_deref().and_then(|zone| check_time_zone(zone).err())),
         ];

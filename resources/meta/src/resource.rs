@@ -124,6 +124,9 @@ pub type ListObjects<'a> = &'a dyn Fn(&str) -> Vec<Value>;
 /// Says why a person may not make a valid change at present, given other objects. `old` is the stored object of an update.
 pub type Gate = fn(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<String>;
 
+/// Says why a person may not delete an object at present, given other objects.
+pub type DeletionGate = fn(object: &Value, list: ListObjects<'_>) -> Option<String>;
+
 /// Everything that the store, the API and the CLI need to know about a kind.
 #[derive(Clone)]
 pub struct KindInfo {
@@ -162,6 +165,7 @@ pub struct KindInfo {
     pub validate: fn(new: &Value, old: Option<&Value>) -> Vec<Problem>,
     pub slow_validation: Option<SlowValidation>,
     pub gate: Option<Gate>,
+    pub deletion_gate: Option<DeletionGate>,
     /// What the user should know about an accepted object, such as fields without effect. Clients show it after each write.
     pub warnings: fn(&Value) -> Vec<String>,
     /// The unique names that the object claims; `None` if the kind has no claims.
@@ -200,6 +204,7 @@ impl KindInfo {
             validate: |_, _| Vec::new(),
             slow_validation: None,
             gate: None,
+            deletion_gate: None,
             warnings: |_| Vec::new(),
             claims: None,
             allocate: Arc::new(|_: &mut Value, _: &dyn Fn(&Claim) -> ClaimHolder| Vec::new()),

@@ -28,6 +28,7 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
     ("hearth-fake", &["hearth-meta", "hearth-kinds", "hearth-backends", "hearth-engine"], &[]),
     ("hearth-agent-client", &["hearth-meta", "hearth-kinds", "hearth-backends", "hearth-engine"], &[]),
     ("hearth-receiver", BACKEND, &[]),
+    ("hearth-link", &[], &[]),
     ("hearth-gate", BACKEND, &["hearth-docker"]),
     (
         "hearth-agent",
@@ -43,6 +44,7 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
             "hearth-agent-client",
             "hearth-gate",
             "hearth-receiver",
+            "hearth-link",
         ],
         &["hearth-fake"],
     ),
@@ -104,6 +106,7 @@ const LIBRARIES: &[&str] = &[
     "hearth-avahi",
     "hearth-fake",
     "hearth-agent-client",
+    "hearth-link",
 ];
 
 /// External crates that only some crates may use: those that do I/O, and `anyhow`, whose errors callers cannot match.

@@ -17,6 +17,7 @@ use serde_json::Value;
 use crate::file_systems::run_blocking;
 use crate::{private_files, program};
 
+pub mod client;
 mod resolver;
 mod rules;
 

@@ -14,6 +14,7 @@ use hearth_meta::Timestamp;
 use hearth_meta::labels::PAUSED_UNTIL;
 
 use super::copy::{copy_of, is_run_by_agent, list_mirrored};
+use super::events::is_agents_own;
 use super::messages::{APPLY, Applied, Changes, Copies};
 use super::{Mirror, store_error};
 
@@ -136,7 +137,7 @@ impl<'a> Delivery<'a> {
         self.sent.remove(uid);
         self.rejected.remove(uid);
         self.deleting.remove(uid);
-        if let Some(object) = store.by_uid(uid).filter(|object| store.is_in_view(object))
+        if let Some(object) = store.by_uid(uid).filter(|object| is_agents_own(store, object))
             && let Some(finalizer) = pending_finalizer(store, &object)
         {
             store.remove_finalizer(&object.key(), uid, finalizer).await.map_err(store_error)?;

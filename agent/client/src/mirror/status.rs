@@ -5,7 +5,9 @@ use std::collections::BTreeMap;
 use futures::future::join_all;
 use hearth_engine::controller::Blocked;
 use hearth_engine::store::{EventKind, NewEvent};
-use hearth_engine::{Object, Store, WriteError};
+use hearth_engine::{Object, Store, WriteError, WriteOptions};
+use hearth_kinds::Machine;
+use hearth_kinds::machine::LINK_FIELDS;
 use hearth_meta::condition::with_transition_times;
 use hearth_meta::{CommonStatus, Condition, ConditionStatus, ObjectRef, Reason, ReasonClass, Summary, Time};
 use serde::Deserialize;
@@ -53,16 +55,54 @@ pub(super) async fn set_problem(mirror: &Mirror, problem: Option<Blocked>) {
         None => (EventKind::Normal, "AgentConnected".into(), "Connected to the agent again".into()),
     };
     tracing::warn!("{message}");
-    let (about, uid) = (ObjectRef::cluster("Node", "agent"), store.lineage().to_owned());
-    store.record_event(NewEvent { about, uid, kind, reason, message, reporter: "mirror".into() }).await;
+    let uid = if store.joined_node().is_some() { "" } else { store.lineage() }.to_owned();
+    let event = NewEvent {
+        about: ObjectRef::cluster("Node", "agent"),
+        uid,
+        kind,
+        reason,
+        message,
+        reporter: "mirror".into(),
+    };
+    if let Some(event) = super::events::confine(store, event) {
+        store.record_event(event).await;
+    }
+}
+
+/// The status of a Machine, with the fields that the server observes taken from `link`.
+pub fn with_link_fields(status: &Value, link: &Value) -> Value {
+    let mut fields = status.as_object().cloned().unwrap_or_default();
+    for name in LINK_FIELDS {
+        match &link[name] {
+            Value::Null => fields.remove(name),
+            value => fields.insert(name.into(), value.clone()),
+        };
+    }
+    fields.into()
+}
+
+async fn write_status(store: &Store, object: &Object, status: Value) -> Result<(), WriteError> {
+    if !object.is::<Machine>() {
+        return store.update_status(&object.key(), object.uid(), status).await.map(drop);
+    }
+    let uid = object.uid().to_owned();
+    // The link may have changed since the status was made.
+    let change = move |old: &Object| {
+        (old.uid() == uid)
+            .then(|| with_link_fields(&status, old.status()))
+            .ok_or_else(|| WriteError::NotFound(old.key()))
+    };
+    store.change_status(&object.key(), &WriteOptions::default(), change).await.map(drop)
 }
 
 /// A write that fails is repeated with the next heartbeat.
 async fn write_each(store: &Store, status_of: impl Fn(&Object) -> Option<Value>) {
     let mut writes = Vec::new();
     for object in list_for_agent(store, mirrored_kinds().filter(|kind| is_run_by_agent(kind))) {
-        if let Some(status) = status_of(&object).filter(|status| status != object.status()) {
-            writes.push(async move { store.update_status(&object.key(), object.uid(), status).await });
+        let complete =
+            |status| if object.is::<Machine>() { with_link_fields(&status, object.status()) } else { status };
+        if let Some(status) = status_of(&object).map(complete).filter(|status| status != object.status()) {
+            writes.push(async move { write_status(store, &object, status).await });
         }
     }
     for error in join_all(writes).await.into_iter().filter_map(Result::err) {
@@ -77,6 +117,7 @@ fn blocked_status(store: &Store, object: &Object, problem: &Blocked) -> Value {
     let summary = match problem.reason.class() {
         ReasonClass::NeedsInput => Summary::NeedsYou,
         _ if object.is_terminating() => Summary::Removing,
+        _ if object.status()["connection"] == "Invited" => Summary::Waiting,
         ReasonClass::Permanent => Summary::Failed,
         _ => Summary::Degraded,
     };

@@ -155,6 +155,15 @@ impl Mirror {
         steps.map(Option::unwrap_or_default).map_err(|error| BackendError::Unavailable(error.0))
     }
 
+    /// Begins to delete every copy, on a machine that changes its home.
+    pub(crate) async fn delete_copies(&self) -> Result<(), BackendError> {
+        let _writing = self.writing.lock().await;
+        self.delete_all(self.store.all()).await?;
+        let mut state = self.state();
+        (state.refusal, state.session) = (None, None);
+        Ok(())
+    }
+
     async fn delete_all(&self, copies: Vec<Arc<Object>>) -> Result<(), BackendError> {
         let (namespaces, others): (Vec<_>, Vec<_>) = copies.into_iter().partition(|copy| is_namespace(copy));
         for group in [others, namespaces] {

@@ -30,8 +30,8 @@ pub async fn status(config: &Config, installed: &Path, wait: bool) -> Result<(St
         let is_settled = plan(&record, &installed).is_none();
         let is_final = match health {
             Health::Healthy => is_settled,
-            Health::DockerUnavailable if Instant::now() < docker_deadline => false,
-            Health::DockerUnavailable => is_settled || is_on_trial(&record, &installed),
+            Health::DockerUnavailable | Health::ServerAway if Instant::now() < docker_deadline => false,
+            Health::DockerUnavailable | Health::ServerAway => is_settled || is_on_trial(&record, &installed),
             Health::AgentSilent | Health::ServerNotReady => {
                 docker_deadline = Instant::now() + DOCKER_WAIT;
                 false
@@ -56,6 +56,7 @@ fn describe(record: &Record, installed: &Version, health: Health) -> String {
     let state = match health {
         Health::Healthy => "is running",
         Health::DockerUnavailable => "is waiting for Docker; install or start it",
+        Health::ServerAway => "is waiting for the server of its home; see `hearth agent status`",
         Health::ServerNotReady => "is not ready; see `hearth doctor` and `docker logs hearth-server`",
         Health::AgentSilent => "does not answer; see `journalctl -u hearth-agent`",
     };

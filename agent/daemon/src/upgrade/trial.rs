@@ -13,6 +13,8 @@ pub(super) enum Health {
     #[default]
     AgentSilent,
     DockerUnavailable,
+    /// Only on a joined machine.
+    ServerAway,
     ServerNotReady,
     Healthy,
 }
@@ -20,7 +22,7 @@ pub(super) enum Health {
 #[derive(Debug, PartialEq)]
 pub(super) enum Decision {
     Undecided,
-    /// The agent works, and the server cannot be judged without Docker.
+    /// The agent works, and the rest cannot be judged without Docker, or without the home's server.
     Postponed,
     Passed,
     Failed(String),
@@ -39,14 +41,14 @@ impl Probes {
         if health != self.latest {
             (self.latest, self.unchanged_since) = (health, now);
         }
-        if health == Health::DockerUnavailable {
+        if matches!(health, Health::DockerUnavailable | Health::ServerAway) {
             self.docker_since = now;
         }
         let unchanged = now - self.unchanged_since;
         let is_overdue = now - self.docker_since >= SERVER_LIMIT;
         match health {
             Health::Healthy if unchanged >= STABLE => Decision::Passed,
-            Health::DockerUnavailable if unchanged >= STABLE => Decision::Postponed,
+            Health::DockerUnavailable | Health::ServerAway if unchanged >= STABLE => Decision::Postponed,
             Health::AgentSilent if unchanged >= AGENT_LIMIT || is_overdue => {
                 Decision::Failed("its agent did not answer".to_owned())
             }

@@ -23,9 +23,12 @@ pub(crate) const READY_PATH: &str = "/readyz";
 const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 
 /// Ready once the server accepts requests, has started the proxy, and has reached the agent, which it cannot with another
-/// protocol. Another program on the proxy's port is no fault of the version.
+/// protocol. Another program on the proxy's port is no fault of the version. A joined machine needs its link instead.
 pub(crate) async fn ready(State(agent): State<Arc<Agent>>) -> StatusCode {
     let server = tokio::time::timeout(ANSWER_TIMEOUT, async {
+        if agent.link.is_joined() {
+            return agent.link.problem().is_none();
+        }
         let proxy = (Ipv4Addr::LOCALHOST, agent.config.edge_http_port);
         launch::is_server_ready(&agent.config).await && TcpStream::connect(proxy).await.is_ok()
     });
@@ -40,6 +43,7 @@ pub(super) async fn observe(config: &Config) -> Health {
     match probe::status(&config.agent_socket(), READY_PATH).await {
         None => Health::AgentSilent,
         Some(200) => Health::Healthy,
+        Some(_) if crate::joined::is_server_away(config).await => Health::ServerAway,
         Some(_) if probe::status(docker, "/_ping").await == Some(200) => Health::ServerNotReady,
         Some(_) => Health::DockerUnavailable,
     }

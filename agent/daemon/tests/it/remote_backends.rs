@@ -293,6 +293,8 @@ async fn socket_of_server_refuses_calls_for_root() {
         (ADOPT, json!(())),
         (PRUNE, json!(())),
         (PRUNE_PREVIEW, json!(())),
+        (hearth_agent_client::joining::JOIN_PATH, json!("token")),
+        (hearth_agent_client::joining::LEAVE_PATH, json!(())),
         (APPROVER_PATH, approver),
         (APPROVE_PATH, approval),
     ] {

@@ -88,6 +88,15 @@ impl Stage<'_> {
                 old.key()
             )));
         }
+        let gate = self
+            .kind(&old.kind)
+            .ok()
+            .and_then(|kind| kind.deletion_gate)
+            .filter(|_| options.is_user_request());
+        let list = |kind: &str| self.state.of_kind(kind, None).map(|object| object.to_value()).collect();
+        if let Some(refusal) = gate.and_then(|gate| gate(&old.to_value(), &list)) {
+            return Err(WriteError::Conflict(refusal));
+        }
         let finalizers = finalizers_for(&old, policy);
         self.check_may_orphan(&old, &finalizers)?;
         if old.is_terminating() && old.metadata.finalizers.as_deref().unwrap_or_default() == finalizers {

@@ -88,6 +88,10 @@ pub(crate) async fn load(
 ) -> Result<kube::Config, Failure> {
     let file_name = path.display();
     match std::fs::metadata(path).map_err(|error| error.kind()) {
+        Err(std::io::ErrorKind::NotFound) if path.with_file_name("agent/membership.json").exists() => {
+            return Err(Failure::new(Exit::Unreachable, "this machine has joined a home, and has no server")
+                .hint("run the command on the first machine, or see `sudo hearth agent status`"));
+        }
         Err(std::io::ErrorKind::NotFound) => {
             let message = format!("there is no kubeconfig file {file_name}");
             let hint = format!(

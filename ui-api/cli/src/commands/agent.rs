@@ -15,6 +15,7 @@ use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 
 mod approve;
+mod joining;
 mod mirror;
 mod upgrade;
 
@@ -71,6 +72,8 @@ pub(crate) enum AgentCommand {
     Upgrade(upgrade::Upgrade),
     Approve(approve::Approve),
     Approver(approve::Approver),
+    Join(joining::Join),
+    Leave(joining::Leave),
 }
 
 impl Agent {
@@ -135,6 +138,8 @@ pub(crate) async fn run(args: Agent, out: &Output) -> Outcome {
     match &args.command {
         Some(AgentCommand::RecoveryPage) => recovery_page(&args).await,
         Some(AgentCommand::Status) => mirror::status(&args.client()?, out).await,
+        Some(AgentCommand::Join(command)) => joining::join(command, &args.client()?, out).await,
+        Some(AgentCommand::Leave(command)) => joining::leave(command, &args.client()?, out).await,
         Some(AgentCommand::Adopt) => mirror::adopt(&args.client()?, out).await,
         Some(AgentCommand::Approve(command)) => approve::approve(command, &args.client()?, out).await,
         Some(AgentCommand::Approver(command)) => {

@@ -16,6 +16,9 @@ use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 use crate::resource::{Target, collection, find_kind};
 
+pub(super) mod list;
+mod joining;
+mod recover;
 mod updates;
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
@@ -34,6 +37,8 @@ pub(super) struct Machine {
 
 #[derive(Debug, Subcommand)]
 enum MachineCommand {
+    /// List the machines of the home, with their health, usage and apps.
+    List,
     Set(Set),
     Address(Address),
     /// Keep the address that is on trial. Run it at the machine, or with --server and that address.
@@ -47,6 +52,9 @@ enum MachineCommand {
         #[arg(long, conflicts_with = "folders")]
         off: bool,
     },
+    Add(joining::Add),
+    Remove(joining::Remove),
+    Recover(recover::Recover),
     Updates(updates::Updates),
     Update(updates::Update),
     /// Restart the computer.
@@ -107,7 +115,11 @@ struct Confirmation {
 pub(super) async fn run(args: Machine, client: &Client, out: &Output) -> Outcome {
     match args.command {
         None => show(client, out).await?,
+        Some(MachineCommand::List) => list::run(client, out).await?,
+        Some(MachineCommand::Add(args)) => joining::add(args, client, out).await?,
+        Some(MachineCommand::Remove(args)) => joining::remove(&args, client, out).await?,
         Some(MachineCommand::Set(args)) => set(args, client, out).await?,
+        Some(MachineCommand::Recover(args)) => return recover::run(args, client, out).await,
         Some(MachineCommand::Updates(args)) => updates::show(&args, client, out).await?,
         Some(MachineCommand::Update(args)) => updates::install(&args, client, out).await?,
         Some(MachineCommand::Address(address)) => try_address(address, client, out).await?,

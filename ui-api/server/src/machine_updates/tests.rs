@@ -7,6 +7,7 @@ use hearth_kinds::machine::updates::UpdateReport;
 use serde_json::{Value, json};
 
 use super::*;
+use crate::machine::joined::JoinedMachine;
 
 /// A fake machine at noon, for which Hearth 2.0.0 and a security update are published.
 struct Home {
@@ -28,6 +29,7 @@ impl Home {
         let options =
             OpenOptions { data_dir: directory.path().into(), kinds, clock: Arc::new(clock.clone()) };
         let updater = MachineUpdater {
+            joined: JoinedMachines::default(),
             store: Store::open(options).await.unwrap(),
             backends: Backends::of(machine.clone()),
             time_zone: TimeZone::UTC,
@@ -39,7 +41,11 @@ impl Home {
     }
 
     async fn create(&self, kind: &str, spec: Value) {
-        let object = json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": { "name": "main" }, "spec": spec });
+        self.create_named(kind, "main", spec).await;
+    }
+
+    async fn create_named(&self, kind: &str, name: &str, spec: Value) {
+        let object = json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": { "name": name }, "spec": spec });
         let object = serde_json::from_value(object).unwrap();
         self.updater.store.create(object, &WriteOptions::controller("test")).await.unwrap();
     }
@@ -58,7 +64,7 @@ impl Home {
         self.clock.advance(Duration::from_secs(wait.unsigned_abs()));
         Releases::check(&self.machine).await.unwrap();
         for _ in 0..steps {
-            let _ = self.updater.take_step().await;
+            self.updater.update_machines(&mut joined::Rotation::default()).await;
         }
         Releases::inspect(&self.machine).await.unwrap()
     }
@@ -145,5 +151,33 @@ async fn failed_version_is_held_until_a_person_asks() {
         assert_eq!(home.at(11, 9).await.phase_of("2.0.0"), Some(AttemptPhase::Downloaded));
         home.set_backup("Failed").await;
         assert_eq!(home.at(12, 9).await.version, "2.0.0");
+    }
+}
+
+#[tokio::test]
+async fn joined_machines_follow_the_first_one_at_a_time() {
+    for is_broken in [false, true] {
+        let home = Home::new(json!({ "hearth": true })).await;
+        home.machine.change_releases(|it| it.is_broken = is_broken);
+        for name in ["attic", "cellar"] {
+            let machine = hearth_fake::Machine::new(Arc::new(home.clock.clone()));
+            machine.set_latency(hearth_fake::Latency::NONE);
+            machine.publish_release("2.0.0");
+            let (backends, engine) =
+                (Backends::of(machine), hearth_engine::Engine::new(home.updater.store.on_node(name), 0));
+            let joined =
+                JoinedMachine { updates: backends.clone(), backends, agent: None, mirror: None, engine };
+            home.updater.joined.lock().insert(name.into(), joined);
+            home.create_named("Machine", name, json!({})).await;
+        }
+        home.at(3, 0).await;
+        let mut rotation = joined::Rotation::default();
+        for _ in 0..20 {
+            home.clock.advance(home.updater.update_machines(&mut rotation).await);
+        }
+        let mut events = home.updater.store.events(&Default::default()).await.unwrap();
+        events.sort_by_key(|it| it.first_at);
+        let order = Vec::from_iter(events.iter().map(|it| it.event.about.name.as_str())).join(" ");
+        assert_eq!(order, if is_broken { "main main" } else { "main main attic attic cellar cellar" });
     }
 }

@@ -12,7 +12,10 @@ use crate::resource::Target;
 
 pub(super) async fn status(client: &Client, out: &Output) -> Outcome {
     let agent: Heartbeat = client.post(STATUS, &()).await.map_err(failure)?;
-    out.answer(json!(agent));
+    // An earlier version of the agent does not know this request.
+    let (link, mut answer) = (super::joining::load_status(client).await.ok().flatten(), json!(agent));
+    link.as_ref().inspect(|link| answer["link"] = json!(link));
+    out.answer(answer);
     let ago = |time: Option<Timestamp>| match time {
         Some(time) => format!("{} ago", duration::format(agent.at.as_second() - time.as_second())),
         None => "not since the agent started".to_owned(),
@@ -23,7 +26,9 @@ pub(super) async fn status(client: &Client, out: &Output) -> Outcome {
     out.line(&format!("Last contact:  {}", ago(agent.last_contact)));
     out.line(&format!("Last applied:  {}", ago(agent.last_applied)));
     out.line(&format!("Docker:        {}", agent.docker_problem.as_deref().unwrap_or("reachable")));
-    let Some(refusal) = &agent.refusal else { return Ok(Exit::Done) };
+    link.as_ref().inspect(|link| out.line(&format!("Joined as:     {}", link.name)));
+    let problem = link.and_then(|link| link.problem).map(|problem| format!("Not connected: {problem}"));
+    let Some(refusal) = &problem.or(agent.refusal) else { return Ok(Exit::Done) };
     out.line(refusal);
     Ok(Exit::Differs)
 }

@@ -23,6 +23,8 @@ pub(super) struct Updates {
     /// Ask the sources first.
     #[arg(long)]
     check: bool,
+    #[command(flatten)]
+    machine: Choice,
 }
 
 /// Install the newest version of Hearth. The present one returns if that does not work.
@@ -37,37 +39,69 @@ pub(super) struct Update {
     /// Return once it has begun.
     #[arg(long)]
     no_wait: bool,
+    #[command(flatten)]
+    machine: Choice,
 }
 
-async fn load(client: &Client) -> Result<MachineUpdates, Failure> {
-    parse_answer(&client.get(UPDATES_PATH).await?)
+#[derive(Debug, Args)]
+struct Choice {
+    /// A joined machine [default: the one with the server].
+    #[arg(long, value_name = "MACHINE", value_parser = super::joining::parse_name)]
+    node: Option<String>,
 }
 
-async fn post(action: &str, body: &Value, client: &Client) -> Result<MachineUpdates, Failure> {
-    parse_answer(&client.send(Method::POST, &format!("{UPDATES_PATH}/{action}"), JSON, body).await?)
+impl Choice {
+    /// Its name after the prefix, or nothing for the first machine.
+    fn after(&self, prefix: &str) -> String {
+        self.node.as_ref().map(|node| format!("{prefix}{node}")).unwrap_or_default()
+    }
+
+    fn how_to_restart(&self) -> String {
+        self.node
+            .as_ref()
+            .map_or("`hearth machine restart`".into(), |node| format!("`sudo reboot` on {node}"))
+    }
 }
 
-async fn check(client: &Client) -> Result<MachineUpdates, Failure> {
-    let mut updates = post("check", &json!({}), client).await?;
+async fn load(machine: &Choice, client: &Client) -> Result<MachineUpdates, Failure> {
+    parse_answer(&client.get(&format!("{UPDATES_PATH}{}", machine.after("?node="))).await?)
+}
+
+async fn post(
+    action: &str,
+    body: &Value,
+    machine: &Choice,
+    client: &Client,
+) -> Result<MachineUpdates, Failure> {
+    parse_answer(
+        &client
+            .send(Method::POST, &format!("{UPDATES_PATH}/{action}{}", machine.after("?node=")), JSON, body)
+            .await?,
+    )
+}
+
+async fn check(machine: &Choice, client: &Client) -> Result<MachineUpdates, Failure> {
+    let mut updates = post("check", &json!({}), machine, client).await?;
     while updates.report.is_checking {
         tokio::time::sleep(POLL_INTERVAL).await;
-        updates = load(client).await?;
+        updates = load(machine, client).await?;
     }
     Ok(updates)
 }
 
 pub(super) async fn show(args: &Updates, client: &Client, out: &Output) -> Result<(), Failure> {
-    let updates = if args.check { check(client).await? } else { load(client).await? };
+    let (machine, flag) = (&args.machine, args.machine.after(" --node "));
+    let updates = if args.check { check(machine, client).await? } else { load(machine, client).await? };
     let report = &updates.report;
     let newer = match (&report.available, find_obstacle(report), &report.checked_at) {
-        (Some(new), ..) => format!("{}; install it with `hearth machine update`", new.version),
+        (Some(new), ..) => format!("{}; install it with `hearth machine update{flag}`", new.version),
         (None, Some(obstacle), _) => format!("not known: {obstacle}"),
         (None, None, Some(time)) => format!("none, as of {}", time.0),
         (None, None, None) => "not known; add --check".into(),
     };
     let security = report.security.as_ref().map(|it| match (it.packages.as_deref(), &it.check_failure) {
         (Some(packages @ [_, ..]), _) => {
-            format!("{}; install them with `hearth machine update --security`", packages.join(", "))
+            format!("{}; install them with `hearth machine update{flag} --security`", packages.join(", "))
         }
         (_, Some(failure)) => format!("not known: {}", failure.message),
         (Some([]), None) => "no updates".into(),
@@ -81,7 +115,7 @@ pub(super) async fn show(args: &Updates, client: &Client, out: &Output) -> Resul
         ("Held:", report.held.as_ref().map(|it| format!("{}, because {}", it.version, it.reason))),
         ("Update:", report.attempt.as_ref().map(|it| describe(it, &updates))),
         ("Security:", security),
-        ("Restart:", report.needs_restart.then(|| "needed; run `hearth machine restart`".into())),
+        ("Restart:", report.needs_restart.then(|| format!("needed; run {}", machine.how_to_restart()))),
     ];
     for (label, text) in lines {
         text.inspect(|text| out.line(&format!("{label:<11}{text}")));
@@ -131,7 +165,8 @@ fn describe(attempt: &Attempt, updates: &MachineUpdates) -> String {
 }
 
 pub(super) async fn install(args: &Update, client: &Client, out: &Output) -> Result<(), Failure> {
-    let mut updates = check(client).await?;
+    let machine = &args.machine;
+    let mut updates = check(machine, client).await?;
     let report = &updates.report;
     let Some((action, body, effect)) = plan(args, report)? else {
         out.line("There is nothing to install");
@@ -144,10 +179,10 @@ pub(super) async fn install(args: &Update, client: &Client, out: &Output) -> Res
     if !args.yes {
         prompt::confirm(&effect, "add --yes", out).await?;
     }
-    updates = post(action, &body, client).await?;
+    updates = post(action, &body, machine, client).await?;
     updates = follow(args, updates, client, out).await?;
     if args.security && updates.report.needs_restart {
-        out.note("they take effect after `hearth machine restart`");
+        out.note(&format!("they take effect after {}", machine.how_to_restart()));
     }
     out.answer(json!(updates));
     Ok(())
@@ -159,6 +194,7 @@ fn plan(args: &Update, report: &UpdateReport) -> Result<Option<(&'static str, Va
         (false, Some(new), _) => {
             let effect = match report.installation {
                 Installation::Appliance => "restarts the machine",
+                _ if args.machine.node.is_some() => "interrupts the pages of its apps for some seconds",
                 _ => "interrupts the dashboard; apps keep running",
             };
             let effect = format!("installing Hearth {} {effect}", new.version);
@@ -185,7 +221,7 @@ async fn follow(
     client: &Client,
     out: &Output,
 ) -> Result<MachineUpdates, Failure> {
-    let mut printed = String::new();
+    let (machine, mut printed) = (&args.machine, String::new());
     loop {
         let attempt = match args.security {
             true => updates.report.security.as_ref().and_then(|it| it.attempt.as_ref()),
@@ -204,17 +240,17 @@ async fn follow(
         if attempt.is_finished() || args.no_wait {
             return Ok(updates);
         }
-        updates = match tokio::time::timeout(SILENCE_LIMIT, load_when_back(client)).await {
+        updates = match tokio::time::timeout(SILENCE_LIMIT, load_when_back(machine, client)).await {
             Ok(updates) => updates,
-            Err(_) => load(client).await?,
+            Err(_) => load(machine, client).await?,
         };
     }
 }
 
-async fn load_when_back(client: &Client) -> MachineUpdates {
+async fn load_when_back(machine: &Choice, client: &Client) -> MachineUpdates {
     loop {
         tokio::time::sleep(POLL_INTERVAL).await;
-        if let Ok(Ok(updates)) = tokio::time::timeout(ANSWER_TIMEOUT, load(client)).await {
+        if let Ok(Ok(updates)) = tokio::time::timeout(ANSWER_TIMEOUT, load(machine, client)).await {
             return updates;
         }
     }

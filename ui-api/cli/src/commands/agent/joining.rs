@@ -1,0 +1,85 @@
+//! `hearth agent join` and `hearth agent leave`. The agent does the work, so an interrupted command harms nothing.
+
+use std::time::{Duration, Instant};
+
+use clap::Args;
+use hearth_agent_client::Client;
+use hearth_agent_client::joining::{JOIN_PATH, LEAVE_PATH, LinkStatus, STATUS_PATH};
+use serde_json::json;
+
+use super::mirror::failure;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::{Output, prompt};
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+const TIMEOUT: Duration = Duration::from_mins(3);
+
+/// Make this computer a further machine of another home, in place of its own server.
+#[derive(Debug, Args)]
+pub(crate) struct Join {
+    /// The token that `hearth machine add` has shown. It is asked for if it is left out.
+    token: Vec<String>,
+}
+
+/// Stop the apps of the home that this computer has joined, and start its own server again. Data is kept.
+#[derive(Debug, Args)]
+pub(crate) struct Leave {
+    /// Do not ask for confirmation.
+    #[arg(short, long)]
+    yes: bool,
+}
+
+pub(super) async fn load_status(client: &Client) -> Result<Option<LinkStatus>, Failure> {
+    client.post(STATUS_PATH, &()).await.map_err(failure)
+}
+
+pub(super) async fn join(args: &Join, client: &Client, out: &Output) -> Outcome {
+    let token = match args.token.is_empty() {
+        true => prompt::read_secret("Token: ", out).await?,
+        false => args.token.concat(),
+    };
+    let () = client.post(JOIN_PATH, &token).await.map_err(failure)?;
+    let name =
+        wait_for(client, |status| status.filter(|it| it.problem.is_none()).map(|it| it.name.clone())).await?;
+    out.add_fields(json!({ "result": "joined", "name": name }));
+    out.line(&format!("This computer has joined the home as {name}."));
+    Ok(Exit::Done)
+}
+
+pub(super) async fn leave(args: &Leave, client: &Client, out: &Output) -> Outcome {
+    let status = load_status(client).await?;
+    if let Some(LinkStatus { name, .. }) = status.as_ref().filter(|_| !args.yes) {
+        prompt::confirm(
+            &format!("all apps on {name} stop; their data stays on this computer"),
+            "add --yes",
+            out,
+        )
+        .await?;
+    }
+    let () = client.post(LEAVE_PATH, &()).await.map_err(failure)?;
+    wait_for(client, |status| status.is_none().then_some(())).await?;
+    out.add_fields(json!({ "result": "left" }));
+    out.line("This computer has left the home, and starts its own server.");
+    if let Some(LinkStatus { name, problem: None }) = status {
+        out.note(&format!("the home still lists it; run `hearth machine remove {name}` there"));
+    }
+    Ok(Exit::Done)
+}
+
+/// The agent restarts meanwhile.
+async fn wait_for<T>(client: &Client, find: impl Fn(Option<&LinkStatus>) -> Option<T>) -> Result<T, Failure> {
+    let start = Instant::now();
+    loop {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        let status = load_status(client).await;
+        if let Some(found) = status.as_ref().ok().and_then(|status| find(status.as_ref())) {
+            return Ok(found);
+        }
+        if start.elapsed() >= TIMEOUT {
+            let problem =
+                status?.and_then(|it| it.problem).unwrap_or_else(|| "the agent has not finished".into());
+            return Err(Failure::new(Exit::Unreachable, problem)
+                .hint("it keeps trying; see `sudo hearth agent status`"));
+        }
+    }
+}
