@@ -61,10 +61,14 @@ impl Findings {
         if self.get(app) == finding {
             return;
         }
-        let mut shared = self.lock();
-        shared.by_uid.insert(app.uid().to_owned(), finding);
+        self.lock().by_uid.insert(app.uid().to_owned(), finding);
         // A controller that subscribes again gets all results.
-        shared.controllers.retain(|controller| controller.unbounded_send(app.uid().to_owned()).is_ok());
+        self.trigger(app.uid());
+    }
+
+    /// Reconciles an App, on whichever machine it is.
+    pub(super) fn trigger(&self, uid: &str) {
+        self.lock().controllers.retain(|controller| controller.unbounded_send(uid.to_owned()).is_ok());
     }
 
     /// Keeps the results of these uids only.

@@ -109,7 +109,6 @@ impl ControllerRunner {
 
     async fn write_status(&self, desired: &AnyDesired, status: &dyn AnyStatus) -> bool {
         let Some(events) = self.controller.status_change(desired, status) else { return true };
-        self.quiet.record_change(self.clock.elapsed());
         let value = match status.to_value() {
             Ok(value) => value,
             Err(error) => {
@@ -122,7 +121,13 @@ impl ControllerRunner {
             self.emit_event(desired, event.kind, event.reason, event.message).await;
         }
         let key = Key::new(self.kind.kind, desired.namespace(), desired.name());
+        let before = self.store.resource_version();
         match self.store.update_status(&key, desired.uid(), value).await {
+            // A status that differs as a type may be equal as it is stored.
+            Ok(written) if written.resource_version() > before => {
+                self.quiet.record_change(self.clock.elapsed());
+                true
+            }
             // The object may have been deleted meanwhile.
             Ok(_) | Err(WriteError::NotFound(_)) => true,
             Err(error) => {

@@ -30,8 +30,11 @@ pub(super) fn list_mirrored(store: &Store) -> Vec<Arc<Object>> {
     if store.joined_node().is_none() {
         return objects;
     }
-    let names: BTreeSet<_> = objects.iter().filter_map(|object| object.metadata.namespace.clone()).collect();
-    names.into_iter().filter_map(|name| store.get(&Key::of::<Namespace>("", name))).chain(objects).collect()
+    let names = objects.iter().filter_map(|object| object.metadata.namespace.clone());
+    // That Namespace carries the pause of everything.
+    let names: BTreeSet<_> = names.chain([hearth_kinds::SYSTEM.to_owned()]).collect();
+    let namespaces = names.into_iter().filter_map(|name| store.get(&Key::of::<Namespace>("", name)));
+    namespaces.chain(super::home_network::find_reduced(store)).chain(objects).collect()
 }
 
 /// Whether the agent runs the kind's controller. Otherwise a copy only declares what the server may request.
