@@ -5,6 +5,7 @@
 //! - `data`: missing data is reported only after a read found it missing. Data is removed only for a deleted
 //!   Volume with the policy Delete, and never while a running container uses it.
 //! - Two containers of one object never run at the same time.
+//! - `machines`: no app runs on two machines, and an agent holds only its own objects.
 //!
 //! The machine is read directly and not through the scheduler, so that the checks do not influence the run.
 
@@ -26,7 +27,9 @@ use super::{Observation, Simulation};
 
 mod status;
 mod data;
+mod machines;
 
+pub(crate) use machines::running_owners;
 pub use status::all_containers;
 
 /// Kinds whose Ready status can be compared with the machine.
@@ -61,6 +64,7 @@ struct InvariantChecker {
     objects: BTreeMap<String, ObjectHistory>,
     next_check: Duration,
     data: Data,
+    skips_routes: bool,
 }
 
 impl Simulation {
@@ -69,10 +73,18 @@ impl Simulation {
         let mut checker = InvariantChecker::default();
         self.checker = Some(Box::new(move |observation| checker.check(observation)));
     }
+
+    /// Like [`Self::check_invariants`], without the status of Routes, whose check costs the square of their number.
+    pub fn check_invariants_except_routes(&mut self) {
+        let mut checker = InvariantChecker { skips_routes: true, ..InvariantChecker::default() };
+        self.checker = Some(Box::new(move |observation| checker.check(observation)));
+    }
 }
 
 impl InvariantChecker {
     fn check(&mut self, observation: &mut Observation<'_>) -> Result<(), String> {
+        let observation = &observation.on(observation.node);
+        machines::check(observation)?;
         if matches!(observation.operation, Operation::Commit) && *observation.fault != Fault::None {
             // No status can be corrected while commits fail.
             self.objects.values_mut().for_each(|history| history.confirm(observation));
@@ -80,9 +92,14 @@ impl InvariantChecker {
         if observation.now >= self.next_check {
             self.next_check = observation.now + CHECK_INTERVAL;
             self.check_outdated_statuses(observation)?;
+            if !observation.joined.is_empty() {
+                // Docker also starts containers by itself.
+                machines::check_single_copies(observation)?;
+            }
         }
         match observation.operation {
             Operation::Committed(changes) => self.check_commit(observation, changes)?,
+            Operation::Call(Op::ReadProxy, _) | Operation::Reply(Op::ReadProxy, _) if self.skips_routes => {}
             Operation::Call(op, target) => self.record_read(observation, *op, target),
             Operation::Reply(op, target) => self.record_reply(observation, *op, target),
             _ => {}
@@ -92,6 +109,10 @@ impl InvariantChecker {
             check_single_containers(observation.machine)?;
         }
         Ok(())
+    }
+
+    fn is_checked(&self, kind: &str) -> bool {
+        CHECKED_KINDS.contains(&kind) && !(self.skips_routes && kind == "Route")
     }
 
     /// An object without a history had its status before the checks began.
@@ -105,8 +126,8 @@ impl InvariantChecker {
     }
 
     fn check_outdated_statuses(&mut self, observation: &Observation<'_>) -> Result<(), String> {
-        let objects =
-            CHECKED_KINDS.iter().flat_map(|kind| observation.store.list(&Query::of_kind(kind)).items);
+        let kinds = Vec::from_iter(CHECKED_KINDS.iter().filter(|kind| self.is_checked(kind)));
+        let objects = kinds.into_iter().flat_map(|kind| observation.store.list(&Query::of_kind(kind)).items);
         for object in objects {
             let is_correct = is_ready(&object) && matches_machine(observation, &object);
             let history = self.history(observation, &object);
@@ -133,7 +154,7 @@ impl InvariantChecker {
                     self.history(observation, &app).confirm(observation);
                 }
             }
-            if !CHECKED_KINDS.contains(&object.kind.as_str()) {
+            if !self.is_checked(&object.kind) {
                 continue;
             }
             if verb == "status" {
@@ -188,7 +209,7 @@ impl InvariantChecker {
             return;
         }
         let is_falsified = matches!(observation.fault, Fault::Stale(_) | Fault::Empty | Fault::Slow(_));
-        for object in objects_read(observation.store, op, target) {
+        for object in objects_read(&observation.store.on_node(observation.node), op, target) {
             let is_correct = matches_machine(observation, &object);
             let history = self.history(observation, &object);
             history.read_at = observation.count;
@@ -203,7 +224,7 @@ impl InvariantChecker {
 
     /// A slow call is carried out between the call and its reply.
     fn record_reply(&mut self, observation: &Observation<'_>, op: Op, target: &str) {
-        for object in objects_read(observation.store, op, target) {
+        for object in objects_read(&observation.store.on_node(observation.node), op, target) {
             if matches_machine(observation, &object) {
                 self.history(observation, &object).confirm(observation);
             }
@@ -224,13 +245,16 @@ fn objects_read(store: &Store, op: Op, target: &str) -> Vec<Arc<Object>> {
         Op::InspectImage => filtered("Image", &|image| image.spec()["reference"] == target),
         Op::InspectDataDir => filtered("Volume", &|volume| data::data_dir_of(volume) == target),
         Op::ReadProxy => filtered("Route", &|_| true),
-        Op::LoadFiles => store.by_uid(target).into_iter().collect(),
+        Op::LoadFiles => store.by_uid(target).filter(|app| store.is_in_view(app)).into_iter().collect(),
         _ => Vec::new(),
     }
 }
 
 /// The changes of a commit as verb and object, without deleted objects.
-fn changed_objects<'a>(store: &'a Store, changes: &'a str) -> impl Iterator<Item = (&'a str, Arc<Object>)> {
+pub(crate) fn changed_objects<'a>(
+    store: &'a Store,
+    changes: &'a str,
+) -> impl Iterator<Item = (&'a str, Arc<Object>)> {
     changes.split(", ").filter_map(|change| {
         let (verb, key) = change.split_once(' ')?;
         let (kind, name) = key.split_once(' ')?;

@@ -8,6 +8,7 @@
 //!
 //! - [`scheduler`], [`backends`]: hold every operation back until it is released.
 //! - `agent`: the agent as a second process, for the split mode.
+//! - `machines`: further machines, each with its agent and a link that can be cut.
 //! - [`step`]: chooses the next operation and injects faults.
 //! - [`settle`]: runs until nothing changes any more; applies and deletes objects.
 //! - [`steady_state`]: checks that a settled system stays as it is.
@@ -32,6 +33,7 @@ use hearth_fake::faults::Latency;
 use hearth_kinds::Settings;
 use hearth_kinds::network::Pool;
 use hearth_meta::Timestamp;
+use hearth_meta::node::MAIN;
 use hearth_server::admission;
 use hearth_server::config::Config;
 use hearth_server::start::wiring;
@@ -46,6 +48,7 @@ pub mod scheduler;
 pub mod backends;
 mod agent;
 mod catalog;
+mod machines;
 pub mod settle;
 pub mod step;
 pub mod steady_state;
@@ -89,6 +92,8 @@ pub struct Simulation {
     pub faults: FaultInjector,
     /// Whether commits fail because the disk is full.
     pub is_store_full: bool,
+    /// Whether operations are released as they arrive and take no time, so that their number does not depend on chance.
+    pub is_in_order: bool,
     /// How late events of these kinds arrive.
     pub event_delays: BTreeMap<EventKind, Duration>,
     pub checker: Option<Checker>,
@@ -105,6 +110,8 @@ pub struct Simulation {
     uids: Arc<AtomicU64>,
     process: Option<Process>,
     agent: AgentProcess,
+    joined: BTreeMap<String, machines::JoinedMachine>,
+    endpoints: machines::Endpoints,
     weights: BTreeMap<OperationKind, u64>,
     /// Sorted by time.
     timers: Vec<(Duration, Timer)>,
@@ -164,6 +171,7 @@ impl Simulation {
             config,
             faults: Box::new(|_| Fault::None),
             is_store_full: false,
+            is_in_order: false,
             event_delays: BTreeMap::new(),
             checker: None,
             recorder: None,
@@ -175,6 +183,8 @@ impl Simulation {
             uids: Arc::new(AtomicU64::new(uids)),
             process: None,
             agent: AgentProcess::default(),
+            joined: BTreeMap::new(),
+            endpoints: machines::Endpoints::default(),
             weights: BTreeMap::new(),
             timers: Vec::new(),
         })
@@ -195,17 +205,19 @@ impl Simulation {
         copy_store(&self.config.data_dir, &fork.config.data_dir).map_err(SimulationError::setup)?;
         if self.is_split() {
             fork.config.agent = self.config.agent.clone();
-            copy_store(&self.agent_dir(), &fork.agent_dir()).map_err(SimulationError::setup)?;
+            copy_store(&self.agent_dir_of(MAIN), &fork.agent_dir_of(MAIN)).map_err(SimulationError::setup)?;
         }
+        self.fork_machines(&mut fork).map_err(SimulationError::setup)?;
         Ok(fork)
     }
 
-    /// Opens the store and starts all controllers. In the split mode, it first starts the agent unless that runs.
+    /// Opens the store and starts all controllers. It first starts every agent that does not run.
     pub fn start(&mut self) -> Result<(), SimulationError> {
         if self.is_split() && self.agent.runtime.is_none() {
             self.start_agent()?;
         }
-        let runtime = self.new_runtime()?;
+        self.start_joined_agents()?;
+        let runtime = self.new_runtime(false)?;
         let kinds = admission::kinds(&Settings {
             network_pool: self.config.network_pool,
             profile: Some(self.config.profile),
@@ -219,19 +231,17 @@ impl Simulation {
         let backends = backends::scheduled(&self.machine, &self.scheduler, &self.clock);
         let (backends, agent) = match self.is_split() {
             true => {
-                let (backends, agent) = self.through_agent(backends);
+                let (backends, agent) =
+                    self.agent.socket.through_agent(backends, &self.scheduler, &self.clock);
                 (backends, Some(agent))
             }
             false => (backends, None),
         };
         let (config, server_store) = (self.config.clone(), store.clone());
+        let connector = self.connector(store.clone());
         let starting = runtime.spawn(async move {
             create_namespaces(&server_store).await?;
             let catalog = Arc::new(catalog::EmptySources::default());
-            let connector = Arc::new(hearth_server::machine::fake_machines::FakeMachines {
-                data_dir: config.data_dir.clone(),
-                clock: server_store.clock().clone(),
-            });
             wiring::start_controllers(&server_store, (backends, agent), connector, catalog, &config).await
         });
         while !starting.is_finished() {
@@ -246,10 +256,10 @@ impl Simulation {
         Ok(())
     }
 
-    fn new_runtime(&self) -> Result<Runtime, SimulationError> {
+    fn new_runtime(&self, is_agent: bool) -> Result<Runtime, SimulationError> {
         let idle = self.scheduler.idle.clone();
         let mut builder = tokio::runtime::Builder::new_current_thread();
-        if self.is_split() {
+        if is_agent {
             // The agent's heartbeat tries Docker's socket, which does not exist here.
             builder.enable_io();
         }
@@ -260,10 +270,10 @@ impl Simulation {
         StoreHooks { commit: Some(Arc::new(scheduler)), uid_bits: Some(uid_source(&self.uids)) }
     }
 
-    /// Kills the server and the agent. The files of their stores and the state of the machine remain.
+    /// Kills the server and all agents. The files of their stores and the state of the machines remain.
     pub fn crash(&mut self) {
         self.crash_server();
-        self.crash_agent();
+        self.machine_names().iter().for_each(|name| self.crash_agent_of(name));
         self.scheduler = Scheduler::default();
     }
 
@@ -294,8 +304,8 @@ impl Simulation {
     }
 
     fn advance(&mut self, time: Duration) {
-        let order = &mut self.timer_order;
-        self.clock.advance_in_order(time, |count| order.below(count));
+        let (order, is_in_order) = (&mut self.timer_order, self.is_in_order);
+        self.clock.advance_in_order(time, |count| if is_in_order { 0 } else { order.below(count) });
     }
 
     /// Runs `timer` after this time.

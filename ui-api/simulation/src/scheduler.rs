@@ -15,6 +15,7 @@ use hearth_backends::{BackendError, BackendEvent};
 use hearth_engine::WriteError;
 use hearth_engine::store::{Commit, CommitHook};
 use hearth_fake::Op;
+use hearth_meta::node::MAIN;
 use tokio::sync::{Notify, mpsc, oneshot};
 
 /// An item of a backend's event stream.
@@ -100,6 +101,8 @@ pub struct Scheduler {
     pub(crate) idle: Arc<IdleDetector>,
     /// Put before each change of a commit, to tell the agent's store from the server's.
     store_name: &'static str,
+    /// The joined machine whose operations this clone adds.
+    node: Option<Arc<str>>,
 }
 
 #[derive(Default)]
@@ -111,6 +114,8 @@ struct Pending {
     /// Delayed events that are due and not released yet.
     delayed: BTreeSet<u64>,
     listeners: u64,
+    /// The machine of each operation, unless that is the first one.
+    nodes: BTreeMap<u64, Arc<str>>,
 }
 
 /// Detects that no task can continue: the runtime parks its thread and the store is not using its file.
@@ -143,6 +148,15 @@ impl Scheduler {
         Self { store_name: "agent ", ..self.clone() }
     }
 
+    pub(crate) fn on_node(&self, node: &str) -> Self {
+        Self { node: (node != MAIN).then(|| node.into()), ..self.clone() }
+    }
+
+    /// The joined machine of a pending operation.
+    pub(crate) fn node_of(&self, id: u64) -> Option<Arc<str>> {
+        self.lock().nodes.get(&id).cloned()
+    }
+
     fn lock(&self) -> MutexGuard<'_, Pending> {
         self.pending.lock().unwrap_or_else(PoisonError::into_inner)
     }
@@ -150,7 +164,7 @@ impl Scheduler {
     /// Waits until the operation is released.
     pub(crate) async fn wait(&self, operation: Operation) -> Fault {
         let (sender, released) = oneshot::channel();
-        self.lock().add(operation, Waiter::Call(sender));
+        self.lock().add(operation, Waiter::Call(sender), self.node.clone());
         match released.await {
             Ok(fault) => fault,
             // The server was killed.
@@ -171,7 +185,7 @@ impl Scheduler {
             Ok(event) => Operation::Event(listener, event.clone()),
             Err(_) => Operation::StreamEnd(listener),
         };
-        self.lock().add(operation, Waiter::Event(to, event));
+        self.lock().add(operation, Waiter::Event(to, event), self.node.clone());
     }
 
     pub fn is_empty(&self) -> bool {
@@ -220,6 +234,9 @@ impl Scheduler {
     pub fn release(&self, id: u64, fault: Fault) {
         let mut pending = self.lock();
         pending.delayed.remove(&id);
+        if !matches!(fault, Fault::Delayed(_)) {
+            pending.nodes.remove(&id);
+        }
         let Some((operation, waiter)) = pending.operations.remove(&id) else { return };
         match waiter {
             Waiter::Call(sender) => drop(sender.send(fault)),
@@ -250,8 +267,9 @@ impl Pending {
         self.operations.iter().map(|(id, (operation, _))| (*id, operation))
     }
 
-    fn add(&mut self, operation: Operation, waiter: Waiter) {
+    fn add(&mut self, operation: Operation, waiter: Waiter, node: Option<Arc<str>>) {
         self.next_id += 1;
+        self.nodes.extend(node.map(|node| (self.next_id, node)));
         self.operations.insert(self.next_id, (operation, waiter));
     }
 }

@@ -38,7 +38,7 @@ impl Simulation {
                 && !self.has_pending_operations()
                 && !self.has_timers()
             {
-                return Ok(());
+                return self.check_settled_agents();
             }
             if now > limit {
                 let message = format!("the system does not settle:\n{}", self.describe_objects());
@@ -69,7 +69,7 @@ impl Simulation {
 
     /// Commits and machine writes so far.
     pub(crate) fn progress(&self) -> (u64, u64) {
-        (self.trace.commits, self.trace.writes)
+        (self.trace.commits - self.trace.retries, self.trace.writes)
     }
 
     /// Applies an object as a user does, and waits for the reply.

@@ -72,11 +72,14 @@ impl Simulation {
             let count = snapshot.entry(format!("revisions {namespace}/{app}")).or_insert(Value::from(0));
             *count = Value::from(count.as_u64().unwrap_or_default() + 1);
         }
-        for copy in self.agent_store().iter().flat_map(|store| store.all()) {
-            let value = normalized(&copy.to_value(), &names, VOLATILE_OBJECT_FIELDS);
-            snapshot.insert(format!("agent {}", copy.key()), value);
+        for node in self.machine_names() {
+            for copy in self.agent_store_of(&node).iter().flat_map(|store| store.all()) {
+                let value = normalized(&copy.to_value(), &names, VOLATILE_OBJECT_FIELDS);
+                snapshot.insert(with_node(&node, format!("agent {}", copy.key())), value);
+            }
+            let resources = self.machine_snapshot(&node, &names).into_iter();
+            snapshot.extend(resources.map(|(name, value)| (with_node(&node, name), value)));
         }
-        snapshot.extend(self.machine_snapshot(&names));
         snapshot
     }
 
@@ -85,8 +88,10 @@ impl Simulation {
     pub fn writes(&self) -> BTreeMap<String, u64> {
         let names = self.names();
         let mut writes = BTreeMap::new();
-        for (write, count) in self.machine.writes() {
-            *writes.entry(normalized_text(&write, &names)).or_default() += count;
+        for node in self.machine_names() {
+            for (write, count) in self.machine_of(&node).writes() {
+                *writes.entry(with_node(&node, normalized_text(&write, &names))).or_default() += count;
+            }
         }
         writes
     }
@@ -99,10 +104,10 @@ impl Simulation {
         names
     }
 
-    fn machine_snapshot(&self, names: &BTreeMap<String, String>) -> Snapshot {
+    fn machine_snapshot(&self, node: &str, names: &BTreeMap<String, String>) -> Snapshot {
         // Files on the machine contain copies of objects, so both lists apply.
         let volatile = [VOLATILE_OBJECT_FIELDS, VOLATILE_MACHINE_FIELDS].concat();
-        let mut machine = normalized(&self.machine.as_value(), names, &volatile);
+        let mut machine = normalized(&self.machine_of(node).as_value(), names, &volatile);
         if let Some(routes) = machine["proxy"]["routes"].as_array_mut() {
             // Sorted by UID on the machine. The order has no effect, because no two routes have a host in
             // common.
@@ -124,6 +129,11 @@ impl Simulation {
         }
         snapshot
     }
+}
+
+/// Names the machine, unless that is the first one.
+pub(crate) fn with_node(node: &str, text: String) -> String {
+    if node == hearth_meta::node::MAIN { text } else { format!("{text} on {node}") }
 }
 
 /// A line for each difference.

@@ -29,7 +29,7 @@ impl Simulation {
     /// A full resync writes nothing.
     pub fn check_resync(&mut self) -> Result<(), SimulationError> {
         let before = self.progress();
-        self.engine().reconcile_all();
+        self.engines().values().for_each(hearth_engine::Engine::reconcile_all);
         self.settle()?;
         if before == self.progress() {
             Ok(())

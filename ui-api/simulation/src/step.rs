@@ -1,13 +1,17 @@
 //! One step: releases the next pending operation, or advances the clock.
 
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use hearth_engine::{Clock, Store};
 use hearth_fake::{Machine, Op};
+use hearth_meta::node::MAIN;
 use tokio::runtime::Runtime;
 
+use super::machines::JoinedMachine;
 use super::random::Random;
 use super::scheduler::{EventKind, Fault, Operation};
+use super::snapshot::with_node;
 use super::{ErrorKind, Simulation, SimulationError};
 
 /// Each seed gives every kind of operation one of these, so that some kinds are delayed much longer than
@@ -22,7 +26,12 @@ const PAUSE: Duration = Duration::from_secs(1);
 /// The state after an operation, for checkers and recorders.
 pub struct Observation<'a> {
     pub store: &'a Store,
+    /// The first one, except after [`Observation::on`].
     pub machine: &'a Machine,
+    /// The name of the machine that the operation concerns.
+    pub node: &'a str,
+    main: &'a Machine,
+    pub(crate) joined: &'a BTreeMap<String, JoinedMachine>,
     /// Since the simulation began.
     pub now: Duration,
     pub operation: &'a Operation,
@@ -34,6 +43,12 @@ pub struct Observation<'a> {
 }
 
 impl Observation<'_> {
+    /// The same with the machine of this name.
+    #[must_use]
+    pub fn on(&self, node: &str) -> Self {
+        Self { machine: self.joined.get(node).map_or(self.main, |joined| &joined.machine), ..*self }
+    }
+
     /// Runs a future that needs no pending operation.
     pub fn block_on<T>(&self, future: impl Future<Output = T>) -> T {
         self.runtime.block_on(future)
@@ -83,6 +98,14 @@ impl Simulation {
         for runtime in [server, agent, server.filter(|_| agent.is_some())].into_iter().flatten() {
             runtime.block_on(self.scheduler.idle.reached());
         }
+        // Of many processes, only those run of which a task was woken.
+        let joined = || self.joined.values().filter_map(|joined| joined.agent.runtime.as_ref());
+        while !self.joined.is_empty()
+            && let Some(woken) =
+                joined().chain(agent).chain(server).find(|it| it.metrics().global_queue_depth() > 0)
+        {
+            woken.block_on(self.scheduler.idle.reached());
+        }
     }
 
     pub fn has_pending_operations(&self) -> bool {
@@ -96,24 +119,29 @@ impl Simulation {
             let next = self.clock.next_due().into_iter().chain(timer).min();
             let time = next.expect("controllers list external resources every minute");
             self.advance(time);
-            if time >= PAUSE {
+            // The heartbeats of several machines leave only short pauses.
+            if time >= PAUSE || !self.joined.is_empty() {
                 self.trace.since_idle = 0;
             }
             return Ok(());
         };
         let fault = self.fault_for(id, &operation);
-        self.record(&operation, &fault)?;
+        let node = self.scheduler.node_of(id);
+        let node = node.as_deref().unwrap_or(MAIN);
+        self.record(&operation, &fault, node)?;
         self.scheduler.release(id, fault.clone());
         if let Fault::Delayed(time) = fault {
             self.deliver_after(time, id);
         }
-        let duration = Duration::from_millis(self.random.below(MAX_OPERATION_MS + 1) as u64);
+        let duration = self.choose_duration();
         self.run_until_idle(server.map(|(runtime, _)| runtime));
         let mut checked = Ok(());
         if let Some((runtime, store)) = server {
+            self.trace.retries += u64::from(self.is_retry_of_absent_machine(store, &operation));
+            let (operation, fault, main, joined) = (&operation, &fault, &self.machine, &self.joined);
             let (machine, now, count) = (&self.machine, self.clock.elapsed(), self.trace.operations);
             let mut observation =
-                Observation { store, machine, now, operation: &operation, fault: &fault, count, runtime };
+                Observation { store, machine, node, main, joined, now, operation, fault, count, runtime };
             if let Some(recorder) = &mut self.recorder {
                 recorder(&mut observation);
             }
@@ -123,6 +151,12 @@ impl Simulation {
         }
         self.advance(duration);
         checked.map_err(|violation| self.error(ErrorKind::InvariantViolated, violation))
+    }
+
+    /// Machines work at the same time, whereas their operations are released one after another.
+    fn choose_duration(&mut self) -> Duration {
+        let micros = self.random.below(MAX_OPERATION_MS + 1) * 1000 / (1 + self.joined.len());
+        if self.is_in_order { Duration::ZERO } else { Duration::from_micros(micros as u64) }
     }
 
     fn fault_for(&mut self, id: u64, operation: &Operation) -> Fault {
@@ -168,11 +202,11 @@ impl Simulation {
                 WEIGHTS[(mixed % WEIGHTS.len() as u64) as usize]
             })
         };
-        let random = self.random.next();
+        let random = if self.is_in_order { 0 } else { self.random.next() };
         self.scheduler.choose(random, weigh)
     }
 
-    fn record(&mut self, operation: &Operation, fault: &Fault) -> Result<(), SimulationError> {
+    fn record(&mut self, operation: &Operation, fault: &Fault, node: &str) -> Result<(), SimulationError> {
         let trace = &mut self.trace;
         trace.operations += 1;
         trace.since_idle += 1;
@@ -180,7 +214,7 @@ impl Simulation {
         trace.writes += u64::from(is_write(operation));
         let ms = self.clock.elapsed().as_millis();
         let suffix = if *fault == Fault::None { String::new() } else { format!(" -> {fault:?}") };
-        trace.push(format!("{ms:>9} {operation}{suffix}"));
+        trace.push(with_node(node, format!("{ms:>9} {operation}{suffix}")));
         if trace.since_idle < MAX_OPERATIONS_WITHOUT_PAUSE {
             return Ok(());
         }
@@ -205,6 +239,17 @@ impl Simulation {
     ) -> Observation<'a> {
         let process = self.process();
         let (store, machine, runtime) = (&process.store, &self.machine, &process.runtime);
-        Observation { store, machine, now, operation, fault, count, runtime }
+        Observation {
+            store,
+            machine,
+            node: MAIN,
+            main: machine,
+            joined: &self.joined,
+            now,
+            operation,
+            fault,
+            count,
+            runtime,
+        }
     }
 }

@@ -9,6 +9,8 @@ const KEPT_LINES: usize = 300;
 pub struct Trace {
     pub operations: u64,
     pub commits: u64,
+    /// The commits among them that only record another attempt to reach an absent machine.
+    pub(crate) retries: u64,
     /// Backend calls that change the machine.
     pub writes: u64,
     /// Over all lines, to compare runs.

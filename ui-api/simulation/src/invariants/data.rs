@@ -16,8 +16,9 @@ use hearth_meta::Reason;
 use super::{all_containers, changed_objects};
 use crate::Observation;
 use crate::scheduler::{Fault, Operation};
+use crate::snapshot::with_node;
 
-/// What is known of data directories, by `INSTANCE/PATH`.
+/// What is known of data directories, by `INSTANCE/PATH` and machine.
 #[derive(Default)]
 pub(super) struct Data {
     /// Whether a read since the last good status found the data missing or got a falsified reply.
@@ -58,19 +59,20 @@ impl Data {
         if matches!(observation.fault, Fault::Error(_) | Fault::Timeout(_) | Fault::ReplyLost) {
             return;
         }
-        let volumes = observation.store.list(&Query::of::<Volume>()).items;
+        let volumes = observation.store.on_node(observation.node).list(&Query::of::<Volume>()).items;
         let volume = volumes.iter().find(|volume| data_dir_of(volume) == *target);
         let uid = volume.map(|volume| volume.uid().to_owned());
         let is_present =
             matches!(state, DataDirState::Present(dir) if dir.marker.is_some() && dir.marker == uid);
-        *self.may_be_missing.entry(target.to_owned()).or_default() |=
+        *self.may_be_missing.entry(with_node(observation.node, target.to_owned())).or_default() |=
             !is_present || *observation.fault != Fault::None;
     }
 
     fn check_statuses(&mut self, observation: &Observation<'_>, changes: &str) -> Result<(), String> {
         let changes = changed_objects(observation.store, changes);
         for (_, volume) in changes.filter(|(verb, object)| *verb == "status" && object.kind == "Volume") {
-            let may_be_missing = self.may_be_missing.entry(data_dir_of(&volume)).or_default();
+            let may_be_missing =
+                self.may_be_missing.entry(with_node(volume.node(), data_dir_of(&volume))).or_default();
             if volume.status()["reason"] != Reason::DataMissing.as_str() {
                 *may_be_missing = false;
             } else if !*may_be_missing {
@@ -96,7 +98,8 @@ fn check_removal(observation: &Observation<'_>, data_dir: &str) -> Result<(), St
     let volume = volumes.iter().find(|volume| data_dir_of(volume) == data_dir);
     let is_requested =
         volume.is_some_and(|volume| volume.is_terminating() && volume.spec()["dataPolicy"] == "Delete");
-    if !is_requested {
+    let has_moved = volume.filter(|volume| volume.node() != observation.node);
+    if !is_requested && !has_moved.is_some_and(|volume| super::matches_machine(observation, volume)) {
         return Err(format!("the data in {data_dir} is removed without a request"));
     }
     // On the host, the data directories of an instance are in its folder `data`.
