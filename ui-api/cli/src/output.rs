@@ -14,6 +14,7 @@ use clap::ValueEnum;
 
 pub(crate) mod caret;
 pub(crate) mod table;
+pub(crate) mod placement;
 pub(crate) mod jsonpath;
 pub(crate) mod text_diff;
 pub(crate) mod prompt;

@@ -12,7 +12,7 @@ use crate::client::Client;
 use crate::complete;
 use crate::exit::{Exit, Outcome};
 use crate::output::table::{Table, age};
-use crate::output::{Output, Style, paint};
+use crate::output::{Output, Style, paint, placement};
 use crate::resource::{Target, kind_by_name, parse_one};
 use crate::wait::last_output::read_excerpts;
 use crate::wait::progress::progress_text;
@@ -123,6 +123,7 @@ fn details(object: &Value, now: Timestamp) -> Vec<String> {
     });
     let details = [
         ("Namespace", text(&metadata["namespace"])),
+        ("Machine", placement::describe_unless_main(object)),
         ("Address", text(&status["url"])),
         ("Port", status["port"].as_i64().map(|port| format!("{port}, at any address of this machine"))),
         ("Desired state", text(&spec["state"]).or_else(|| text(&spec["power"]))),

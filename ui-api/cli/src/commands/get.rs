@@ -8,6 +8,7 @@ use crate::client::{Client, ClientError, JSON, TABLE};
 use crate::complete;
 use crate::exit::{Exit, Outcome};
 use crate::output::Output;
+use crate::output::placement::PLACED_KINDS;
 use crate::output::table::{Columns, Table};
 use crate::resource::{Selection, Target, collection, encode};
 
@@ -122,7 +123,7 @@ async fn print_objects(wide: bool, targets: &[Target], client: &Client, out: &Ou
     let mixed = targets.iter().any(|target| target.kind.kind != targets[0].kind.kind);
     let mut tables: Vec<(&'static str, Table)> = Vec::new();
     for target in targets {
-        match client.read(&target.path(), TABLE).await {
+        match client.read(&with_objects(target.path(), &target.kind, TABLE), TABLE).await {
             Ok(row) => {
                 let columns = columns(wide, false, mixed.then_some(target.kind.singular));
                 let index =
@@ -159,17 +160,25 @@ fn label_query(args: &Get) -> String {
     selector.map(|selector| format!("?labelSelector={}", encode(selector))).unwrap_or_default()
 }
 
+/// The column of machines needs whole objects, where a table has only their metadata.
+fn with_objects(path: String, kind: &KindInfo, accept: &str) -> String {
+    if accept != TABLE || !PLACED_KINDS.contains(&kind.kind) {
+        return path;
+    }
+    format!("{path}{}includeObject=Object", if path.contains('?') { '&' } else { '?' })
+}
+
 async fn list_kind(
     args: &Get,
     client: &Client,
     kind: &KindInfo,
     accept: &str,
 ) -> Result<Vec<Value>, ClientError> {
-    let query = label_query(args);
+    let query = with_objects(label_query(args), kind, accept);
     if args.all_namespaces {
         return client.list_all_namespaces(kind, &query, accept).await;
     }
-    Ok(vec![client.list(&list_path(args, client, kind), accept).await?])
+    Ok(vec![client.list(&with_objects(list_path(args, client, kind), kind, accept), accept).await?])
 }
 
 async fn print_documents(

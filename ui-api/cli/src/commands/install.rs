@@ -53,6 +53,9 @@ pub(super) struct Install {
     /// The disk for its data; see `hearth disk list`.
     #[arg(long, value_name = "NAME", hide_short_help = true)]
     disk: Option<String>,
+    /// The machine that runs it; see `hearth machine list`. Any allows replicas of an app without data.
+    #[arg(long, value_name = "MACHINE", hide_short_help = true, add = complete::names_of("machine"))]
+    node: Option<String>,
     /// Do not wait until the app is ready.
     #[arg(long, conflicts_with = "wait")]
     no_wait: bool,
@@ -214,6 +217,9 @@ pub(super) async fn install(args: Install, client: &Client, out: &Output) -> Out
     args.source.apply_to(&mut spec, out)?;
     if let Some(service) = &args.main_service {
         spec["mainService"] = service.as_str().into();
+    }
+    if let Some(node) = &args.node {
+        spec["node"] = node.as_str().into();
     }
     let app = build_app(&target, &spec);
     if args.show {

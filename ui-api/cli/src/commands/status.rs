@@ -64,6 +64,7 @@ pub(super) async fn run(_: Status, client: &Client, out: &Output) -> Outcome {
     }
     print_causes(client, out).await?;
     print_updates(client, out).await?;
+    super::machine::list::print_if_several(client, out).await?;
     let shown: Vec<Check> = checks
         .into_iter()
         .filter(|check| check.status != CheckStatus::Ok || ALWAYS_SHOWN.contains(&check.name.as_str()))

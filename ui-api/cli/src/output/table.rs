@@ -4,10 +4,12 @@ use hearth_meta::{Summary, Timestamp};
 use hearth_server::duration;
 use serde_json::Value;
 
-use super::{Output, Style, display_width, one_line, paint, strip_colors};
+use super::{Output, Style, display_width, one_line, paint, placement, strip_colors};
 
 /// Columns are not cut below this width; the terminal wraps the line instead.
 const MIN_WIDTH: usize = 16;
+/// The last column. It appears with the first row that is not on the first machine.
+const MACHINE: &str = "MACHINE";
 const GAP: &str = "  ";
 
 /// A table.
@@ -65,6 +67,10 @@ impl Table {
         }
         let status = self.headings.iter().position(|heading| heading == "STATUS");
         for row in table["rows"].as_array().into_iter().flatten() {
+            let is_elsewhere = placement::describe_unless_main(&row["object"]).is_some();
+            if is_elsewhere && self.headings.iter().all(|heading| heading != MACHINE) {
+                self.headings.push(MACHINE.to_owned());
+            }
             let mut row = read_row(row, &columns, definitions, options, now);
             row.summary = status.and_then(|index| Some((index, summary_rank(row.cells.get(index)?)?)));
             match self.rows.iter_mut().find(|old| old.key == row.key && !row.key.is_empty()) {
@@ -180,6 +186,9 @@ fn read_row(row: &Value, columns: &[usize], definitions: &[Value], options: &Col
     }
     if options.namespaces {
         cells.insert(0, metadata["namespace"].as_str().unwrap_or_default().to_owned());
+    }
+    if placement::is_placed(&row["object"]) {
+        cells.push(visible_cell(&placement::describe(&row["object"])));
     }
     Row { key: metadata["uid"].as_str().unwrap_or_default().to_owned(), cells, summary: None }
 }

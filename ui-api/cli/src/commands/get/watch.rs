@@ -5,7 +5,7 @@ use hearth_meta::{KindInfo, Scope, Timestamp};
 use serde_json::Value;
 
 use super::format::{OutputFormat, print, with_kind};
-use super::{Get, columns, label_query, list_path};
+use super::{Get, columns, label_query, list_path, with_objects};
 use crate::client::{Client, ClientError, JSON, Lines, TABLE};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::table::{Columns, Table};
@@ -31,6 +31,7 @@ pub(super) async fn watch(args: &Get, selection: Selection, client: &Client, out
         None,
     );
     let accept = if is_table { TABLE } else { JSON };
+    let path = with_objects(path, &kind, accept);
     let mut screen = Screen { out, table: Table::default(), columns, drawn: 0 };
     loop {
         let mut sources = open_sources(args, &kind, &path, accept, client).await?;
@@ -80,6 +81,7 @@ async fn open_sources(
     let mut sources = Vec::new();
     for namespace in client.visible_namespaces().await? {
         let path = format!("{}{}", collection(kind, Some(&namespace)), label_query(args));
+        let path = with_objects(path, kind, accept);
         match client.list(&path, accept).await {
             Ok(list) => sources.push(Source::new(path, list)),
             Err(error) if error.is_forbidden() => {}

@@ -2,10 +2,11 @@
 
 use std::collections::BTreeMap;
 
-use hearth_api::install::{Conflict, Grant, InstallPlan, PlanRequest};
+use hearth_api::install::{Conflict, Grant, InstallPlan, MachineChoice, PlanRequest};
 use hearth_api::usage::Capacity;
 use hearth_charts::package::{Need, PACKAGE_FILE, Question, QuestionType};
 use hearth_kinds::access::{Access, Audience};
+use hearth_meta::node::{ANY, MAIN};
 use hearth_meta::quantity::parse_bytes;
 use serde_json::{Value, json};
 
@@ -41,7 +42,8 @@ pub(crate) fn print_plan(plan: &InstallPlan, request: &PlanRequest, out: &Output
     section("Conflicts:", plan.conflicts.iter().map(conflict).collect());
     let unknown = plan.effects_unknown.iter().map(|reason| format!("unknown: {reason}"));
     section("Effects:", plan.effects.iter().cloned().chain(unknown).collect());
-    section("Free on the server:", capacity_lines(plan));
+    section("Machine:", plan.machines.iter().map(|it| machine_line(it, chosen_machine(plan))).collect());
+    section(&format!("Free on {}:", joined_machine(plan).unwrap_or("the server")), capacity_lines(plan));
     let notes = plan.notes.iter().filter(|note| !plan.warnings.contains(note));
     section("Notes:", notes.cloned().chain(files_note(request)).collect());
     section("Warnings:", plan.warnings.clone());
@@ -53,6 +55,20 @@ fn without_passwords(plan: &InstallPlan) -> InstallPlan {
     let passwords = plan.questions.iter_mut().filter(|question| question.r#type == QuestionType::Password);
     passwords.for_each(|question| question.default.clear());
     plan
+}
+
+pub(super) fn chosen_machine(plan: &InstallPlan) -> &str {
+    plan.app.spec.node.as_deref().unwrap_or(MAIN)
+}
+
+fn joined_machine(plan: &InstallPlan) -> Option<&str> {
+    Some(chosen_machine(plan)).filter(|name| ![MAIN, ANY].contains(name))
+}
+
+fn machine_line(MachineChoice { name, obstacle, .. }: &MachineChoice, chosen: &str) -> String {
+    let obstacle = obstacle.as_ref().map(|obstacle| format!(": {obstacle}")).unwrap_or_default();
+    let flag = if name == chosen { "(chosen)".into() } else { paint(Style::Dim, &format!("--node {name}")) };
+    format!("{name}{obstacle}  {flag}")
 }
 
 fn access_line(access: &Access) -> String {
@@ -135,7 +151,7 @@ pub(super) fn print_first_steps(plan: &InstallPlan, status: &Value, out: &Output
         }
         (Some(url), _) => url.to_owned(),
         _ if plan.app.spec.main_port.is_none() && !ports.is_empty() => {
-            format!("port {} of this server", ports.join(", "))
+            format!("port {} of {}", ports.join(", "), joined_machine(plan).unwrap_or("this server"))
         }
         _ => "see `hearth get apps`".to_owned(),
     };

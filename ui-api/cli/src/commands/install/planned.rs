@@ -59,6 +59,10 @@ pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> O
     if offline::is_saved_app(&args.app) {
         offline::load_images(Path::new(&args.app)).await?;
     }
+    // Free memory changes, and with it the proposal.
+    if !plan.machines.is_empty() {
+        request.node = Some(dialog::chosen_machine(&plan).to_owned());
+    }
     let plan = send("install", &request, client).await?;
     out.record(&target, "created");
     out.line(&format!("{target} created"));
@@ -123,6 +127,7 @@ fn decisions(args: &Install, client: &Client) -> Result<PlanRequest, Failure> {
         grants: args.grants.decisions(),
         access: args.access.as_deref().map(parse_access),
         storage: args.disk.clone(),
+        node: args.node.clone(),
         ..PlanRequest::default()
     })
 }
@@ -193,6 +198,7 @@ pub(crate) fn reject_problems(problems: &[Problem], message: &str) -> Result<(),
         match field.split_once('.').unwrap_or((field, "")) {
             ("answers", name) => format!("  --set {name}=...: {message}"),
             ("grants", id) => format!("  --grant or --deny {id}: {message}"),
+            ("node", _) => format!("  --node: {message}"),
             ("migrate", _) => format!("  {message}; add --migrate to agree"),
             ("keepData", _) => format!("  {message}; add --keep-data to try that"),
             ("hazards" | "to", _) => format!("  {message}"),

@@ -1,0 +1,82 @@
+//! `hearth machine list`: every machine of the home, with its health, its usage and its apps.
+
+use hearth_api::machines::{ListedMachine, MachineConnection, PATH};
+use hearth_api::usage::Capacity;
+use hearth_meta::ObjectRef;
+use hearth_meta::node::MAIN;
+use serde_json::json;
+
+use crate::client::{Client, parse_answer};
+use crate::commands::describe::section;
+use crate::exit::Failure;
+use crate::output::table::{Table, age};
+use crate::output::{Output, one_line};
+use crate::resource::{collection, find_kind};
+use crate::wait::progress::bytes;
+
+pub(super) async fn run(client: &Client, out: &Output) -> Result<(), Failure> {
+    let machines = load(client).await?;
+    out.answer(json!({ "items": machines }));
+    table(&machines, client).lines(out).iter().for_each(|line| out.line(line));
+    let issues = machines.iter().flat_map(|machine| {
+        machine.issues.iter().map(|issue| format!("{}: {}", machine.name, one_line(issue)))
+    });
+    section("Issues:", issues.collect(), out);
+    if machines.len() == 1 {
+        out.note("add another with `hearth machine add NAME`");
+    }
+    Ok(())
+}
+
+/// For `hearth status`. It prints nothing with one machine, or for a caller who may not see them.
+pub(in crate::commands) async fn print_if_several(client: &Client, out: &Output) -> Result<(), Failure> {
+    let objects = match client.get(&collection(&*find_kind("machine")?, None)).await {
+        Err(error) if error.is_forbidden() || error.is_not_found() => return Ok(()),
+        objects => objects?,
+    };
+    if objects["items"].as_array().into_iter().flatten().all(|it| it["metadata"]["name"] == MAIN) {
+        return Ok(());
+    }
+    match load(client).await {
+        Ok(machines) => {
+            out.add_fields(json!({ "machines": machines }));
+            section("Machines:", table(&machines, client).indented_lines(out), out);
+        }
+        Err(_) => out.note("the machines cannot be listed; `hearth machine list` says why"),
+    }
+    Ok(())
+}
+
+async fn load(client: &Client) -> Result<Vec<ListedMachine>, Failure> {
+    parse_answer(&client.get(PATH).await?["items"])
+}
+
+fn table(machines: &[ListedMachine], client: &Client) -> Table {
+    let free = |capacity: Capacity| bytes(i64::try_from(capacity.free_bytes).unwrap_or(i64::MAX));
+    let app_name = |app: &ObjectRef| match app.namespace.as_deref().filter(|it| *it != client.namespace()) {
+        Some(namespace) => format!("{namespace}/{}", app.name),
+        None => app.name.clone(),
+    };
+    let mut table =
+        Table::new(&["name", "health", "version", "address", "cpu", "free memory", "free disk", "apps"]);
+    for machine in machines {
+        let health = match (machine.connection, &machine.disconnected_at) {
+            (MachineConnection::Invited, _) => "Not joined".to_owned(),
+            (MachineConnection::Disconnected, Some(at)) => format!("Unknown for {}", age(at, client.now())),
+            _ => format!("{:?}", machine.health),
+        };
+        let processors = machine.processors_used.zip(machine.processors.filter(|count| *count > 0));
+        let cells = [
+            Some(machine.name.clone()),
+            Some(health),
+            machine.version.clone(),
+            machine.address.clone(),
+            processors.map(|(used, count)| format!("{:.0}%", 100.0 * f64::from(used) / f64::from(count))),
+            machine.memory.map(free),
+            machine.disks.first().map(|disk| free(disk.capacity)),
+            machine.apps.iter().map(app_name).reduce(|all, name| format!("{all}, {name}")),
+        ];
+        table.push(cells.map(|cell| cell.unwrap_or_else(|| "-".into())).into());
+    }
+    table
+}
