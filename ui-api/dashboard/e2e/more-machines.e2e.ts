@@ -33,7 +33,7 @@ test('an app moves to a new machine, and is not known while that is away', async
   await press(page, 'Move to attic');
   await page.getByRole('link', { name: 'attic', exact: true }).click();
   await expect(row(page, 'attic').getByRole('link', { name: 'Notes' })).toBeVisible();
-  await expect(page.locator('.moves')).toBeHidden();
+  await expect(page.locator('.move-list')).toBeHidden();
 
   await setAttic(server, 'Disconnected');
   await expect(heading(page)).toHaveText('There is no answer from attic.');
@@ -69,7 +69,7 @@ test('the app of a lost machine is restored, and the machine removed', { tag: '@
   await setAttic(server, 'Connected');
   await press(page, 'Keep or delete it');
   await press(page, 'Delete the old data');
-  await expect(page.locator('.moves')).toBeHidden();
+  await expect(page.locator('.move-list')).toBeHidden();
   await press(page, 'Remove');
   await press(page, 'Remove attic');
   await expect(heading(page)).toHaveText('Your home has one machine.');
@@ -92,7 +92,7 @@ test('a further machine gets a disk, a folder, an app and replicas', { tag: '@lo
   await setAttic(server, 'Connected');
   await page.goto('/disks');
   await page.getByRole('link', { name: 'attic' }).click();
-  await press(page, 'Add a folder');
+  await press(page, 'Add a folder on its system disk');
   await sheet.getByLabel('Name').fill('Recordings');
   await page.keyboard.press('Enter');
   await expect(page.getByRole('heading', { name: 'Recordings' })).toBeVisible();

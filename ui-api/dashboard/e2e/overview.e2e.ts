@@ -10,6 +10,11 @@ const EXAMPLES = readFileSync(`${import.meta.dirname}/reasons.jsonl`, 'utf8')
   .trim()
   .split('\n');
 
+const TITLES_WITH_MACHINE: Record<string, string> = {
+  ApprovalOnMachine: 'Jellyfin waits for an approval (on attic)',
+  MachineUnreachable: 'The machine attic does not answer',
+};
+
 test('every reason is one click from Home, with its fix', async ({ page }) => {
   test.slow();
   const subscribed = new Promise<WebSocketRoute>((resolve) => {
@@ -32,13 +37,15 @@ test('every reason is one click from Home, with its fix', async ({ page }) => {
     const words = en.reasons[reason];
     if (!words) throw new Error(`${reason} has no words`);
     const name = issue?.affected.length === 0 ? 'Household' : 'Jellyfin';
-    const title = issue ? (words.title?.(name) ?? `${name} ${words.state}`) : 'Setting up Jellyfin';
+    const usual = issue ? (words.title?.(name) ?? `${name} ${words.state}`) : 'Setting up Jellyfin';
+    const title = TITLES_WITH_MACHINE[reason] ?? usual;
     socket.send(JSON.stringify({ of: 'overview', type: 'VALUE', value }));
     await page.locator('a, button').getByText(title, { exact: true }).click();
 
     const place = issue ? page.getByLabel('What you can do') : main;
     await expect(place, reason).toContainText(words.advice);
-    const fixes = place.locator('a, button').filter({ hasNotText: 'Get help' });
+    if (reason === 'ApprovalOnMachine') await expect(place).toContainText('sudo hearth agent approve');
+    const fixes = place.locator('a, button').filter({ hasNotText: /Get help|Copy the command/ });
     const linksToSettings = reason === 'UpgradeFailed' ? 1 : 0;
     if (issue) await expect(fixes, reason).toHaveCount(issue.fixes.length + linksToSettings);
     await (issue?.isMachineWide ? page.keyboard.press('Escape') : page.goBack());

@@ -87,7 +87,10 @@ function Head({ app }: { app: App }) {
           {appName(app)} {sentence}.&nbsp;
           <Mark name={mark} />
         </h1>
-        <p className="soft">{issue ? issueDetail(issue) : subtitle(app, mark, now)}</p>
+        <p className="soft">
+          {issue?.reason === 'MachineUnreachable' && `${issueTitle(issue)}. `}
+          {issue ? issueDetail(issue) : subtitle(app, mark, now)}
+        </p>
       </div>
       <div className="acts">
         {hasOffer(app) && <UpdateButton app={app} />}

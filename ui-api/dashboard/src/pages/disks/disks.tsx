@@ -50,7 +50,7 @@ function Disks() {
       </ul>
       <div className="acts">
         {!isMain && (
-          <SheetButton sheet={(onClose) => <FolderSheet onClose={onClose} />}>{t.shares.create.title}</SheetButton>
+          <SheetButton sheet={(onClose) => <FolderSheet onClose={onClose} />}>{t.machines.newFolder}</SheetButton>
         )}
         {freeParts(disks).length > 1 && (
           <SheetButton sheet={(onClose) => <CombineSheet {...{ disks, onClose }} />}>

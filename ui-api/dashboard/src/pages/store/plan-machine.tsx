@@ -15,15 +15,18 @@ interface PlanMachineProps {
 
 export const plannedMachine = ({ app }: InstallPlan) => app.spec.node ?? MAIN;
 
+function explain(machines: NonNullable<InstallPlan['machines']>, chosen: string, isProposal: boolean) {
+  if (chosen === ANY) return `${texts.anyHint} ${t.machines.replicas.risk}`;
+  const [ofMain, ofChosen] = [MAIN, chosen].map((machine) => machines.find(({ name }) => name === machine)?.lacks);
+  if (isProposal && chosen !== MAIN && ofMain) return texts.proposed(chosen, MAIN, texts.lacks[ofMain]);
+  return ofChosen && texts.lacking(chosen, texts.lacks[ofChosen]);
+}
+
 export function PlanMachine({ plan, request, onChange }: PlanMachineProps) {
   const { machines = [] } = plan;
   if (machines.length === 0) return null;
   const chosen = request.node ?? plannedMachine(plan);
-  const lack = !request.node && chosen !== MAIN && machines[0]?.lacks;
-  const hint =
-    chosen === ANY
-      ? `${texts.anyHint} ${t.machines.replicas.risk}`
-      : lack && texts.proposed(chosen, MAIN, texts.lacks[lack]);
+  const hint = explain(machines, chosen, !request.node);
   return (
     <Select label={t.machines.machine} hint={hint} value={chosen} onChange={({ target }) => onChange(target.value)}>
       {machines.map(({ name, lacks, memory: capacity }) => {

@@ -22,6 +22,7 @@ export const machines: Translation['machines'] = {
   storage: 'Festplatten und Ordner',
   storageOf: (name) => `Die Festplatten und Ordner von ${name}.`,
   ownDisk: (name) => `Die eigene Festplatte von ${name}`,
+  newFolder: 'Ordner auf seiner eigenen Festplatte anlegen',
   folderOn: (name) =>
     `Ein Ordner auf ${name} ist für die Apps dort. Für Personen oder Fernseher lässt er sich nicht freigeben.`,
   add: {
@@ -75,6 +76,9 @@ export const machines: Translation['machines'] = {
     question: (app) => `${app} auf einen anderen Rechner verschieben?`,
     work: (app) => `${app} wird verschoben`,
     changed: (name) => `hat für die App den Rechner ${name} gewählt`,
+    ended: (app, name) => `Der Umzug von ${app} auf ${name} wurde abgebrochen`,
+    folders: (names) =>
+      `Ordner ziehen nicht auf andere Rechner um. Nimm der App zuerst diese in ihrer Konfiguration weg: ${names}.`,
     to: 'Neuer Rechner',
     how: 'Hearth kopiert die Daten, während die App weiterläuft, und stoppt sie nur für die letzten Änderungen. Ihre Adresse bleibt. Das Original wird gelöscht, sobald sie auf dem neuen Rechner läuft.',
     noUndo: 'Frühere Updates lassen sich danach nicht mehr rückgängig machen.',
@@ -122,6 +126,7 @@ export const machines: Translation['machines'] = {
   },
   plan: {
     proposed: (name, other, lack) => `Hearth schlägt ${name} vor: Der Rechner ${other} ${lack}.`,
+    lacking: (name, lack) => `Der Rechner ${name} ${lack}.`,
     free: (size) => `${size} Arbeitsspeicher frei`,
     any: 'Mehrere, mit Instanzen',
     anyHint: 'Nur für eine App ohne eigene Daten. Die Anzahl stellst du auf ihrer Seite ein.',

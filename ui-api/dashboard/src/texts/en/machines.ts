@@ -20,6 +20,7 @@ export const machines = {
   storage: 'Disks and folders',
   storageOf: (name: string) => `The disks and folders of ${name}.`,
   ownDisk: (name: string) => `The system disk of ${name}`,
+  newFolder: 'Add a folder on its system disk',
   folderOn: (name: string) =>
     `A folder on ${name} is for the apps there. It cannot be shared with people or televisions.`,
   add: {
@@ -71,6 +72,9 @@ export const machines = {
     question: (app: string) => `Move ${app} to another machine?`,
     work: (app: string) => `Moving ${app}`,
     changed: (name: string) => `chose the machine ${name} for it`,
+    ended: (app: string, name: string) => `The move of ${app} to ${name} was called off`,
+    folders: (names: string) =>
+      `Folders do not move between machines. First take these from the app in its configuration: ${names}.`,
     to: 'New machine',
     how: 'Hearth copies its data while it keeps working, and stops it only for the last changes. Its address stays. The original is deleted once the app works on the new machine.',
     noUndo: 'Afterwards, its earlier updates can no longer be undone.',
@@ -118,6 +122,7 @@ export const machines = {
   },
   plan: {
     proposed: (name: string, other: string, lack: string) => `Hearth proposes ${name}: the machine ${other} ${lack}.`,
+    lacking: (name: string, lack: string) => `The machine ${name} ${lack}.`,
     free: (size: string) => `${size} of memory free`,
     any: 'Several, with replicas',
     anyHint: 'Only for an app without data of its own. You set the number on its page.',

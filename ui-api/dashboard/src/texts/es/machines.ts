@@ -22,6 +22,7 @@ export const machines: Translation['machines'] = {
   storage: 'Discos y carpetas',
   storageOf: (name) => `Los discos y las carpetas de ${name}.`,
   ownDisk: (name) => `El disco propio de ${name}`,
+  newFolder: 'Añadir una carpeta en su disco propio',
   folderOn: (name) =>
     `Una carpeta en ${name} es para las apps de esa máquina. No se puede compartir con personas ni televisores.`,
   add: {
@@ -73,6 +74,9 @@ export const machines: Translation['machines'] = {
     question: (app) => `¿Mover ${app} a otra máquina?`,
     work: (app) => `Moviendo ${app}`,
     changed: (name) => `le eligió la máquina ${name}`,
+    ended: (app, name) => `Se canceló el traslado de ${app} a ${name}`,
+    folders: (names) =>
+      `Las carpetas no se mueven entre máquinas. Quita primero estas en la configuración de la app: ${names}.`,
     to: 'Nueva máquina',
     how: 'Hearth copia sus datos mientras sigue funcionando y solo la detiene para los últimos cambios. Su dirección no cambia. El original se elimina cuando funciona en la nueva máquina.',
     noUndo: 'Después ya no se podrán deshacer sus actualizaciones anteriores.',
@@ -120,6 +124,7 @@ export const machines: Translation['machines'] = {
   },
   plan: {
     proposed: (name, other, lack) => `Hearth propone ${name}: la máquina ${other} ${lack}.`,
+    lacking: (name, lack) => `La máquina ${name} ${lack}.`,
     free: (size) => `${size} de memoria libre`,
     any: 'Varias, con réplicas',
     anyHint: 'Solo para una app sin datos propios. El número se elige en su página.',

@@ -22,6 +22,7 @@ export const machines: Translation['machines'] = {
   storage: 'Disques et dossiers',
   storageOf: (name) => `Les disques et dossiers de la machine ${name}.`,
   ownDisk: (name) => `Le disque de la machine ${name}`,
+  newFolder: 'Ajouter un dossier sur son propre disque',
   folderOn: (name) =>
     `Un dossier sur ${name} sert aux applis de cette machine. Il ne se partage ni avec des personnes ni avec des téléviseurs.`,
   add: {
@@ -74,6 +75,9 @@ export const machines: Translation['machines'] = {
     question: (app) => `Déplacer ${app} vers une autre machine ?`,
     work: (app) => `${app} change de machine`,
     changed: (name) => `lui a choisi la machine ${name}`,
+    ended: (app, name) => `${app} ne passe plus sur ${name}`,
+    folders: (names) =>
+      `Les dossiers ne changent pas de machine. Retirez d’abord ceux-ci dans la configuration de l’appli : ${names}.`,
     to: 'Nouvelle machine',
     how: 'Hearth copie ses données pendant qu’elle fonctionne, et ne l’arrête que pour les derniers changements. Son adresse reste la même. L’original est supprimé une fois qu’elle fonctionne sur la nouvelle machine.',
     noUndo: 'Ses mises à jour précédentes ne pourront plus être annulées.',
@@ -121,6 +125,7 @@ export const machines: Translation['machines'] = {
   },
   plan: {
     proposed: (name, other, lack) => `Hearth propose ${name} : la machine ${other} ${lack}.`,
+    lacking: (name, lack) => `La machine ${name} ${lack}.`,
     free: (size) => `${size} de mémoire libre`,
     any: 'Plusieurs, avec des instances',
     anyHint: 'Seulement pour une appli sans données propres. Leur nombre se règle sur sa page.',

@@ -190,6 +190,16 @@ export const de: Sentences = {
     'Der Ort {name} hat vielleicht neuere Sicherungen, lässt sich aber nicht lesen: {cause}',
   'A removed app of this name has left its data on the machine {name}. Choose that one to continue with it.':
     'Eine entfernte App dieses Namens hat ihre Daten auf dem Rechner {name} hinterlassen. Wähle ihn, um damit weiterzumachen.',
+  'remote access is off; an admin must turn it on first':
+    'Der Zugriff von unterwegs ist aus; ein Admin muss ihn zuerst einschalten',
+  'Waiting for the machine {name}, which does not answer': 'Hearth wartet auf den Rechner {name}, der nicht antwortet',
+  'Waiting for another move': 'Hearth wartet auf einen anderen Umzug',
+  'The machine {name} stopped answering': 'Der Rechner {name} antwortet nicht mehr',
+  'It did not start on {name}: {cause}': 'Die App ist auf {name} nicht gestartet: {cause}',
+  'The device {path} is not on {name}; plug it in there, or remove it from the app':
+    'Das Gerät {path} ist nicht an {name}; schließe es dort an oder entferne es aus der App',
+  'The machine {name} has no room for another {size} and a reserve; free some space, or choose another disk':
+    'Der Rechner {name} hat keinen Platz für weitere {size} und eine Reserve; schaffe Platz oder wähle eine andere Festplatte',
   'Docker does not answer': 'Docker antwortet nicht',
   'Apps cannot be opened': 'Apps lassen sich nicht öffnen',
   'Repairs are paused': 'Reparaturen sind pausiert',

@@ -190,6 +190,16 @@ export const es: Sentences = {
     'El destino {name} puede tener copias más recientes, pero no se puede leer: {cause}',
   'A removed app of this name has left its data on the machine {name}. Choose that one to continue with it.':
     'Una app quitada con este nombre dejó sus datos en la máquina {name}. Elígela para seguir con ellos.',
+  'remote access is off; an admin must turn it on first':
+    'El acceso remoto está desactivado; un administrador debe activarlo primero',
+  'Waiting for the machine {name}, which does not answer': 'Esperando a la máquina {name}, que no responde',
+  'Waiting for another move': 'Esperando a que termine otro traslado',
+  'The machine {name} stopped answering': 'La máquina {name} dejó de responder',
+  'It did not start on {name}: {cause}': 'No se inició en {name}: {cause}',
+  'The device {path} is not on {name}; plug it in there, or remove it from the app':
+    'El dispositivo {path} no está en {name}; conéctalo allí o quítalo de la app',
+  'The machine {name} has no room for another {size} and a reserve; free some space, or choose another disk':
+    'La máquina {name} no tiene espacio para {size} más y una reserva; libera espacio o elige otro disco',
   'Docker does not answer': 'Docker no responde',
   'Apps cannot be opened': 'No se pueden abrir las apps',
   'Repairs are paused': 'Las reparaciones están en pausa',

@@ -193,6 +193,16 @@ export const fr: Sentences = {
     'L’emplacement {name} a peut-être des sauvegardes plus récentes, mais il est illisible : {cause}',
   'A removed app of this name has left its data on the machine {name}. Choose that one to continue with it.':
     'Une appli retirée de ce nom a laissé ses données sur la machine {name}. Choisissez-la pour les retrouver.',
+  'remote access is off; an admin must turn it on first':
+    'L’accès à distance est désactivé ; un admin doit d’abord l’activer',
+  'Waiting for the machine {name}, which does not answer': 'Hearth attend la machine {name}, qui ne répond pas',
+  'Waiting for another move': 'Hearth attend la fin d’un autre déplacement',
+  'The machine {name} stopped answering': 'La machine {name} ne répond plus',
+  'It did not start on {name}: {cause}': 'Elle n’a pas démarré sur {name} : {cause}',
+  'The device {path} is not on {name}; plug it in there, or remove it from the app':
+    'L’appareil {path} n’est pas sur {name} ; branchez-le là-bas, ou retirez-le de l’appli',
+  'The machine {name} has no room for another {size} and a reserve; free some space, or choose another disk':
+    'La machine {name} n’a pas la place pour {size} de plus et une réserve ; libérez de l’espace, ou choisissez un autre disque',
   'Docker does not answer': 'Docker ne répond pas',
   'Apps cannot be opened': 'Les applis ne peuvent pas être ouvertes',
   'Repairs are paused': 'Les réparations sont en pause',

@@ -9,6 +9,7 @@ import { capitalise } from '../../../lib/field-name';
 import { bytes } from '../../../lib/format';
 import { displayName } from '../../../lib/known-apps';
 import { plainMessage } from '../../../lib/plain-message';
+import { translate } from '../../../texts/server';
 import { t } from '../../../texts/texts';
 import { Button } from '../../../ui/button';
 import { Mark } from '../../../ui/mark';
@@ -32,7 +33,7 @@ export function MoveList({ moves }: { moves: Move[] }) {
     if (state === 'left') return <LeftRow key={move.metadata.uid} {...{ move, name }} />;
     return state && app ? <MoveRow key={move.metadata.uid} {...{ move, app }} hasFailed={state === 'failed'} /> : [];
   });
-  return rows.length > 0 && <ul className="moves">{rows}</ul>;
+  return rows.length > 0 && <ul className="move-list">{rows}</ul>;
 }
 
 function MoveRow({ move, app, hasFailed }: { move: Move; app: App; hasFailed: boolean }) {
@@ -41,7 +42,8 @@ function MoveRow({ move, app, hasFailed }: { move: Move; app: App; hasFailed: bo
   const { run, unavailable, error } = useAction((send: () => Promise<unknown>) => send());
   const storage = (machineOf(app) === from && app.status?.storage) || null;
   const cancel = () => patchApp(app, { spec: { node: from, storage } });
-  const title = (hasFailed ? texts.failed : texts.title)(appName(app), to);
+  const title =
+    app.spec.node === to ? (failure ? texts.failed : texts.title)(appName(app), to) : texts.ended(appName(app), to);
   const needsApproval = reason === 'ApprovalRequired';
   const obstacle = failure || (summary !== 'Progressing' && !needsApproval && message);
   const [done, of] = [progress?.done ?? 0, progress?.of ?? 0];
@@ -50,8 +52,10 @@ function MoveRow({ move, app, hasFailed }: { move: Move; app: App; hasFailed: bo
       <Mark name={summary === 'NeedsYou' ? 'need' : obstacle ? 'wait' : 'busy'}>
         <b>{title}</b>
       </Mark>
-      <p role="status">{texts.phases[phase]}</p>
-      {obstacle && <p>{capitalise(plainMessage(obstacle))}</p>}
+      <p role="status">
+        {obstacle ? capitalise(plainMessage(translate(obstacle))) : !needsApproval && texts.phases[phase]}
+      </p>
+      {failure && <p>{texts.phases[phase]}</p>}
       {needsApproval && <MachineApproval machine={to} />}
       {of > 0 && <ProgressBar done={done / of} label={title} />}
       {of > 0 && <p>{t.app.amount(bytes(done), bytes(of))}</p>}

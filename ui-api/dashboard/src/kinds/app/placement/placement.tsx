@@ -4,13 +4,16 @@ import { useObjects } from '../../../api/live';
 import { ANY, machineOf, useDestinations, useFurtherMachine } from '../../../api/machines';
 import type { App, Move } from '../../../api/resources';
 import { isMember } from '../../../api/role';
+import { list } from '../../../components/issue-words';
 import { SheetButton } from '../../../components/sheet-button';
 import { useAction } from '../../../components/use-action';
+import { readableName } from '../../../lib/known-apps';
 import { paths } from '../../../paths';
 import { t } from '../../../texts/texts';
 import { Button } from '../../../ui/button';
 import { Fact } from '../../../ui/facts';
 import { Select } from '../../../ui/field';
+import { Mark } from '../../../ui/mark';
 import { Sheet } from '../../../ui/sheet';
 import { Failure } from '../../../ui/states';
 import { hasOwnPorts } from '../access';
@@ -32,7 +35,8 @@ function MachineFact({ app }: { app: App }) {
   const address = useFurtherMachine(machine)?.status?.address;
   const destinations = useDestinations(machine);
   const moves = useObjects<Move>('moves').items.filter(({ spec }) => spec.instance === app.metadata.uid);
-  const isMoving = moves.some((move) => moveState(move, app) === 'moving');
+  // Deleting an unfinished copy may wait for a dead machine, and hinders no move to another.
+  const isMoving = moves.some((move) => moveState(move, app) === 'moving' && move.status?.phase !== 'Discarding');
   const action = !isMember() && !isMoving && !unknownSince(app) && destinations.length > 0 && (
     <SheetButton look="link" sheet={(onClose) => <MoveSheet {...{ app, destinations, onClose }} />}>
       {texts.start}
@@ -50,18 +54,21 @@ function MachineFact({ app }: { app: App }) {
 function MoveSheet({ app, destinations, onClose }: { app: App; destinations: string[]; onClose: () => void }) {
   const [{ node, disk }, choose] = useState<{ node: string; disk?: string }>({ node: destinations[0] ?? '' });
   const action = useAction(() => patchApp(app, { spec: { node, storage: disk ?? null } }), onClose);
+  const folders = (app.spec.permissions?.folders ?? []).map(({ folder }) => readableName(folder));
+  const obstacle = folders.length > 0 && texts.folders(list([...new Set(folders)]));
   const foot = (
     <>
       <Button look="plain" onClick={onClose}>
         {texts.keep(machineOf(app))}
       </Button>
-      <Button look="main" unavailable={action.unavailable} onClick={() => action.run()}>
+      <Button look="main" unavailable={action.unavailable || obstacle} onClick={() => action.run()}>
         {texts.confirm(node)}
       </Button>
     </>
   );
   return (
     <Sheet isOpen {...{ onClose, foot }} title={texts.question(appName(app))}>
+      {obstacle && <Mark name="need">{obstacle}</Mark>}
       <Select label={texts.to} value={node} onChange={({ target }) => choose({ node: target.value })}>
         {destinations.map((name) => (
           <option key={name}>{name}</option>
