@@ -92,7 +92,7 @@ async fn each_step_happens_once_at_night_despite_faults() {
         Op::InstallSecurityUpdates,
         Op::ShutDown,
     ] {
-        home.machine.fail_next(op, BackendError::Unavailable("the agent is away".into()));
+        home.machine.fail_next(op, hearth_backends::BackendError::Unavailable("the agent is away".into()));
         home.machine.lose_next_response(op);
     }
     let report = home.at(3, 20).await;
