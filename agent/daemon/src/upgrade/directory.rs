@@ -112,7 +112,7 @@ pub(super) fn load_version(installed: &Path) -> Result<Version> {
 
 /// dpkg puts the executable in place before Caddy, and the file with the version after both.
 fn check_unpacked(installed: &Path) -> Result<()> {
-    let is_complete = !packaged_file(installed, "version.dpkg-new").exists();
+    let is_complete = !packaged_file(installed, "version.dpkg-new").try_exists()?;
     ensure!(is_complete, "the package is only partly installed; if apt has ended, install it again");
     Ok(())
 }
