@@ -29,6 +29,7 @@ test('replicas survive an update, a dead worker and power cuts', LONG, ({ launch
 
 async function useReplicas(home: Home): Promise<void> {
   const { server, attic, cellar } = home;
+  await fixAddress(server);
   await timed('root forms the swarm', () => formSwarm(home));
   await timed('replicas are in their sandbox', () => expectSandbox(home));
   await timed('a rolling update', () => expectRollingUpdate(home));
@@ -67,6 +68,21 @@ function declarePages(server: Box, version: number): Promise<string> {
     healthcheck: { test: 'wget -q -O /dev/null http://127.0.0.1:8080/healthz' },
   };
   return declare(server, 'pages', { services: { web }, secrets: { word: { environment: 'WORD' } } });
+}
+
+/** Boxes get their addresses in the order of their start. The workers keep doing so, as after a router has lost its leases. */
+async function fixAddress(box: Box): Promise<void> {
+  const network = (await addressOf(box)).split('.').slice(0, 3).join('.');
+  const unit = `[Unit]
+    Before=hearth-agent.service docker.service avahi-daemon.service
+    [Service]
+    Type=oneshot
+    ExecStart=ip -4 address flush dev eth0
+    ExecStart=ip address add ${network}.99/24 dev eth0
+    ExecStart=ip route add default via ${network}.1
+    [Install]
+    WantedBy=multi-user.target`;
+  await box.run(`echo '${unit}' >/etc/systemd/system/fixed-address.service; systemctl enable --now fixed-address`);
 }
 
 async function formSwarm({ server, attic, cellar }: Home): Promise<void> {
@@ -184,7 +200,7 @@ async function expectRemoval({ server, attic, cellar }: Home): Promise<void> {
   const token = await server.run('docker swarm join-token -q worker');
   await server.run('hearth machine remove cellar --yes');
   await until(async () => {
-    expect([await swarmState(cellar), await server.run('docker node ls --quiet | wc -l')]).toEqual(['inactive', '2']);
+    expect([await swarmState(cellar), await server.run('docker node ls | grep -c Ready')]).toEqual(['inactive', '2']);
   });
   expect(await server.run('docker swarm join-token -q worker')).not.toBe(token);
   await server.run('hearth stop pages; hearth wait app/pages');

@@ -25,10 +25,9 @@ async fn call(gate: &StoredDeclarations, request: Value) -> Result<(), BackendEr
     check(&gate.agent, &from_value::<Request>(request).unwrap()).await
 }
 
-/// Declares the sample with some other fields, and returns the request for it.
-async fn declare_service(gate: &StoredDeclarations, fields: &Value) -> Value {
+/// Declares the sample, and returns the request for it.
+async fn declare_service(gate: &StoredDeclarations) -> Value {
     let mut service = json!(sample_service("web@sha256:a"));
-    service["spec"].as_object_mut().unwrap().extend(fields.as_object().unwrap().clone());
     service["spec"]["networks"][0]["name"] = "pages".into();
     declare(gate, "Container", "web", service["spec"].clone()).await;
     service["spec"]["networks"][0]["name"] = "hearth_household_pages".into();
@@ -57,9 +56,10 @@ async fn swarm_is_unusable_before_its_approval() {
     let (gate, _folder) = start().await;
     declare(&gate, "Network", "pages", json!({ "overlay": true, "subnet": "10.89.4.0/24" })).await;
     let scale = |replicas| json!({ "ScaleService": { "uid": "web", "replicas": replicas, "note": "" } });
-    let requests = [declare_service(&gate, &json!({})).await, scale(2), json!("WorkerToken")];
-    for (spec, is_approved) in [(json!({ "excluded": true }), false), (json!({}), false), (json!({}), true)] {
-        declare_member(&gate, "main", spec).await;
+    let requests = [declare_service(&gate).await, scale(2), json!("WorkerToken")];
+    assert!(call(&gate, json!("WorkerToken")).await.is_err());
+    declare_member(&gate, "main", json!({})).await;
+    for is_approved in [false, true] {
         if is_approved {
             approve_as_root(&gate).await;
         }
@@ -77,23 +77,27 @@ async fn service_has_limits_and_declaration_of_container() {
     let (gate, _folder) = start().await;
     declare_member(&gate, "main", json!({})).await;
     approve_as_root(&gate).await;
-    for declared in [
-        json!({ "capabilities": ["SYS_ADMIN"] }),
-        json!({ "capabilities": ["ALL"] }),
-        json!({ "hostNetwork": true }),
-        json!({ "devices": ["/dev/dri"] }),
-        json!({ "mounts": [{ "volume": "data", "path": "/data" }] }),
-        json!({ "ports": [{ "hostPort": 8080, "containerPort": 8080 }] }),
-        json!({ "tmpfs": [{ "path": "/tmp/../proc" }] }),
-        json!({ "files": [{ "path": "../../dev/null" }] }),
-        json!({ "workingDir": "/proc/self/fd/7" }),
-        json!({ "labels": [{ "name": "hearth.dev/uid", "value": "web" }] }),
-        json!({ "replicas": null, "capabilities": ["SYS_ADMIN"] }),
-    ] {
-        assert!(call(&gate, declare_service(&gate, &declared).await).await.is_err(), "{declared}");
-    }
-    let valid = declare_service(&gate, &json!({})).await;
+    let valid = declare_service(&gate).await;
     assert_eq!(call(&gate, valid.clone()).await, Ok(()));
+    // These are refused before any declaration is read.
+    for (field, value, limit) in [
+        ("capabilities", json!(["NET_ADMIN"]), "with granted capabilities"),
+        ("capabilities", json!(["ALL"]), "with granted capabilities"),
+        ("hostNetwork", json!(true), "with hostNetwork"),
+        ("devices", json!(["/dev/dri"]), "with devices"),
+        ("mounts", json!([{ "volume": "data", "path": "/data" }]), "with mounts"),
+        ("ports", json!([{ "hostPort": 8080, "containerPort": 8080 }]), "with ports"),
+        ("tmpfs", json!([{ "path": "/tmp/../proc" }]), "must not cover"),
+        ("files", json!([{ "path": "../../dev/null", "mode": "0400" }]), "must not cover"),
+        ("workingDir", json!("/proc/self/fd/7"), "must be in the image"),
+        ("labels", json!([{ "name": "hearth.dev/uid", "value": "web" }]), "must not be Hearth's"),
+        ("replicas", Value::Null, "out of range"),
+    ] {
+        let mut request = valid.clone();
+        request["ApplyService"]["spec"][field] = value;
+        let refusal = call(&gate, request).await.unwrap_err();
+        assert!(refusal.message().contains(limit), "{field}: {refusal}");
+    }
     for (field, undeclared) in [
         ("name", json!("hearth_household_other")),
         ("image", json!("web@sha256:b")),
