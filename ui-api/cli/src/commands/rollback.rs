@@ -132,6 +132,10 @@ fn restored_spec(earlier: &Value, current: &Value, out: &Output) -> Value {
 
 /// The command that undoes a write, if the write changed the spec.
 pub(super) fn undo_hint(target: &Target, client: &Client, before: &Value, written: &Value) -> Option<String> {
+    // A rollback leaves an app on its machine.
+    if before["spec"]["node"] != written["spec"]["node"] {
+        return None;
+    }
     let generation = |object: &Value| object["metadata"]["generation"].as_i64();
     let (before, written) = (generation(before)?, generation(written)?);
     let namespace_flag = target.namespace_flag(client.namespace());

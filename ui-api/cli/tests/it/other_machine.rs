@@ -101,7 +101,7 @@ async fn folders_and_disks_serve_only_their_machine() {
     has(&attempt(&server, "disk --node cellar").await.stderr, "no machine \"cellar\"");
     let grant = "permissions: { folders: [{ folder: films, path: /films }] }";
     apply(&server, &app("player", &format!("node: attic, storage: tank, {grant}"))).await;
-    let import = manifest("Import", "old", "source: compose/old, plan: { namespace: household, app: old }");
+    let import = manifest("Import", "old", "source: 'compose:old', plan: { namespace: household, app: old }");
     let output = server.apply(&import, &[]).await;
     assert_eq!(output.exit, Exit::Done, "{output:?}");
     let refused = [

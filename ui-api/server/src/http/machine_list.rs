@@ -23,8 +23,12 @@ pub(super) async fn list(Authorized(access): Authorized) -> Json<List<ListedMach
     let (store, state) = (access.store(), access.state());
     let issues = overview::read(store, state.mirror(), state.issues.list_open(store), access.caller()).issues;
     let address = state.machine.as_ref().and_then(|it| Some(it.addresses.list().first()?.to_string()));
-    let mut items =
-        vec![ListedMachine { version: Some(VERSION.into()), address, ..describe(&access, MAIN, &issues) }];
+    let running = state.mirror().and_then(|mirror| Some(mirror.state().heartbeat?.version));
+    let mut items = vec![ListedMachine {
+        version: running.or_else(|| Some(VERSION.into())),
+        address,
+        ..describe(&access, MAIN, &issues)
+    }];
     for machine in store.list(&Query::of::<Machine>()).items {
         if machine.name() == MAIN {
             continue;

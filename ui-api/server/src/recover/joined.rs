@@ -1,9 +1,10 @@
 //! What is taken from the record of an app on a joined machine. That machine may have written anything into it.
 
 use hearth_controllers::app::Record;
-use hearth_engine::{Key, Store};
+use hearth_engine::{Key, Object, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::{App, SYSTEM};
+use hearth_meta::labels::{OWNER_UID, PACKAGE};
 use hearth_meta::node::set_node;
 use serde_json::json;
 
@@ -46,17 +47,18 @@ pub(super) fn confine(
     record.app.body.insert("spec".into(), json!(spec));
     record.app.body.remove("status");
     record.app.metadata.owner_references = None;
-    record
-        .app
-        .metadata
-        .labels
-        .iter_mut()
-        .for_each(|all| all.retain(|name, _| name == hearth_meta::labels::PACKAGE));
+    record.app.metadata.labels.iter_mut().for_each(|all| all.retain(|name, _| name == PACKAGE));
     set_node(&mut record.app.metadata, node);
-    record
-        .children
-        .retain(|child| KEPT_KINDS.contains(&child.kind.as_str()) && child.spec()["node"].is_null());
+    record.children.retain(|child| is_own_part(child, record.app.uid()));
     Ok((record, left_out))
+}
+
+/// The record has made the App its only owner. It must not name another app or machine in any other way.
+fn is_own_part(part: &Object, app_uid: &str) -> bool {
+    let label = part.metadata.labels.as_ref().and_then(|all| all.get(OWNER_UID)).map(String::as_str);
+    KEPT_KINDS.contains(&part.kind.as_str())
+        && part.spec()["node"].is_null()
+        && [label, part.spec()["instance"].as_str()].into_iter().flatten().all(|uid| uid == app_uid)
 }
 
 /// Key and uid of the parts of this machine's database servers that have no object. They hold the data of its apps.
