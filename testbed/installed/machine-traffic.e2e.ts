@@ -42,7 +42,8 @@ async function openApps({ server, laptop, machines: { attic } }: Home): Promise<
   for (const name of ['friend', 'stranger']) await applyApp(server, name);
   await declare(server, 'notes', { permissions: { apps: ['friend'], ports: [HOME_PORT] } });
   await declare(server, 'hub', { mainPort: 8080, permissions: { hostNetwork: true } });
-  await eventually(() => attic.run('hearth agent approve container/household/hub-web --yes'));
+  await expectStatus(server, 'app/hub', '(NeedsYou|Ready)');
+  await attic.run('hearth agent approve container/household/hub-web --yes');
   await expectPage(laptop, 'http://hub.local', 'Hello from hub');
   for (const url of ['http://notes.local', 'https://notes.local', `hearth.local:${await portOf(server, 'notes')}`]) {
     await expectPage(laptop, url, 'Hello from notes');
