@@ -23,6 +23,8 @@ export function useConnectionReason(): string | false {
 
 export function useAction<T = void>(action: (value: T) => Promise<unknown>, onDone?: () => void): Action<T> {
   const unavailable = useConnectionReason();
-  const { mutate, isPending, isSuccess, error, reset } = useMutation({ mutationFn: action, onSuccess: onDone });
+  // The library passes a second argument, which an optional parameter of the action would receive.
+  const mutationFn = (value: T) => action(value);
+  const { mutate, isPending, isSuccess, error, reset } = useMutation({ mutationFn, onSuccess: onDone });
   return { run: mutate, unavailable, isAsked: isPending || isSuccess, error, reset };
 }
