@@ -1,7 +1,7 @@
 /** An app with a database and a folder on a joined box: its backups, and the loss of each machine in turn. */
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { docker, HAS_REAL_MACHINE, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
-import { type BoxesWithDisk, DISK_UUID, installHearth, setUpBackups, withBackupDisk } from './backups';
+import { type BoxesWithDisk, DISK_UUID, installHearth, withBackupDisk } from './backups';
 import type { Box } from './box';
 import { apply, type Boxes, containersOf, timed } from './home';
 import { addBox, cutOff, expectConnection, join, reconnect } from './machines';
@@ -32,7 +32,7 @@ test('an app on a joined machine outlives the loss of each machine', LONG, ({ la
       for (const image of [`${WEB_IMAGE}:1`, PHP_IMAGE, POSTGRES_IMAGE]) await docker('pull', image);
       await installHearth(boxes);
       const attic = await timed('attic joins', () => addMachine('attic'));
-      const key = await timed('an empty home is backed up', () => setUpBackups(server));
+      const key = await timed('a target', () => addTarget(server));
       await timed('an app and a folder on attic', () => fillAttic(boxes, attic));
       await timed('a backup without room, and one with', () => backUp(server, attic, key));
       await timed('restores', () => restoreInPlace(boxes, attic));
@@ -56,6 +56,12 @@ const expectRows = ({ laptop }: Boxes, rows: string) =>
 async function addRow(boxes: Boxes, row: string): Promise<void> {
   await soon(() => boxes.laptop.run(`${GET} http://notes.local/`));
   await boxes.laptop.run(`${GET} http://notes.local/?add=${row}`);
+}
+
+/** A home without people needs no approval for it. Returns the key. */
+async function addTarget(server: Box): Promise<string> {
+  await server.run(`hearth backup add usb --disk ${DISK_UUID}`);
+  return server.run('hearth backup key 2>/dev/null');
 }
 
 async function fillAttic(boxes: Boxes, attic: Box): Promise<void> {
@@ -88,7 +94,7 @@ async function fillAttic(boxes: Boxes, attic: Box): Promise<void> {
 
 async function backUp(server: Box, attic: Box, key: string): Promise<void> {
   const kept = `${INSTANCES}/.hearth-kept`;
-  await server.run(`mkdir -m 700 ${kept}; mount -t tmpfs -o size=8m small ${kept}`);
+  await server.run(`mkdir -p -m 700 ${kept}; mount -t tmpfs -o size=8m small ${kept}`);
   const output = await server.run('! hearth backup now');
   expect(output).toContain('app/notes: failed; The machine main has no room');
   expect(output).toContain('folder/films: done');

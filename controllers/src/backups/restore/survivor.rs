@@ -2,11 +2,11 @@
 //! only gets its objects back.
 //!
 //! The spec comes from the backup, since a joined machine must not choose which Secrets it gets. The machine supplies the
-//! UIDs on its containers and directories, and the parts that refer to nothing else.
+//! UIDs on its containers and directories, its Volumes and its Snapshots.
 
 use hearth_engine::{Key, Object};
 use hearth_kinds::backup::ItemStatus;
-use hearth_kinds::{Network, Restore, SYSTEM, Snapshot, Volume, database_server};
+use hearth_kinds::{Restore, SYSTEM, Snapshot, Volume, database_server};
 use hearth_meta::labels::{LINEAGE, OWNER_UID, UID};
 
 use super::app::Restored;
@@ -84,9 +84,9 @@ async fn adopt(
     secrets::restore(store, saved.secrets, app.uid(), item).await?;
     store.restore(app.clone(), &write_options()).await?;
     let mut parts = record.children;
-    parts.retain(|it| {
-        (it.is::<Network>() || it.is::<Volume>() || it.is::<Snapshot>()) && is_part(&it.key(), &app)
-    });
+    // Not its Network, whose subnet would count in the proxy's rules. A record makes the App the only owner of each part.
+    parts.retain(|it| it.is::<Volume>() || it.is::<Snapshot>());
+    parts.retain(|it| is_part(&it.key(), &app) && it.spec()["instance"] == app.uid());
     // The App's controller may have been faster, and creates what is refused here.
     let options = write_options();
     futures::future::join_all(Vec::from_iter(parts.into_iter().map(|part| store.restore(part, &options))))

@@ -86,7 +86,7 @@ fn cut_off_at(simulation: &mut Simulation, run: &Value, work: &'static str) {
 }
 
 #[test]
-fn joined_app_is_restored_copied_and_tested() {
+fn long_joined_app_is_restored_copied_and_tested() {
     let mut simulation = home(71, &[]);
     succeed(&mut simulation, &restore("copy", json!({ "item": "app/ledger", "as": "copy" })));
     assert_eq!(read_state(&simulation, "copy"), ("saved".into(), OLD));
@@ -98,7 +98,7 @@ fn joined_app_is_restored_copied_and_tested() {
 }
 
 #[test]
-fn machine_that_is_cut_off_fails_only_its_items() {
+fn long_machine_that_is_cut_off_fails_only_its_items() {
     let mut simulation = home(72, &[page("wiki"), object("Folder", "films", &json!({ "node": "attic" }))]);
     cut_off_at(&mut simulation, &backup("second"), "copy");
     Running::wait(&mut simulation, Duration::from_mins(1)).unwrap();
@@ -175,9 +175,15 @@ fn long_interrupted_exchange_holds_up_no_other_restore() {
 }
 
 #[test]
-fn new_first_machine_keeps_newer_data_of_joined_one() {
+fn long_new_first_machine_keeps_newer_data_of_joined_one() {
     let mut lost =
         home(76, &[secret("sesame"), on_attic(crate::shared_databases::user("feeds", "PostgreSQL", 17))]);
+    // It is restored first, and may get a subnet that is in use on the joined machine.
+    lost.apply(&page("agenda"));
+    wait_until(&mut lost, "the app", |it| status(it, "App", "agenda")["summary"] == "Ready");
+    succeed(&mut lost, &backup("second"));
+    wait_until_ready(&mut lost, "ledger");
+    write_notes(&lost, "newest");
     update(&mut lost);
     let mut new = super::new_machine::open_backups_of(&lost);
     let away = complete(&mut new, &restore("away", json!({ "item": "home" })));
@@ -191,8 +197,11 @@ fn new_first_machine_keeps_newer_data_of_joined_one() {
     succeed(&mut new, &restore("again", json!({ "item": "home" })));
     wait_until_ready(&mut new, "feeds");
     Running::wait(&mut new, Duration::from_mins(1)).unwrap();
-    assert_eq!(read_state(&new, "ledger"), ("changed".into(), NEW));
+    assert_eq!(read_state(&new, "ledger"), ("newest".into(), NEW));
     assert_eq!(new.machines_running("household", "ledger"), ["attic"]);
+    for (kind, name) in [("Network", "ledger"), ("Container", "ledger-web"), ("Route", "ledger")] {
+        wait_until(&mut new, kind, |it| status(it, kind, name)["summary"] == "Ready");
+    }
     succeed(&mut new, &backup("afterwards"));
     let uid = new.store().get(&key("BackupTarget", "/nas")).unwrap().uid().to_owned();
     assert!(new.block_on(machine_of(&new, "ledger").show_key(&uid, None)).is_err());
