@@ -209,6 +209,12 @@ impl Controller for NetworkController {
         Ok(NetworkObservation { network, ownership, baseline, subnet_change, missing_swarm })
     }
 
+    /// That it is absent after a move to another machine is no drift.
+    fn desired_hash(&self, desired: &Desired<Network>, _: &NetworkObservation) -> Option<String> {
+        let node = desired.object.metadata.labels.as_ref()?.get(hearth_meta::labels::NODE)?;
+        Some(spec_hash(&(&desired.object.spec, node)))
+    }
+
     fn diff(&self, desired: &Desired<Network>, observed: &NetworkObservation) -> Comparison {
         compare(desired, observed)
     }

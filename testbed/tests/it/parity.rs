@@ -32,6 +32,8 @@ fn kinds_have_type_schema_example_and_controller() {
         }
         let modules = [
             file_name.replace("host_", "host/"),
+            file_name.replace("swarm_", "swarm/"),
+            file_name.replace("move", "relocation"),
             format!("backups/{}", file_name.replace("backup_", "")),
             format!("shared_databases/{}", file_name.replace("database_", "")),
         ];

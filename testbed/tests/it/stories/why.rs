@@ -34,7 +34,7 @@ use disks::{
     drive_has_changed, mirror_is_damaged, mirror_loses_a_drive,
 };
 use domain::{authority_refuses, home_answers_everybody, router_drops_answers, token_is_wrong};
-use moving_apps::{app_has_left_its_data, new_machine_lacks_a_device};
+use moving_apps::{app_has_left_its_data, new_machine_is_removed};
 use moving_in::app_starts_before_its_data_is_copied;
 use network::{address_is_on_trial, interface_is_unknown};
 use remote::{network_of_device_changes, nobody_has_signed_in, provider_shares_its_address};
@@ -115,7 +115,7 @@ why_tests! {
     why_reports_network_unconfirmed: NetworkUnconfirmed by address_is_on_trial;
     why_reports_network_reverted: NetworkReverted by interface_is_unknown;
     why_reports_import_failed: ImportFailed by app_starts_before_its_data_is_copied;
-    why_reports_move_failed: MoveFailed by new_machine_lacks_a_device;
+    why_reports_move_failed: MoveFailed by new_machine_is_removed;
     why_reports_copy_left_behind: CopyLeftBehind by app_has_left_its_data;
     why_reports_invalid_spec: InvalidSpec by package_is_invalid;
     why_reports_image_not_present: ImageNotPresent by image_is_never_pulled;

@@ -1,20 +1,21 @@
 //! Faults of a move between machines.
 
-use hearth_engine::Query;
+use hearth_engine::{Object, Query, WriteOptions};
 use serde_json::json;
 
 use super::{RootCause, machine, volume_data_dir};
 use crate::test_server::{TestServer, web_app};
 
-pub(super) async fn new_machine_lacks_a_device(server: &TestServer) -> RootCause {
-    server.apply(&json!({ "apiVersion": "hearth.dev/v1", "kind": "Machine", "metadata": { "name": "attic" }, "spec": {} })).await;
-    machine(server).plug_in_device("/dev/ttyUSB7");
-    let mut app = web_app(server, "radio").await;
-    app["spec"]["permissions"] = json!({ "devices": [{ "path": "/dev/ttyUSB7" }] });
-    server.apply(&app).await;
-    server.wait_for_summary("App", "radio", "Ready").await;
-    app["spec"]["node"] = "attic".into();
-    server.apply(&app).await;
+/// Admission refuses an unknown machine, so it is written as if that had been removed afterwards.
+pub(super) async fn new_machine_is_removed(server: &TestServer) -> RootCause {
+    server.install(&web_app(server, "radio").await).await;
+    let send_away = |stored: &Object| {
+        let mut app = stored.clone();
+        app.body["spec"]["node"] = "attic".into();
+        Ok(app)
+    };
+    let key = server.find("App", "radio").unwrap().key();
+    server.store().update(&key, &WriteOptions::controller("test"), send_away).await.unwrap();
     let find = async || server.store().list(&Query::of::<hearth_kinds::Move>()).items.pop();
     let name = &*format!("move/{}", server.wait_for("the move begins", find).await.name()).leak();
     (name, name)
