@@ -149,15 +149,17 @@ async function expectRollingUpdate({ server, laptop, attic, cellar }: Home): Pro
 }
 
 async function expectReplacement({ server, laptop, cellar }: Home): Promise<void> {
-  const failed = await underRequests(laptop, '', () =>
-    timed('from the death of a worker to three ready replicas (goal: 60 s)', async () => {
+  const failed = await underRequests(laptop, '', async () => {
+    // The share is that of the minute after the death, so that a quicker replacement does not raise it.
+    const minute = laptop.run('sleep 60');
+    await timed('from the death of a worker to three ready replicas (goal: 60 s)', async () => {
       await cellar.cut();
       await until(async () => {
         const { ready, nodes } = (await statusOf(server, 'app/pages')).replicas;
         expect([ready, nodes.includes('cellar')]).toEqual([3, false]);
       });
-    }),
-  );
+    }).finally(() => minute);
+  });
   expect(failed).toBeLessThan(0.01);
   await cellar.boot();
   await expectSpread(server, 'pages');

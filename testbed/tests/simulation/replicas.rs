@@ -7,9 +7,7 @@ use futures::FutureExt;
 use hearth_backends::contract::swarm::manager_runs_and_replaces_replicas;
 use hearth_backends::swarm::{SwarmState, Worker};
 use hearth_backends::{Services, Swarm};
-use hearth_controllers::app::validate_inline_compose;
 use hearth_fake::Behaviour;
-use hearth_kinds::App;
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
@@ -112,20 +110,23 @@ fn replicas_follow_scale_secret_state_and_updates() {
 
 #[test]
 fn what_replicas_cannot_have_is_refused_with_reason() {
-    let parse = |fields: &Value| serde_json::from_value::<App>(pages(1, fields)).unwrap();
+    let mut simulation = home(4, &[]);
+    let mut write = |fields: &Value| {
+        let task = simulation.start_apply(&pages(1, fields));
+        simulation.join(task).map_err(|error| format!("{error:?}"))
+    };
     let with_data = "services: { web: { image: 'web:1', volumes: ['./data:/data'] } }";
     for (fields, reason) in [
         (json!({ "compose": with_data }), "a data directory is on one machine"),
         (json!({ "permissions": { "devices": [{ "path": "/dev/dri" }] } }), "a device is on one machine"),
         (json!({ "permissions": { "hostNetwork": true } }), "share the ports of a machine"),
-        (json!({ "node": "attic" }), "needs an app that was created with node: Any"),
+        (json!({ "node": "main" }), "needs an app that was created with node: Any"),
     ] {
-        let app = parse(&fields);
-        let problems = [hearth_kinds::app::validate(&app, None), validate_inline_compose(&app)].concat();
-        assert!(problems.iter().any(|problem| problem.to_string().contains(reason)), "{problems:?}");
+        let refusal = write(&fields).unwrap_err();
+        assert!(refusal.contains(reason), "{refusal}");
     }
-    let moved = hearth_kinds::app::validate(&parse(&json!({ "node": "main" })), Some(&parse(&json!({}))));
-    assert_eq!(moved[0].field, "spec.node");
+    write(&json!({})).unwrap();
+    assert!(write(&json!({ "node": "main" })).unwrap_err().contains("cannot change between Any"));
 }
 
 #[test]

@@ -21,10 +21,15 @@ const COMPOSE_VALIDATION: SlowValidation =
 
 /// The fields of the spec that decide whether its compose file may run.
 const COMPOSE_FIELDS: [&str; 6] = ["compose", "mainPort", "mainService", "oidc", "permissions", "values"];
+/// Further ones with `node: Any`. A database replaces the service of its name, which may have a data directory.
+const REPLICA_FIELDS: [&str; 3] = ["databases", "node", "replicas"];
 
 fn compose_input(app: &Value) -> Option<Value> {
     let spec = app["spec"].as_object().filter(|spec| spec.get("compose").is_some_and(Value::is_string))?;
-    let is_input = |(name, _): &(&String, &Value)| COMPOSE_FIELDS.contains(&name.as_str());
+    let has_replicas = app["spec"]["node"] == hearth_meta::node::ANY;
+    let is_input = |(name, _): &(&String, &Value)| {
+        COMPOSE_FIELDS.contains(&name.as_str()) || has_replicas && REPLICA_FIELDS.contains(&name.as_str())
+    };
     Some(spec.iter().filter(is_input).map(|(name, value)| (name.clone(), value.clone())).collect())
 }
 

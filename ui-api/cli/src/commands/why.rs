@@ -220,6 +220,9 @@ fn fix_of(root: &Step<'_>, reason: Option<Reason>) -> String {
         (Some(Reason::ApprovalRequired), Some(node)) => {
             format!("Run `sudo hearth agent approve` on the machine {node}")
         }
+        (Some(Reason::ApprovalRequired), None) if root.reference.kind == "SwarmMember" => {
+            "Run `sudo hearth agent approve` on the first machine".into()
+        }
         (Some(Reason::BackendUnavailable | Reason::AgentUnavailable), Some(node)) => {
             format!("See what is wrong with the machine {node} in `hearth doctor`")
         }
