@@ -195,7 +195,7 @@ impl RestoreProcedure {
                 }
             }
             Item::App { .. } if restore.spec.paths.is_empty() => {
-                return app::prepare(on, restore, (from, description), phase).await;
+                return Box::pin(app::prepare(on, restore, (from, description), phase)).await;
             }
             Item::App { namespace, name } => {
                 let app = self.0.store.get(&Key::of::<App>(namespace, name));

@@ -111,7 +111,7 @@ const LIBRARIES: &[&str] = &[
 
 /// External crates that only some crates may use: those that do I/O, and `anyhow`, whose errors callers cannot match.
 const RESTRICTED: &[(&str, &[&str])] = &[
-    ("anyhow", &["hearth-agent", "hearth-server", "hearth-cli"]),
+    ("anyhow", &["hearth-agent", "hearth-server", "hearth-simulation", "hearth-cli"]),
     (
         "axum",
         &[
@@ -141,6 +141,7 @@ const RESTRICTED: &[(&str, &[&str])] = &[
     (
         "rustix",
         &[
+            "hearth-link",
             "hearth-agent",
             "hearth-linux",
             "hearth-avahi",
@@ -150,10 +151,13 @@ const RESTRICTED: &[(&str, &[&str])] = &[
             "hearth-cli",
         ],
     ),
-    ("rustls", &["hearth-docker", "hearth-domain", "hearth-receiver", "hearth-server", "hearth-cli"]),
+    (
+        "rustls",
+        &["hearth-link", "hearth-docker", "hearth-domain", "hearth-receiver", "hearth-server", "hearth-cli"],
+    ),
     ("sqlx", &["hearth-engine"]),
     ("zbus", &["hearth-avahi"]),
-    ("tokio-rustls", &["hearth-receiver", "hearth-server", "hearth-cli"]),
+    ("tokio-rustls", &["hearth-link", "hearth-receiver", "hearth-server", "hearth-cli"]),
 ];
 
 /// Crates that only contain data types and pure functions.

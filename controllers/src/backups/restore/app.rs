@@ -76,7 +76,7 @@ pub(super) async fn prepare(
     let live = home.store.get(&Object::from_typed(&app).key()).map(|it| it.typed::<App>()).transpose()?;
     if phase.item.phase == ItemPhase::Pending
         && !copy::is_copy(restore)
-        && survivor::take_back(home, restore, saved, &mut phase.item).await?
+        && Box::pin(survivor::take_back(home, restore, saved, &mut phase.item)).await?
     {
         return files::finish(phase);
     }
