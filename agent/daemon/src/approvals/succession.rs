@@ -30,12 +30,8 @@ impl Record {
     fn share_with_placeholders(&mut self, store: &Store) {
         for placeholder in store.list(&Query::of::<Container>()).items {
             let container = placeholder.annotation(PLACEHOLDER_FOR).and_then(|uid| store.by_uid(uid));
-            for grant in container.iter().flat_map(|container| Grant::list(container)) {
-                let same = Grant::list(&placeholder).into_iter().find(|it| it.privilege == grant.privilege);
-                let pair = same
-                    .map(|same| [same, grant])
-                    .filter(|pair| pair.iter().any(|it| self.approved.contains(it)));
-                self.approved.extend(pair.into_iter().flatten());
+            if let Some(container) = container.filter(|it| it.is::<Container>()) {
+                share(&mut self.approved, [Grant::list(&placeholder), Grant::list(&container)]);
             }
         }
     }
@@ -59,6 +55,15 @@ impl Record {
     }
 }
 
+/// All grants or none. The server could otherwise combine those of two apps, such as the host's network and NET_ADMIN.
+fn share(approved: &mut BTreeSet<Grant>, pair: [Vec<Grant>; 2]) {
+    let [one, other] =
+        pair.each_ref().map(|grants| BTreeSet::from_iter(grants.iter().map(|it| &it.privilege)));
+    if one == other && pair.iter().any(|grants| grants.iter().all(|grant| approved.contains(grant))) {
+        approved.extend(pair.into_iter().flatten());
+    }
+}
+
 fn app_of(object: &Object) -> Option<&String> {
     object.metadata.labels.as_ref()?.get(OWNER_UID)
 }
@@ -67,4 +72,32 @@ fn app_of(object: &Object) -> Option<&String> {
 fn is_installed(app: &str, store: &Store) -> bool {
     let networks = store.list(&Query::of::<Network>()).items;
     networks.iter().any(|network| app_of(network).is_some_and(|owner| owner == app))
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_agent_client::approvals::Privilege;
+    use hearth_meta::ObjectRef;
+
+    use super::{BTreeSet, Grant, share};
+
+    #[test]
+    fn placeholder_does_not_combine_approvals_of_two_apps() {
+        let [vpn, hub] = ["vpn", "hub"].map(|name| {
+            let object = ObjectRef::namespaced("Container", "household", name);
+            let privileges = [Privilege::HostNetwork, Privilege::Capability("NET_ADMIN".into())];
+            Vec::from(privileges.map(|privilege| Grant {
+                object: object.clone(),
+                uid: name.into(),
+                privilege,
+            }))
+        });
+        let mut approved = BTreeSet::from([hub[0].clone(), vpn[1].clone()]);
+        share(&mut approved, [vpn.clone(), hub.clone()]);
+        share(&mut approved, [vpn.clone(), hub[..1].to_vec()]);
+        assert_eq!(approved.len(), 2);
+        approved.insert(hub[1].clone());
+        share(&mut approved, [vpn, hub]);
+        assert_eq!(approved.len(), 4);
+    }
 }
