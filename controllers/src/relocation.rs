@@ -45,7 +45,7 @@ mod prepare;
 mod step;
 
 pub use left_behind::{assign_app, find_left_copies};
-pub(crate) use parts::{destination, is_under_way, list_moves, new_move};
+pub(crate) use parts::{destination, find_closing_move, is_under_way, list_moves, new_move};
 use prepare::Readiness;
 pub use step::MoveStep;
 

@@ -58,7 +58,7 @@ impl Agent {
         config.launches_server &= !link.is_joined();
         let approvals = Approvals::open(&state.directory, store.clone(), state.is_new_machine)?;
         let backends = policy::guard(backends, &approvals, &config);
-        let mirror = Mirror::new(store.clone(), &backends, approvals.clone(), &config);
+        let mirror = Mirror::new(store.clone(), &backends, approvals.clone(), &config, link.is_joined());
         Ok(Arc::new(Self { config, launcher: Launcher::default(), link, store, mirror, backends, approvals }))
     }
 }

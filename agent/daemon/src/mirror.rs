@@ -35,6 +35,7 @@ pub(crate) use store::open_store;
 pub struct Mirror {
     store: Store,
     engine: Engine,
+    is_joined: bool,
     data_dir: PathBuf,
     docker_socket: PathBuf,
     resync_interval: Duration,
@@ -58,7 +59,13 @@ struct State {
 }
 
 impl Mirror {
-    pub(crate) fn new(store: Store, backends: &Backends, approvals: Approvals, config: &Config) -> Self {
+    pub(crate) fn new(
+        store: Store,
+        backends: &Backends,
+        approvals: Approvals,
+        config: &Config,
+        is_joined: bool,
+    ) -> Self {
         let published = [config.listen].into_iter().chain(config.lan_listen);
         let server_ports =
             published.filter(|address| !address.ip().is_loopback()).map(|address| address.port());
@@ -74,6 +81,7 @@ impl Mirror {
         Self {
             engine,
             store,
+            is_joined,
             data_dir: config.data_dir.clone(),
             docker_socket: config.docker.trim_start_matches("unix://").into(),
             resync_interval: config.resync_interval,

@@ -343,6 +343,10 @@ pub(super) fn last_admitted(desired: &Desired<App>, saved: &Files, settings: &Ap
     };
     super::saved_spec::confine(&mut app.spec, &desired.object);
     let admitted = admit_app(&app, saved, settings).ok()?;
+    if super::saved_spec::may_be_forged(&desired.object) {
+        app.spec.permissions.clone_from(&desired.object.spec.permissions);
+        app.spec.data.clone_from(&desired.object.spec.data);
+    }
     let desired = Desired { object: Arc::new(app), ..desired.clone() };
     Some(Source::new(desired, admitted, settings))
 }

@@ -2,14 +2,19 @@
 
 use hearth_kinds::app::AppValue;
 use hearth_kinds::{App, AppSpec};
-use hearth_meta::node::{MAIN, node_of};
+use hearth_meta::node::{ANY, MAIN, node_of};
+
+/// Whether a joined machine may have had the files. They move with the app, which then names the first machine.
+pub(super) fn may_be_forged(app: &App) -> bool {
+    node_of(&app.metadata) != MAIN || app.spec.node.as_deref().is_some_and(|node| node != ANY)
+}
 
 /// An earlier spec never moves the app. A joined machine could have written it, and so must not gain another Secret,
 /// address or app by it.
 pub(super) fn confine(saved: &mut AppSpec, app: &App) {
     let current = &app.spec;
     saved.node.clone_from(&current.node);
-    if node_of(&app.metadata) == MAIN {
+    if !may_be_forged(app) {
         return;
     }
     let secret = |value: &AppValue| Some(value.value_from.as_ref()?.secret_key_ref.name.clone());
@@ -41,5 +46,9 @@ mod tests {
         hearth_meta::node::set_node(&mut app.metadata, "attic");
         confine(&mut saved, &app);
         assert_eq!(saved, app.spec);
+        hearth_meta::node::set_node(&mut app.metadata, "main");
+        (app.spec.node, saved) = (Some("main".into()), spec(&["own", "other"]));
+        confine(&mut saved, &app);
+        assert_eq!(saved, app.spec, "after a move to the first machine");
     }
 }

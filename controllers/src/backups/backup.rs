@@ -173,7 +173,7 @@ impl BackupProcedure {
     fn find_machine(&self, item: &mut ItemStatus) -> Result<Home, Halt> {
         let Some(object) = joined::find_object(&self.0.store, &item.item) else { return Ok(self.0.clone()) };
         let machine = self.0.place(item, object.node())?;
-        if let Some(lost) = object.annotation(lost::RECOVERING_FROM) {
+        if let Some(lost) = object.annotation(lost::RECOVERING_FROM).filter(|_| object.is::<Folder>()) {
             return Err(format!("It does not have all of its files from {lost} yet; restore it").into());
         }
         // Both would write to the first machine's copy.

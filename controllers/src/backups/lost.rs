@@ -16,7 +16,7 @@ use super::backup::{all_items, item_of};
 use super::description::{Description, find_class};
 use super::joined::{find_object, find_outage};
 use super::procedure::{Halt, write_options};
-use crate::relocation::assign_app;
+use crate::relocation::{assign_app, find_closing_move};
 use crate::typed::ResourceExt;
 
 /// Annotation on a Folder, with the name of the lost machine.
@@ -35,7 +35,9 @@ pub struct LostItem {
 pub async fn list_lost(store: &Store, lost: &str, to: &str) -> Vec<LostItem> {
     let mut items = Vec::new();
     for item in all_items(store).iter().map(ToString::to_string).collect::<Vec<_>>() {
-        let is_lost = |it: &Arc<Object>| it.node() == lost || it.annotation(RECOVERING_FROM) == Some(lost);
+        let is_lost = |it: &Arc<Object>| {
+            it.node() == lost || it.is::<Folder>() && it.annotation(RECOVERING_FROM) == Some(lost)
+        };
         let Some(object) = find_object(store, &item).filter(is_lost) else { continue };
         items.push(match object.typed::<App>().ok().filter(|_| object.is::<App>()) {
             Some(app) => LostItem {
@@ -109,6 +111,17 @@ fn is_cache(app: &App, child: &Object) -> bool {
         && child.spec()["path"].as_str().and_then(|path| find_class(app, path)) == Some(DataClass::Cache)
 }
 
+/// Returns an app to the machine that it was leaving when the other one was lost, and whether that was the case. The
+/// original there is complete, and newer than any backup.
+pub(super) async fn return_to_original(home: &super::Home, app: &App, node: &str) -> Result<bool, Halt> {
+    if find_closing_move(&home.store, app.uid()).is_none_or(|it| it.spec.from != node) {
+        return Ok(false);
+    }
+    check_is_lost(&home.store, node_of(&app.metadata))?;
+    let disk = home.backends.moves.find_placement(app.uid()).await?.place.disk().map(str::to_owned);
+    reassign(&home.store, app, node, disk).await.map(|()| true)
+}
+
 /// Its Containers may be those of a newer version than the restored data, and its Cache is created again.
 pub(super) async fn forget_parts(store: &Store, app: &App) -> Result<(), Halt> {
     for child in store.dependents(app.uid()) {
@@ -129,8 +142,9 @@ pub(super) async fn reassign(
     assign_app(store, app.uid(), node).await?;
     let change = move |stored: &Object| {
         let mut new = stored.clone();
-        if let Some(spec) = new.body["spec"].as_object_mut().filter(|_| storage.is_none()) {
+        if let Some(spec) = new.body["spec"].as_object_mut() {
             spec.remove("storage");
+            spec.extend(storage.clone().map(|disk| ("storage".to_owned(), disk.into())));
         }
         Ok(new)
     };

@@ -200,6 +200,12 @@ impl RestoreProcedure {
             Item::App { namespace, name } => {
                 let app = self.0.store.get(&Key::of::<App>(namespace, name));
                 let app = app.ok_or_else(|| "The app does not exist; restore it as a whole".to_owned())?;
+                // The files could arrive after the last copy, and would be deleted with the original.
+                if crate::relocation::find_closing_move(&self.0.store, app.uid()).is_some() {
+                    return Err("The app is moving to another machine; restore again afterwards"
+                        .to_owned()
+                        .into());
+                }
                 files::restore_app_paths(app.uid(), restore, (from, &description), phase).await?
             }
         }

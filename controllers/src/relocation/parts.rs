@@ -48,6 +48,12 @@ pub(crate) fn is_under_way(record: &Move) -> bool {
         && !matches!(record.phase(), Releasing | Done | Discarding | Returned)
 }
 
+/// The Move that keeps an app stopped or closed.
+pub(crate) fn find_closing_move(store: &Store, instance: &str) -> Option<Move> {
+    let mut moves = list_moves(store, instance).into_iter().filter(is_under_way);
+    moves.find(|it| !matches!(it.phase(), MovePhase::Preparing | MovePhase::Copying))
+}
+
 pub(crate) fn list_moves(store: &Store, instance: &str) -> Vec<Move> {
     let all = store.list(&Query::of::<Move>()).items;
     all.iter().filter(|it| it.spec()["instance"] == instance).filter_map(|it| it.typed().ok()).collect()

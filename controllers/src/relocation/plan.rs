@@ -68,10 +68,13 @@ pub(super) fn plan(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<
         _ if spec.left_behind => plan_left_copy(desired, observed),
         MovePhase::Discarding => when_there((&spec.to, observed.to), MoveStep::Discard),
         _ if is_abandoned(&desired.object) => step(MoveStep::Abandon),
+        // Neither copy is deleted while the machine of the other may be dead.
+        MovePhase::Releasing if observed.to == Presence::Away => Plan::wait(wait_for(&spec.to)),
         MovePhase::Releasing => when_there((&spec.from, observed.from), MoveStep::Release),
         _ if has_lost_app => step(MoveStep::Abandon),
         // Nothing leads back, so a person has to repair the app where it is.
         MovePhase::Returning if observed.from == Presence::Removed => step(MoveStep::Abandon),
+        MovePhase::Returning if observed.from == Presence::Away => Plan::wait(wait_for(&spec.from)),
         MovePhase::Returning if observed.status.started && !is_stopped(desired, observed) => {
             Plan::wait(wait(format!("Waiting for the app to stop on {}", spec.to)))
         }

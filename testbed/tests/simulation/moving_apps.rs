@@ -359,3 +359,20 @@ fn copy_on_a_returned_machine_waits_for_a_person() {
     story.expect_only_on("attic");
     assert!(!attic.read_data(&story.rows).contains_key("late"));
 }
+
+#[test]
+fn long_failed_move_keeps_the_copy_of_a_silent_machine() {
+    let mut story = Story::new(1, small(&json!({})));
+    story.expect_open_on("attic");
+    story.simulation.machine_of("cellar").set_behaviour(WEB, Behaviour::Unhealthy);
+    story.send_to("cellar");
+    story.reach(MovePhase::Starting);
+    story.simulation.partition("attic");
+    story.simulation.wait(Duration::from_mins(3)).unwrap();
+    assert_eq!(
+        (story.moves()[0].phase(), story.count_on("cellar")),
+        (MovePhase::Returning, Some(story.count))
+    );
+    story.simulation.heal("attic");
+    story.expect_only_on("attic");
+}

@@ -17,6 +17,7 @@ use hearth_engine::controller::PreviewedStep;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Object, Query, WriteError, WriteOptions};
 use hearth_kinds::core::Namespace;
+use hearth_kinds::home_network::PROXY_LOCATION;
 use hearth_meta::Problem;
 use hearth_meta::labels::{LINEAGE, OWNER_UID};
 
@@ -130,6 +131,10 @@ impl Mirror {
         options: &WriteOptions,
     ) -> Result<Arc<Object>, WriteError> {
         let mut copy = copy_of(object, lineage);
+        if !self.is_joined {
+            // It leads to rules that redirect connections, which only a joined machine needs.
+            copy.metadata.annotations.get_or_insert_default().remove(PROXY_LOCATION);
+        }
         let owner = copy.metadata.labels.as_ref().and_then(|labels| labels.get(OWNER_UID));
         let has_generation = copy.metadata.generation.is_some_and(|number| (1..i64::MAX).contains(&number));
         if !is_id(copy.uid()) || owner.is_some_and(|uid| !is_id(uid)) || !has_generation {

@@ -9,6 +9,7 @@ use hearth_kinds::app::{DataClass, HookEvent, HookResult};
 use hearth_kinds::backup::{ItemPhase, ItemStatus, Run};
 use hearth_kinds::core::Secret;
 use hearth_kinds::{App, Backup, Power, Revision, Volume};
+use hearth_meta::node::MAIN;
 use hearth_meta::{Reason, SignedDuration, Summary};
 
 use crate::app::{RECORD, Record};
@@ -75,6 +76,10 @@ impl AppContents {
         let mut record = files.get(RECORD).and_then(|bytes| Record::parse(bytes).ok());
         // The containers in the record may be those of another version than the spec.
         record.iter_mut().for_each(|record| record.app = object.clone());
+        // A joined machine must not choose the Secrets.
+        if let Some(record) = record.as_mut().filter(|_| object.node() != MAIN) {
+            record.children = store.dependents(app.uid()).iter().map(|it| Object::clone(it)).collect();
+        }
         let used = record.iter().flat_map(Record::secrets).map(|(name, _)| name);
         let names = BTreeSet::from_iter(
             used.chain(app.spec.image_pull_secrets.iter().map(|secret| secret.name.clone())),

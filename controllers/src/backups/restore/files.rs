@@ -35,8 +35,11 @@ pub(super) async fn ensure_folder(
     let node = node_of_item(&phase.item);
     let elsewhere = home.store.get(&key).filter(|live| live.node() != node);
     if let Some(live) = &elsewhere {
-        // An attempt that has failed may be repeated with another machine.
-        lost::check_is_lost(&home.store, live.annotation(lost::RECOVERING_FROM).unwrap_or(live.node()))?;
+        // An attempt that has failed may be repeated with another machine, or undone if the lost one returns.
+        let former = live.annotation(lost::RECOVERING_FROM).unwrap_or(live.node());
+        if former != node {
+            lost::check_is_lost(&home.store, former)?;
+        }
         lost::forget(&home.store, live).await?;
     }
     if home.store.get(&key).is_none() {

@@ -225,3 +225,20 @@ fn long_backup_of_joined_app_survives_kills() {
         assert_eq!(read_state(simulation, "ledger"), ("changed".into(), OLD));
     });
 }
+
+#[test]
+fn long_recovery_during_a_move_keeps_the_newer_original() {
+    let mut simulation = home(78, &[]);
+    simulation.add_machine("cellar").unwrap();
+    simulation.apply(&with(ledger::manifest(OLD), &json!({ "node": "cellar" })));
+    while !simulation.store().all().iter().any(|it| it.kind == "Move" && it.status()["phase"] == "Starting") {
+        simulation.step();
+    }
+    simulation.destroy("cellar");
+    wait_until(&mut simulation, "the outage", |it| {
+        status(it, "Machine", "/cellar")["connection"] == "Disconnected"
+    });
+    succeed(&mut simulation, &restore("recover", json!({ "item": "app/ledger", "node": "attic" })));
+    wait_until_ready(&mut simulation, "ledger");
+    assert_eq!(read_state(&simulation, "ledger").0, "changed");
+}
