@@ -11,7 +11,7 @@ type Home = Machines<'attic' | 'cellar'>;
 const LONG = { tag: ['@real', '@box', '@long'] };
 const PHASES = ['Preparing', 'Copying', 'Stopping', 'Finishing', 'Switching', 'Starting', 'Releasing', 'Done'];
 const IMAGES = { gitea: 'gitea/gitea:1.27.2-rootless', miniflux: 'miniflux/miniflux:2.3.3', postgres: 'postgres:17' };
-/** Records when Gitea runs, whoever has started it. All boxes have the same clock. */
+/** Records when Gitea runs, also if Docker has started it. All boxes have the same clock. */
 const WITNESS_UNIT = `[Unit]
 Before=docker.service
 [Service]
