@@ -138,11 +138,25 @@ fn read_env_file(conversion: &mut Conversion<'_>, root: &Node) {
             conversion.catalogue.variables.entry(name).or_insert(value);
         }
     }
+    let repeated: Vec<&String> =
+        kept.iter().take(literals::MAX_PASSWORDS).filter(|name| is_repeated(name, &variables)).collect();
     for names in kept.chunks(5) {
-        let reason =
-            format!("the app's Secret keeps {}; choose other values if they are published", names.join(", "));
+        let has_other_use = names.iter().any(|name| repeated.contains(&name));
+        let caveat = if has_other_use { literals::MAY_HAVE_TO_MATCH } else { "" };
+        let reason = format!(
+            "the app's Secret keeps {}; choose other values if they are published{caveat}",
+            names.join(", ")
+        );
         conversion.report.change(file, reason);
     }
+}
+
+/// Whether a password of an env file is also another password there, or that of a URL.
+fn is_repeated(name: &str, all: &BTreeMap<String, String>) -> bool {
+    let value = &all[name];
+    let in_url = format!(":{value}@");
+    let mut others = all.iter().take(MAX_ENTRIES).filter(|(other, _)| other.as_str() != name);
+    others.any(|(other, text)| text.contains(&in_url) || (text == value && names::is_secret(other)))
 }
 
 impl Conversion<'_> {

@@ -18,6 +18,10 @@ pub(super) mod examples;
 /// Each password costs a search of the file.
 pub(super) const MAX_PASSWORDS: usize = 100;
 
+/// Follows the advice to choose another password where one answer does not change all of its uses.
+pub(super) const MAY_HAVE_TO_MATCH: &str =
+    "; another setting has the same value, so change both if they must match";
+
 /// A variable of a service.
 #[derive(Clone)]
 struct Variable {
@@ -67,6 +71,10 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, services: &mut Map) {
             .report
             .warn("", format!("passwords after the first {MAX_PASSWORDS} stay readable in the App"));
     }
+    let mut uses: BTreeMap<String, usize> = BTreeMap::new();
+    for ((value, _), variables) in &passwords {
+        *uses.entry(value.clone()).or_default() += variables.len();
+    }
     for ((value, is_apart), variables) in passwords.into_iter().take(MAX_PASSWORDS) {
         let is_key = is_apart && variables.iter().all(|variable| names::is_key_of_app(&variable.name));
         let is_repeated = is_repeated(conversion, services, &value, is_key, is_apart);
@@ -74,7 +82,10 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, services: &mut Map) {
         let is_shared = variables.iter().any(|variable| variable.service != variables[0].service);
         for group in variables.chunks(if is_shared { variables.len() } else { 1 }) {
             let treatment = decide(conversion, group, &value, is_repeated);
-            group.iter().for_each(|variable| report(&mut conversion.report, variable.field(), treatment));
+            let has_other_use = uses[&value] > group.len();
+            for variable in group {
+                report(&mut conversion.report, variable.field(), treatment, has_other_use);
+            }
             if let Some(new) = apply(conversion, &group[0].name, &value, treatment) {
                 replacements.extend(group.iter().map(|variable| (variable.clone(), new.clone())));
             }
@@ -127,10 +138,10 @@ fn replace_login(
     let login = value.split_once(':').filter(|(_, password)| is_published && is_free && is_plain(password));
     let Some((user, _)) = login.filter(|_| conversion.request.count(value) <= 1) else {
         let treatment = if is_published { Treatment::StaysPublished } else { Treatment::Stays };
-        report(&mut conversion.report, variable.field(), treatment);
+        report(&mut conversion.report, variable.field(), treatment, false);
         return None;
     };
-    report(&mut conversion.report, variable.field(), Treatment::Generated);
+    report(&mut conversion.report, variable.field(), Treatment::Generated, false);
     let password = conversion.values.generate(&format!("{}_PASSWORD", variable.name), 32);
     let first = &mut conversion.catalogue.first_sign_in;
     if let (None, [secret::Part::Secret(name)]) = (&first.password, &secret::parts(&password)[..]) {
@@ -181,18 +192,22 @@ fn decide(conversion: &Conversion<'_>, variables: &[Variable], value: &str, is_r
     }
 }
 
-fn report(report: &mut ImportReport, field: String, treatment: Treatment) {
+fn report(report: &mut ImportReport, field: String, treatment: Treatment, has_other_use: bool) {
+    let caveat = if has_other_use { MAY_HAVE_TO_MATCH } else { "" };
     match treatment {
         Treatment::Stays => report.change(
             field,
-            "its value stays as it is, and is readable in the App; if it is published, change it in the file",
+            "its value stays as it is, and is readable in the App; if it is published, change it everywhere",
         ),
-        Treatment::StaysPublished => report.warn(field, "the published password or key stays; change it"),
-        Treatment::MovesToSecret => {
-            report.change(field, "its value is kept in the app's Secret; choose another if it is published")
+        Treatment::StaysPublished => {
+            report.warn(field, "the published password or key stays; change it everywhere")
         }
+        Treatment::MovesToSecret => report.change(
+            field,
+            format!("its value is kept in the app's Secret; choose another if it is published{caveat}"),
+        ),
         Treatment::MovesPublished => {
-            report.warn(field, "its default is published; answer with your own value")
+            report.warn(field, format!("its default is published; answer with your own value{caveat}"))
         }
         Treatment::Generated => report.change(field, "a generated secret replaces the value of the file"),
         Treatment::Asked => report.change(field, "the file has only an example, so it is asked"),

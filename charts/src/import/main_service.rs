@@ -7,6 +7,7 @@ use std::collections::BTreeSet;
 
 use hearth_meta::canonical_capability;
 
+use super::report::ImportReport;
 use super::variables::names::{ends_with_word, has_word};
 use super::{Conversion, entries_of, images, items_of, networks, pages, port_of, render, text_of};
 use crate::node::Node;
@@ -43,6 +44,9 @@ const PROTOCOLS_OF_MAIN: [u16; 17] =
 const WEB_PORTS: [u16; 9] = [80, 8080, 3000, 8000, 5000, 8888, 9000, 8081, 8096];
 
 const TLS_PORTS: [u16; 3] = [443, 8443, 9443];
+
+const ONLY_EXPOSED: &str =
+    "the file has the page only in `expose`, yet the whole home reaches it unless you limit access";
 
 pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainService {
     let Conversion { catalogue, report, .. } = conversion;
@@ -96,7 +100,27 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
         catalogue.access = Access::Household;
         let has_page = port.is_some() && !has_own_tls;
         report.change("access", describe_access(protection, closed_tunnel.unwrap_or(node), has_page));
+    } else if !is_offered && catalogue.access != Access::Household && is_only_exposed(node, port) {
+        report.change("access", ONLY_EXPOSED);
     }
+    report_unusable_port(report, port, has_own_tls, may_have_tls);
+    let published = tcp_ports(node).find(|entry| port_of(entry, "target") == port);
+    let published = catalogue.published_port.or_else(|| port_of(published?, "published"));
+    let (service, is_protected) = (name.clone(), protection.is_some());
+    MainService {
+        service,
+        port,
+        published,
+        has_own_tls,
+        may_have_tls,
+        is_protected,
+        uses_host_network,
+        stack_owner,
+    }
+}
+
+/// Names the reason why the app's address may not lead to a page.
+fn report_unusable_port(report: &mut ImportReport, port: Option<u16>, has_own_tls: bool, may_have_tls: bool) {
     if has_own_tls {
         report.warn(
             "mainPort",
@@ -111,19 +135,14 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
             "the file opens no port for web pages; if the image exposes none or another, set mainPort of the App",
         );
     }
-    let published = tcp_ports(node).find(|entry| port_of(entry, "target") == port);
-    let published = catalogue.published_port.or_else(|| port_of(published?, "published"));
-    let (service, is_protected) = (name.clone(), protection.is_some());
-    MainService {
-        service,
-        port,
-        published,
-        has_own_tls,
-        may_have_tls,
-        is_protected,
-        uses_host_network,
-        stack_owner,
-    }
+}
+
+/// Whether `expose` has the port, and neither `ports` nor a proxy publishes it.
+fn is_only_exposed(node: &Node, port: Option<u16>) -> bool {
+    port.is_some_and(|port| ports_of(node).contains(&port))
+        && tcp_ports(node).all(|entry| port_of(entry, "target") != port)
+        && !pages::is_proxied(node)
+        && labelled_port(node).is_none()
 }
 
 /// Whether the file shows that a port speaks HTTP: by its number, a proxy, a health check or a URL.
@@ -149,7 +168,11 @@ fn other_pages(root: &Node, main: &str, main_node: &Node) -> Option<String> {
             && is_rival(node)
     });
     let pages: Vec<String> = others
-        .filter_map(|(name, node)| Some(format!("port {} of `{name}`", guess_port(node)?)))
+        .filter_map(|(name, node)| {
+            let port = guess_port(node)?;
+            let scheme = if is_likely_https(node, port) { " (https)" } else { "" };
+            Some(format!("port {port} of `{name}`{scheme}"))
+        })
         .take(6)
         .collect();
     (!pages.is_empty()).then(|| pages.join(" or "))
@@ -180,6 +203,11 @@ fn is_other_protocol(port: u16) -> bool {
 
 fn is_usual_for_https(port: u16) -> bool {
     port % 1000 == 443 || [6901, 8834, 8920].contains(&port)
+}
+
+/// Whether a port is usual for https, and the file does not show plain HTTP. The app's address cannot lead there.
+pub(super) fn is_likely_https(node: &Node, port: u16) -> bool {
+    is_usual_for_https(port) && pages::speaks_https(node, port) != Some(false)
 }
 
 /// The owner of a network stack, if it is a VPN that opens no page on the machine.
@@ -227,6 +255,7 @@ fn is_tunnel(node: &Node) -> bool {
 
 fn describe_page(service: &str, node: &Node, port: u16, is_guess: bool) -> String {
     let others = ports_of(node).into_iter().filter(|other| *other != port && !is_other_protocol(*other));
+    let others = others.filter(|other| !is_likely_https(node, *other));
     let others: Vec<String> = others.take(5).map(|other| other.to_string()).collect();
     let page = format!("the app's address leads to port {port} of `{service}`");
     match others.is_empty() || !is_guess {

@@ -8,7 +8,7 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::catalogue::MAX_ENTRIES;
-use super::{Conversion, entries_of, literals, services_mut, siblings, text_of, values};
+use super::{Conversion, ImportRequest, entries_of, literals, services_mut, siblings, text_of, values};
 use crate::compose::{interpolate, secret, template};
 use crate::errors::ValidationErrors;
 use crate::node::{Node, Value};
@@ -25,6 +25,9 @@ const MAX_UNKNOWN_SETTINGS: usize = 5;
 
 const NO_VALUE: &str = "the files have no value; answer the question if the app needs one";
 
+const ONLY_EXAMPLE: &str =
+    "the value in the example env file is not used; answer the question if the app needs one";
+
 /// Replaces every variable by a text or a placeholder.
 pub(super) fn replace(conversion: &mut Conversion<'_>, root: &mut Node) -> Result<(), ValidationErrors> {
     let usages = usage::collect(root);
@@ -39,6 +42,7 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, root: &mut Node) -> Resul
     let image = super::main_service::guess_service(root, &app).map(|(_, main)| super::images::name(main));
     let mut resolver = Resolver {
         own_names: [format!("{:.50}", image.unwrap_or_default()), app],
+        examples: find_examples(conversion.request),
         conversion,
         root,
         usages: &usages,
@@ -51,13 +55,19 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, root: &mut Node) -> Resul
     for name in usages.keys().chain(&defined) {
         resolver.resolve(name);
     }
-    let Resolver { resolved, unknown_settings, .. } = resolver;
+    let Resolver { resolved, unknown_settings, examples, .. } = resolver;
     if unknown_settings.len() > MAX_UNKNOWN_SETTINGS {
         let reason =
             "many settings have no value; put the app's .env or template.toml next to the compose file";
         conversion.report.warn(unknown_settings.join(", "), reason);
-    } else if !unknown_settings.is_empty() {
-        conversion.report.change(unknown_settings.join(", "), NO_VALUE);
+    } else {
+        let (with_example, without): (Vec<String>, Vec<String>) =
+            unknown_settings.into_iter().partition(|name| examples.contains_key(name));
+        for (settings, reason) in [(without, NO_VALUE), (with_example, ONLY_EXAMPLE)] {
+            if !settings.is_empty() {
+                conversion.report.change(settings.join(", "), reason);
+            }
+        }
     }
     let resolved: BTreeMap<_, _> =
         resolved.into_iter().filter_map(|(name, value)| Some((name, value?))).collect();
@@ -69,6 +79,22 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, root: &mut Node) -> Resul
     interpolate::interpolate(root, &|name| resolved.get(name).cloned())?;
     conversion.catalogue.variables = resolved;
     Ok(())
+}
+
+/// The variables that have a value in an example env file, each with the first such file. It reads single lines, since
+/// an example that is not used need not be valid.
+fn find_examples(request: &ImportRequest<'_>) -> BTreeMap<String, &'static str> {
+    let mut examples = BTreeMap::new();
+    for file in siblings::ENV_FILES.into_iter().filter(|file| *file != ".env") {
+        let lines = request.text(file).unwrap_or_default().lines();
+        for (name, value) in lines.filter_map(|line| line.split_once('=')).take(MAX_ENTRIES) {
+            let (name, value) = (name.trim().trim_start_matches("export "), value.trim());
+            if is_name(name) && value.trim_start_matches(['"', '\'', ' ']).starts_with(|c: char| c != '#') {
+                examples.entry(name.to_owned()).or_insert(file);
+            }
+        }
+    }
+    examples
 }
 
 /// The variables that only their use shows to be passwords, as in `POSTGRES_PASSWORD: ${DBPW}`.
@@ -91,6 +117,8 @@ struct Resolver<'a, 'b> {
     /// The names of the app and its image, with which its own variables often begin.
     own_names: [String; 2],
     unknown_settings: Vec<String>,
+    /// The example env file that has a value for a variable.
+    examples: BTreeMap<String, &'static str>,
     depth: usize,
     bytes: usize,
 }
@@ -115,6 +143,14 @@ impl Resolver<'_, '_> {
             value = fixed.filter(|text| !text.is_empty()).or_else(|| self.fill_in_for_import(name, usage));
         }
         self.resolved.insert(name.to_owned(), value);
+    }
+
+    /// Why a variable is unset, as the beginning of a note.
+    fn describe_unset(&self, name: &str) -> String {
+        match self.examples.get(name) {
+            Some(file) => format!("its value in {file} is not used"),
+            None => "it has no value".to_owned(),
+        }
     }
 
     /// Replaces the variables in the value of another one.
@@ -153,7 +189,8 @@ impl Resolver<'_, '_> {
         }
         if let Some(default) = usage.default.as_ref().filter(|default| !default.is_empty()) {
             if usage.places.contains(&Place::Replicas) && default == "0" && !catalogue.is_complete {
-                self.conversion.report.warn(name, "it has no value, so a service does not run");
+                let cause = self.describe_unset(name);
+                self.conversion.report.warn(name, format!("{cause}, so a service does not run"));
             }
             let replaced = self.replace_published_secret(name, default, usage);
             return replaced.or_else(|| usage.needs_value.then(|| default.clone()));
@@ -249,21 +286,21 @@ impl Resolver<'_, '_> {
 
     /// A value for a field that cannot wait for an answer.
     fn fill_in_for_import(&mut self, name: &str, usage: &Usage) -> Option<String> {
+        let cause = self.describe_unset(name);
         let report = &mut self.conversion.report;
         if !usage.needs_value {
             None
         } else if usage.places.contains(&Place::VolumeSource) {
-            report
-                .change(name, format!("it has no value, so the path `/{}` is assumed", name.to_lowercase()));
+            report.change(name, format!("{cause}, so the path `/{}` is assumed", name.to_lowercase()));
             Some(format!("/{}", name.to_lowercase()))
         } else if usage.places.contains(&Place::ImageTag) {
-            report.change(name, "it has no value, so the latest image is used");
+            report.change(name, format!("{cause}, so the latest image is used"));
             Some("latest".to_owned())
         } else if usage.places == BTreeSet::from([Place::Port]) {
-            report.change(name, "it has no value, so the port of the container is used");
+            report.change(name, format!("{cause}, so the port of the container is used"));
             None
         } else {
-            report.warn(name, "it has no value; set it in a file .env next to the compose file");
+            report.warn(name, format!("{cause}; set it in a file .env next to the compose file"));
             None
         }
     }
@@ -281,7 +318,7 @@ impl Resolver<'_, '_> {
             && names::is_connection(name)
             && !names::is_external(name)
         {
-            report.change(name, NO_VALUE);
+            report.change(name, if self.examples.contains_key(name) { ONLY_EXAMPLE } else { NO_VALUE });
         }
         let described = usage.keys.iter().find_map(|key| catalogue.descriptions.get(key));
         let placeholder = values.ask(Question {

@@ -20,10 +20,11 @@ pub(super) fn review(conversion: &mut Conversion<'_>, root: &Node, services: &[S
     if let Some(port) = configured().next().filter(|_| !configured().any(|port| Some(port) == main.port))
         && !main_service::ports_of(service.node).contains(&port)
     {
-        report.change(
-            "mainPort",
-            format!("a setting names port {port}; if the page is there, set mainPort of the App"),
-        );
+        let advice = match main_service::is_likely_https(service.node, port) {
+            true => "it likely speaks https, so publish the port and open that",
+            false => "set mainPort of the App",
+        };
+        report.change("mainPort", format!("a setting names port {port}; if the page is there, {advice}"));
     }
     let Some(port) = main.port else { return };
     if let Some(setting) = listeners().find(|setting| Address::parse(&setting.value).is_loopback()) {

@@ -33,10 +33,10 @@ impl ServiceConverter<'_, '_> {
             }
             let is_published = self.conversion.catalogue.is_complete || examples::is_password(value);
             if is_published && self.is_main() && !names::is_of_database(name) {
-                self.warn(format!("the published password or key of `--{name}` stays; change it"));
+                self.warn(format!("the published password or key of `--{name}` stays; change it everywhere"));
             } else {
                 self.change(format!(
-                    "the value of `--{name}` stays readable; choose another if it is published"
+                    "the value of `--{name}` stays readable; if it is published, change it everywhere"
                 ));
             }
         }

@@ -7,6 +7,9 @@ use crate::import::images::{self, Database};
 use crate::import::{address, entries_of, render, values};
 use crate::node::Node;
 
+/// No URL suits all drivers: Go's `lib/pq` needs this option, and `SQLAlchemy` with `asyncpg` rejects it.
+const SSL_ADVICE: &str = "; if the app says that SSL is not enabled, add `?sslmode=disable`";
+
 impl<'a> Resolver<'a, '_> {
     pub(super) fn guess(&mut self, name: &str, usage: &Usage) -> Option<String> {
         // The variables that it is assigned to often have more telling names.
@@ -26,8 +29,9 @@ impl<'a> Resolver<'a, '_> {
         if self.conversion.catalogue.is_complete && usage.demand.is_none() && !is_needed {
             return None;
         }
+        let cause = self.describe_unset(name);
         if let Some(password) = self.password_of_database(name) {
-            self.conversion.report.change(name, "it has no value, so the password of the database is used");
+            self.conversion.report.change(name, format!("{cause}, so the password of the database is used"));
             return Some(password);
         }
         let is_own = |name: &&str| {
@@ -36,14 +40,15 @@ impl<'a> Resolver<'a, '_> {
         if is_own(&name) || (!names::is_external(name) && all.iter().any(is_own)) {
             if !names::is_key_of_app(name) && !names::is_of_database(name) {
                 let reason =
-                    "it has no value, so it is generated; for an account elsewhere, put yours in .env";
+                    format!("{cause}, so it is generated; for an account elsewhere, put yours in .env");
                 self.conversion.report.change(name, reason);
             }
             return Some(self.generate(name, usage, None));
         }
         let value = all.iter().find_map(|name| self.database_setting(name));
         if let Some(value) = value.or_else(|| all.iter().find_map(|name| self.own_address(name, usage))) {
-            self.conversion.report.change(name, format!("it has no value, so `{value}` is used"));
+            let advice = if value.starts_with("postgresql://") { SSL_ADVICE } else { "" };
+            self.conversion.report.change(name, format!("{cause}, so `{value}` is used{advice}"));
             return Some(value);
         }
         let default = all.iter().find_map(|name| account(name))?;

@@ -94,6 +94,66 @@ fn names_a_fault_only_until_it_is_corrected() {
 }
 
 #[test]
+fn names_page_that_is_only_exposed() {
+    for (fields, is_named) in [
+        ("expose: [80]", true),
+        ("expose: [80], ports: ['81:81']", true),
+        ("expose: [80], ports: ['81:80']", false),
+        ("expose: [80], environment: [VIRTUAL_HOST=a.test]", false),
+        ("expose: [80], network_mode: host", false),
+        ("expose: [5432]", false),
+    ] {
+        assert_eq!(notes(&one_service(fields), &[]).contains("only in `expose`"), is_named, "{fields}");
+    }
+}
+
+#[test]
+fn names_example_value_that_is_not_used() {
+    let compose = one_service("image: 'a:${TAG}', environment: [FORUM_PASSWORD, LEVEL]");
+    let example = (".env.example", "TAG=2\nFORUM_PASSWORD=tulip7\nLEVEL=3");
+    for (siblings, note) in [
+        (vec![example], "FORUM_PASSWORD: its value in .env.example is not used"),
+        (vec![example, (".env", "A=1")], "TAG: its value in .env.example is not used"),
+        (vec![example, (".env", "A=1")], "LEVEL: the value in the example env file is not used"),
+        (vec![(".env.example", "FORUM_PASSWORD=''")], "FORUM_PASSWORD: it has no value"),
+    ] {
+        let notes = notes(&compose, &siblings);
+        assert!(notes.contains(note), "{note}: {notes}");
+    }
+}
+
+#[test]
+fn says_that_equal_passwords_may_have_to_match() {
+    for (second, is_equal) in [("tulip7", true), ("rose8", false)] {
+        let inline = one_service(&format!("environment: [A_PASSWORD=tulip7, B_PASSWORD={second}]"));
+        let env = format!("A_PASSWORD=tulip7\nB_PASSWORD={second}");
+        for said in [notes(&inline, &[]), notes(&one_service("env_file: .env"), &[(".env", env.as_str())])] {
+            assert_eq!(said.contains("must match"), is_equal, "{said}");
+        }
+    }
+}
+
+#[test]
+fn offers_no_https_port_as_the_plain_page() {
+    for (port, is_plain) in [(443, false), (8443, false), (9443, false), (81, true)] {
+        for fields in [format!("expose: [80, {port}]"), format!("expose: [80], command: --port {port}")] {
+            assert_eq!(notes(&one_service(&fields), &[]).contains("set mainPort"), is_plain, "{fields}");
+        }
+    }
+    let compose = "services: {shop: {image: a, ports: ['81:81']}, lab: {image: b, ports: ['8443:8443']}}";
+    assert!(notes(compose, &[]).contains("port 8443 of `lab` (https)"));
+}
+
+#[test]
+fn guessed_postgres_url_has_advice_on_ssl() {
+    for (image, has_advice) in [("postgres", true), ("mariadb", false)] {
+        let compose =
+            format!("services: {{db: {{image: {image}}}, a: {{image: a, environment: [DATABASE_URL]}}}}");
+        assert_eq!(notes(&compose, &[]).contains("sslmode=disable"), has_advice, "{image}");
+    }
+}
+
+#[test]
 fn compares_url_with_its_database() {
     for (url, part) in [
         ("me:tulip@db:5432/shop", None),
@@ -127,6 +187,7 @@ services:
   cache: {image: redis, container_name: fast}
 "#;
     let expected = "mainPort: the app's address leads to port 80 of `web`\n\
+        access: the file has the page only in `expose`, yet the whole home reaches it unless you limit access\n\
         volumes: data that Docker has in `./a` is not taken along";
     assert_eq!(notes(compose, &[]), expected);
 }
