@@ -55,7 +55,21 @@ pub(super) fn compare(desired: &Desired<App>, observed: &AppObservation) -> Comp
         let admitted = "the last valid version".to_owned();
         differences.push(FieldDiff::new("spec", Some("as declared".into()), Some(admitted)));
     }
+    if differences.is_empty() && is_interrupted(desired, observed) {
+        // The engine records no intent for an object that is in sync, and would later take the stop for drift.
+        differences.push(FieldDiff::new("interruption", Some("finished".into()), Some("in progress".into())));
+    }
     Comparison::Owned(differences)
+}
+
+/// Whether Hearth stops or deletes the app's containers for a while, although the spec does not ask for that.
+fn is_interrupted(desired: &Desired<App>, observed: &AppObservation) -> bool {
+    let is_running = desired.object.spec.state == Power::Running;
+    match hold::active(observed) {
+        _ if observed.storage.keeps_app_stopped() => is_running,
+        Some(holder) => is_running || hold::is_restore(holder),
+        None => restart::active(desired, observed).is_some(),
+    }
 }
 
 /// Includes the rendered children, because a new version of Hearth may render the same spec differently.

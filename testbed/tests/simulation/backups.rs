@@ -334,3 +334,18 @@ fn target_backs_up_and_tests_by_itself() {
     let listed = simulation.block_on(hearth_backends::Volumes::list(&simulation.machine)).unwrap();
     assert!(listed.iter().all(|it| simulation.store().by_uid(&it.marker).is_some()), "{listed:?}");
 }
+
+/// A single step stops an app with one container, and the app is in sync until then.
+#[test]
+fn stop_for_a_backup_is_not_reported_as_drift() {
+    let mut simulation = Simulation::new(50);
+    simulation.start();
+    simulation.apply(&crate::machines::notes("notes"));
+    simulation.apply(&target());
+    wait_until_ready(&mut simulation, "notes");
+    succeed(&mut simulation, &backup("first"));
+    wait_until_ready(&mut simulation, "notes");
+    let mut drifts = simulation.store().all();
+    drifts.retain(|it| it.kind == "Event" && it.to_value()["reason"] == "Drifted");
+    assert!(drifts.is_empty(), "{drifts:#?}");
+}

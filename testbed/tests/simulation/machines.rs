@@ -45,7 +45,7 @@ pub(crate) fn wait_until_ready(simulation: &mut Simulation) {
 }
 
 /// An app with one container and one data directory.
-fn notes(name: &str) -> Value {
+pub(crate) fn notes(name: &str) -> Value {
     app(
         name,
         &json!({ "web": { "image": "registry.home/web:1", "expose": ["8080"], "volumes": ["./rows:/data"] } }),
