@@ -70,6 +70,7 @@ pub(super) fn plan(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<
         _ if is_abandoned(&desired.object) => step(MoveStep::Abandon),
         // Neither copy is deleted while the machine of the other may be dead.
         MovePhase::Releasing if observed.to == Presence::Away => Plan::wait(wait_for(&spec.to)),
+        MovePhase::Releasing if observed.to == Presence::Removed => step(MoveStep::Abandon),
         MovePhase::Releasing => when_there((&spec.from, observed.from), MoveStep::Release),
         _ if has_lost_app => step(MoveStep::Abandon),
         // Nothing leads back, so a person has to repair the app where it is.

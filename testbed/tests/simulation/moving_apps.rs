@@ -20,6 +20,8 @@ use crate::manifests::{RADIO_STICK, app, object, secret, shop, with};
 use crate::seeds::for_each_seed;
 use crate::simulation::Simulation;
 
+mod releasing;
+
 const WEB: &str = "registry.home/web:1";
 
 struct Story {

@@ -2,8 +2,10 @@
 
 use std::time::Duration;
 
-use hearth_backends::Repositories;
-use hearth_fake::{Machine, Op};
+use hearth_backends::contract::disks::photos;
+use hearth_backends::{BackendError, InstanceFiles, Repositories};
+use hearth_controllers::app::RECORD;
+use hearth_fake::{Behaviour, FILMS_UUID, Machine, Op};
 use hearth_simulation::settle::key;
 use hearth_simulation::{Fault, Operation};
 use serde_json::{Value, json};
@@ -16,6 +18,8 @@ use super::{
 use crate::manifests::{object, page, secret, with};
 use crate::simulation::Simulation;
 use crate::updates::ledger::{self, NEW, OLD, PHOTOS, SERVICES};
+
+const RECOVERING_FROM: &str = "hearth.dev/recovering-from";
 
 fn record_starts(machine: &Machine) {
     for (service, version) in SERVICES.iter().flat_map(|service| [(service, OLD), (service, NEW)]) {
@@ -49,6 +53,13 @@ fn update(simulation: &mut Simulation) {
     wait_until(simulation, "the update", |it| ledger::last_update(it)["phase"] == "Succeeded");
     wait_until_ready(simulation, "ledger");
     simulation.machine_of("attic").write_data(&directory(simulation, "ledger", PHOTOS), "new", "photo");
+}
+
+fn move_until_start(simulation: &mut Simulation) {
+    simulation.apply(&with(ledger::manifest(OLD), &json!({ "node": "cellar" })));
+    while !simulation.store().all().iter().any(|it| it.kind == "Move" && it.status()["phase"] == "Starting") {
+        simulation.step();
+    }
 }
 
 fn cut_off(simulation: &mut Running) {
@@ -230,10 +241,7 @@ fn long_backup_of_joined_app_survives_kills() {
 fn long_recovery_during_a_move_keeps_the_newer_original() {
     let mut simulation = home(78, &[]);
     simulation.add_machine("cellar").unwrap();
-    simulation.apply(&with(ledger::manifest(OLD), &json!({ "node": "cellar" })));
-    while !simulation.store().all().iter().any(|it| it.kind == "Move" && it.status()["phase"] == "Starting") {
-        simulation.step();
-    }
+    move_until_start(&mut simulation);
     simulation.destroy("cellar");
     wait_until(&mut simulation, "the outage", |it| {
         status(it, "Machine", "/cellar")["connection"] == "Disconnected"
@@ -241,4 +249,114 @@ fn long_recovery_during_a_move_keeps_the_newer_original() {
     succeed(&mut simulation, &restore("recover", json!({ "item": "app/ledger", "node": "attic" })));
     wait_until_ready(&mut simulation, "ledger");
     assert_eq!(read_state(&simulation, "ledger").0, "changed");
+}
+
+#[test]
+fn long_restore_of_paths_is_refused_during_a_move() {
+    let mut simulation = home(79, &[]);
+    simulation.add_machine("cellar").unwrap().set_behaviour(&ledger::image("web", OLD), Behaviour::Unhealthy);
+    move_until_start(&mut simulation);
+    let run = restore("photo", json!({ "item": "app/ledger", "paths": ["photos/note"] }));
+    let refused = complete(&mut simulation, &run);
+    assert!(refused.to_string().contains("is moving to another machine"), "{refused:#}");
+}
+
+#[test]
+fn long_record_of_a_joined_machine_chooses_no_secrets() {
+    let web =
+        json!({ "image": "registry.home/wiki:1", "expose": ["8080"], "environment": { "DOOR": "${DOOR}" } });
+    let value = json!({ "name": "DOOR", "valueFrom": { "secretKeyRef": { "name": "door", "key": "word" } } });
+    let wiki = with(crate::manifests::app("wiki", &json!({ "web": web })), &json!({ "values": [value] }));
+    let mut safe = secret("gold");
+    safe["metadata"]["name"] = "safe".into();
+    let mut simulation = home(80, &[secret("sesame"), safe, on_attic(wiki)]);
+    simulation.delete("App", "ledger");
+    wait_until(&mut simulation, "the deletion", |it| status(it, "App", "ledger").is_null());
+
+    let (attic, instance) = (simulation.machine_of("attic"), directory(&simulation, "wiki", "").instance);
+    let mut files = simulation.block_on(attic.load_files(&instance)).unwrap().unwrap();
+    let mut record: Value = serde_json::from_slice(&files[RECORD]).unwrap();
+    let parts = record["parts"].to_string().replace(r#""door""#, r#""safe""#);
+    assert!(parts.contains(r#""safe""#), "{parts}");
+    record["parts"] = serde_json::from_str(&parts).unwrap();
+    files.insert(RECORD.to_owned(), record.to_string().into_bytes());
+    simulation.block_on(attic.save_files(&instance, &files)).unwrap();
+    // The App controller would repair the record.
+    simulation.faults = Box::new(|operation| match operation {
+        Operation::Call(Op::SaveFiles, _) => Fault::Error(BackendError::Unavailable("injected".into())),
+        _ => Fault::None,
+    });
+    succeed(&mut simulation, &backup("second"));
+    simulation.faults = Box::new(|_| Fault::None);
+
+    succeed(&mut simulation, &restore("copy", json!({ "item": "app/wiki", "as": "copy" })));
+    let exists = |name| simulation.store().get(&key("Secret", name)).is_some();
+    assert_eq!(["copy-door", "copy-safe"].map(exists), [true, false]);
+}
+
+fn recovering_from_attic(mut object: Value) -> Value {
+    object["metadata"]["annotations"][RECOVERING_FROM] = "attic".into();
+    object
+}
+
+#[test]
+fn only_a_folder_counts_as_partly_recovered() {
+    let mut simulation = Simulation::new(81);
+    simulation.start();
+    simulation.apply(&target());
+    simulation.apply(&recovering_from_attic(page("wiki")));
+    simulation.apply(&recovering_from_attic(object("Folder", "photos", &json!({}))));
+    wait_until(&mut simulation, "the app", |it| status(it, "App", "wiki")["summary"] == "Ready");
+    let first = complete(&mut simulation, &backup("first"));
+    assert_eq!(item(&first, "app/wiki")["phase"], "Succeeded", "{first:#}");
+    assert!(item(&first, "folder/photos").to_string().contains("files from attic"), "{first:#}");
+}
+
+#[test]
+fn long_partly_recovered_folder_returns_to_its_machine() {
+    let mut simulation = home(82, &[object("Folder", "photos", &json!({ "node": "attic" }))]);
+    simulation.machine_of("attic").write_to_folder(&photos(), "late", "in no backup");
+    cut_off(&mut simulation);
+    succeed(&mut simulation, &recovery("recover", "folder/photos"));
+    // As if some files were missing.
+    simulation.apply(&recovering_from_attic(object("Folder", "photos", &json!({}))));
+    simulation.heal("attic");
+    wait_until(&mut simulation, "the link", |it| {
+        status(it, "Machine", "/attic")["connection"] == "Connected"
+    });
+    succeed(&mut simulation, &restore("undo", json!({ "item": "folder/photos", "node": "attic" })));
+    let folder = simulation.store().get(&key("Folder", "photos")).unwrap();
+    assert_eq!((folder.node(), folder.annotation(RECOVERING_FROM)), ("attic", None));
+    assert!(simulation.machine_of("attic").folder_files().values().any(|text| text == "in no backup"));
+}
+
+#[test]
+fn long_app_on_a_joined_disk_is_restored_and_recovered() {
+    let mut simulation = home(83, &[]);
+    simulation.apply(&object("Disk", "tank", &json!({ "uuid": FILMS_UUID, "node": "attic" })));
+    wait_until(&mut simulation, "the request", |it| {
+        status(it, "Disk", "/tank")["reason"] == "ApprovalRequired"
+    });
+    simulation.approve_grants_on("attic").unwrap();
+    simulation.apply(&on_attic(with(ledger::manifest(OLD), &json!({ "storage": "tank" }))));
+    wait_until(&mut simulation, "the move", |it| status(it, "App", "ledger")["storage"] == "tank");
+    wait_until_ready(&mut simulation, "ledger");
+    write_notes(&simulation, "on the disk");
+    succeed(&mut simulation, &backup("second"));
+    wait_until_ready(&mut simulation, "ledger");
+    let check = |simulation: &mut Running, run: Value, node: &str, disk: Option<&str>| {
+        succeed(simulation, &run);
+        wait_until_ready(simulation, "ledger");
+        let app = simulation.store().get(&key("App", "ledger")).unwrap();
+        assert_eq!(app.node(), node);
+        assert_eq!([app.spec(), app.status()].map(|it| it["storage"].as_str()), [disk; 2]);
+        assert_eq!(read_state(simulation, "ledger").0, "on the disk");
+        let files = machine_of(simulation, "ledger").read_data(&directory(simulation, "ledger", PHOTOS));
+        assert_eq!(files[NOTE], "on the disk");
+    };
+    write_notes(&simulation, "later");
+    check(&mut simulation, restore_ledger(), "attic", Some("tank"));
+    cut_off(&mut simulation);
+    simulation.destroy("attic");
+    check(&mut simulation, recovery("recover", "app/ledger"), "main", None);
 }

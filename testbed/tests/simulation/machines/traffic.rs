@@ -1,11 +1,13 @@
 //! The routes and ports of apps on a joined machine.
 
 use hearth_backends::proxy::{ObservedRoute, RouteAction};
+use hearth_kinds::home_network::{PROXY_LOCATION, ProxyLocation};
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
 use super::{home, on, wait_until_ready};
 use crate::manifests::{object, page, with};
+use crate::simulation::Simulation;
 
 fn game(name: &str, node: &str) -> Value {
     let port = json!({ "name": "game", "containerPort": 25565, "hostPort": 25565, "reach": "Home" });
@@ -34,4 +36,19 @@ fn each_machine_claims_and_filters_its_own_ports() {
         panic!("no route")
     };
     assert!(matches!(route.action, RouteAction::Balanced { .. }), "{route:?}");
+}
+
+#[test]
+fn unjoined_agent_drops_the_location_of_the_proxy() {
+    let mut simulation = Simulation::split(1);
+    simulation.start();
+    let mut network = object("HomeNetwork", "home", &json!({ "hostNames": ["family.example.org"] }));
+    network["metadata"]["annotations"][PROXY_LOCATION] = json!(ProxyLocation::default()).to_string().into();
+    simulation.apply(&network);
+    simulation.wait(super::MINUTE).unwrap();
+    let [stored, copy] = [simulation.store(), simulation.agent_store_of("main").unwrap()]
+        .map(|store| store.get(&key("HomeNetwork", "/home")).unwrap());
+    assert_eq!(copy.spec(), stored.spec());
+    assert!(stored.annotation(PROXY_LOCATION).is_some());
+    assert_eq!(copy.annotation(PROXY_LOCATION), None);
 }
