@@ -124,8 +124,9 @@ async fn reports_unavailable_backends_separately() {
 #[tokio::test(flavor = "multi_thread")]
 async fn reports_manual_change_of_proxy_configuration() {
     let server = healthy_server().await;
-    // The pause keeps the controllers from repairing it.
     assert_eq!(server.run(&["pause", "--all", "--for", "1h"]).await.exit, Exit::Done);
+    // A pause protects only the routes of apps, so the repair has to be held up.
+    server.machine.hang(Op::ResetProxy);
     server.machine.break_proxy_base("it listens on port 99");
     let (exit, report) = run_doctor(&server).await;
     let (status, message, _) = find_check(&report, "proxy");
@@ -133,6 +134,7 @@ async fn reports_manual_change_of_proxy_configuration() {
     let (status, message, next) = find_check(&report, "paused");
     assert!(status == "Warning" && message.contains("everything is paused until"), "{report:#}");
     assert!(next.contains("hearth resume --all"), "{report:#}");
+    server.machine.release(Op::ResetProxy);
     server.running.stop().await;
 }
 
