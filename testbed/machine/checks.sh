@@ -3,6 +3,7 @@
 
 PASSED=0
 FAILED=0
+FAILED_CHECKS=()
 # Lints come late: while cargo runs for them, the test runner could not begin.
 CHECKS=(format spelling scripts slots python conformance dashboard lints)
 LONG_CHECKS=(docs benchmarks)
@@ -45,6 +46,7 @@ finish_checks() {
             PASSED=$((PASSED + 1))
         else
             FAILED=$((FAILED + 1))
+            FAILED_CHECKS+=("$name")
             tail -n 60 "$RUN_DIR/check-$name.log" >&2 || true
             printf 'error: the check "%s" failed; the whole log is %s\n' "$name" "$RUN_DIR/check-$name.log" >&2
         fi

@@ -1,7 +1,7 @@
 """Reads the test runners' reports: how many tests ran on which backend, which
 were the slowest, and whether every real suite really ran.
 
-    summary.py RUST.xml BROWSER.xml CHECKS_PASSED CHECKS_FAILED --quick|--all|--long|--box
+    summary.py RUST.xml BROWSER.xml CHECKS_PASSED CHECKS_FAILED --quick|--all|--long|--box [FAILED_CHECK...]
 
 Ends with "N passed, N failed" on its own line; exits 1 if anything failed, a
 real suite ran no test, or a real test printed that it was skipped.
@@ -48,7 +48,7 @@ def cases_in(reports):
         yield from (case for case in xml.parse(report).iter("testcase") if case.find("skipped") is None)
 
 
-def main(reports, passed, failed, mode):
+def main(reports, passed, failed, mode, failed_checks):
     required = {"--quick": [], "--box": [BOX_SUITE]}.get(mode, REAL_SUITES)
     counts = {name: [0, 0] for name in REAL_SUITES | OTHER_SUITES}
     complaints, times = [], []
@@ -73,6 +73,8 @@ def main(reports, passed, failed, mode):
         if suite in required and good + bad == 0:
             complaints.append(f"the real suite '{suite}' ran no test")
     print(f"    {'checks (format, lints, ...)':<34}{passed:>5} passed {failed:>4} failed")
+    for name in failed_checks:
+        print(f"error: the check '{name}' failed")
     for complaint in complaints:
         print(f"error: {complaint}")
 
@@ -83,4 +85,4 @@ def main(reports, passed, failed, mode):
 
 
 if __name__ == "__main__":
-    sys.exit(main(sys.argv[1:3], int(sys.argv[3]), int(sys.argv[4]), sys.argv[5]))
+    sys.exit(main(sys.argv[1:3], int(sys.argv[3]), int(sys.argv[4]), sys.argv[5], sys.argv[6:]))
