@@ -5,6 +5,9 @@ import { applyAppOn, type Machines, withMachines } from './machines';
 
 const BYTES = Number(process.env.HEARTH_BENCHMARK_GIGABYTES) * 1e9;
 const DATA = '/var/lib/hearth/instances/*/data/bench';
+/** Prints the time at which a box has received that many bytes, so that later passes do not count as part of the copy. */
+const ARRIVAL = `counter=/sys/class/net/eth0/statistics/rx_bytes; end=$(($(cat $counter) + ${BYTES}))
+  until [ $(cat $counter) -ge $end ]; do sleep 0.5; done; date +%s.%N`;
 const SHAPES = {
   files: {
     fill: `for part in $(seq ${Math.ceil(BYTES / 4e7)}); do
@@ -57,8 +60,8 @@ async function measure(
     return Number(answeredAt) - (await timeOf(box, 'stopped'));
   };
   const restart = await timeAway(`hearth restart ${name}`, attic);
-  const away = await timeAway(`hearth move ${name} cellar`, cellar);
-  const copy = (await timeOf(cellar, 'stopping')) - (await timeOf(cellar, '.', 'W'));
+  const [copiedAt, away] = await Promise.all([cellar.run(ARRIVAL), timeAway(`hearth move ${name} cellar`, cellar)]);
+  const copy = Number(copiedAt) - (await timeOf(cellar, '.', 'W'));
   expect(Number(await cellar.run(`du -sb ${DATA} | cut -f1`))).toBeGreaterThan(BYTES);
   console.log(
     `${name}: copy ${copy.toFixed(1)} s, away ${away.toFixed(1)} s, restart ${restart.toFixed(1)} s, ratio ${((away - restart) / copy).toFixed(3)}`,
