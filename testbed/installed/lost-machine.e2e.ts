@@ -148,6 +148,10 @@ async function loseAttic(boxes: Boxes, attic: Box, cellar: Box): Promise<void> {
   await reconnect(attic);
   await soon(async () => expect(await attic.run(`echo ${containersOf('notes')}`)).toBe(''));
   expect(await attic.run(`grep -rlx late ${INSTANCES}/*/data/html; cat ${FILMS}/rain`)).toContain('rain');
+  await soon(() => server.run('hearth get moves | grep LeftBehind'));
+  await server.run('hearth move notes attic --discard-copy --yes');
+  await soon(async () => expect(await attic.run(`find ${INSTANCES} -name PG_VERSION`)).toBe(''));
+  await expectRows(boxes, 'bread,milk');
 }
 
 async function destroyCellar(boxes: Boxes, cellar: Box): Promise<void> {

@@ -3,7 +3,7 @@ import { expect, test } from '../../ui-api/dashboard/e2e/playwright';
 import { docker, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
 import type { Box } from './box';
 import { apply, timed } from './home';
-import { addressOf, withMachines } from './machines';
+import { addressOf, expectConnection, withMachines } from './machines';
 import { provideImage, quote } from './real-apps/home';
 
 const LONG = { tag: ['@real', '@box', '@long'] };
@@ -13,6 +13,14 @@ const HAS_DATABASE = Boolean(process.env.HEARTH_TEST_REAL_APPS);
 const WORD = 'open {{.Node.ID}} sesame';
 const CURL = 'curl --fail --silent --show-error --max-time 15';
 const CATEGORIES = `${CURL} --user anna:chosen-by-anna http://feeds.local/v1/categories`;
+const ORDERS = [
+  ['attic', 'cellar', 'server'],
+  ['cellar', 'attic', 'server'],
+  ['attic', 'server', 'cellar'],
+  ['cellar', 'server', 'attic'],
+  ['server', 'attic', 'cellar'],
+  ['server', 'cellar', 'attic'],
+] as const;
 
 type Home = Record<'server' | 'laptop' | 'attic' | 'cellar', Box>;
 
@@ -28,17 +36,17 @@ test('replicas survive an update, a dead worker and power cuts', LONG, ({ launch
 );
 
 async function useReplicas(home: Home): Promise<void> {
-  const { server, attic, cellar } = home;
-  await fixAddress(server);
+  await fixAddress(home.server);
   await timed('root forms the swarm', () => formSwarm(home));
   await timed('replicas are in their sandbox', () => expectSandbox(home));
   await timed('a rolling update', () => expectRollingUpdate(home));
   await timed('a worker dies and returns', () => expectReplacement(home));
   if (HAS_DATABASE) await timed('replicas share a database', () => installFeeds(home));
-  await timed('after a power cut the manager returns last', () => cutPower(home, [attic, cellar, server]));
-  await timed('after a power cut the manager returns first', () => cutPower(home, [server, cellar, attic]));
-  await timed('after a power cut the manager returns second', () => cutPower(home, [cellar, server, attic]));
-  await timed('a machine and the apps are removed', () => expectRemoval(home));
+  for (const order of ORDERS) {
+    await timed(`after a power cut they return as ${order.join(', ')}`, () => cutPower(home, order));
+  }
+  await timed('a machine is kept out, and let in again', () => expectExclusion(home));
+  await timed('a dead machine and the apps are removed', () => expectRemoval(home));
 }
 
 const until = (check: () => Promise<unknown>) => expect(check).toPass({ timeout: 6 * 60_000, intervals: [2000] });
@@ -90,13 +98,15 @@ async function formSwarm({ server, attic, cellar }: Home): Promise<void> {
   const secret = { apiVersion: 'v1', kind: 'Secret', metadata: { name: 'door' }, stringData };
   await server.run(`printf %s ${quote(JSON.stringify(secret))} | hearth apply -f -`);
   await declarePages(server, 1);
-  for (const [name, box] of Object.entries({ main: server, attic, cellar })) {
-    await until(async () => expect((await statusOf(server, `swarmmember/${name}`)).reason).toBe('ApprovalRequired'));
-    expect(await swarmState(box)).toBe('inactive');
-    const shown = await box.run("echo yes | script --quiet --return --command 'hearth agent approve' /dev/null");
-    if (box !== server) expect(shown).toContain(await server.run('docker swarm join-token -q worker | cut -d- -f1-3'));
-  }
+  for (const [name, box] of Object.entries({ main: server, attic, cellar })) await approve(server, name, box);
   await expectSpread(server, 'pages');
+}
+
+async function approve(server: Box, name: string, box: Box): Promise<void> {
+  await until(async () => expect((await statusOf(server, `swarmmember/${name}`)).reason).toBe('ApprovalRequired'));
+  expect(await swarmState(box)).toBe('inactive');
+  const shown = await box.run("echo yes | script --quiet --return --command 'hearth agent approve' /dev/null");
+  if (box !== server) expect(shown).toContain(await server.run('docker swarm join-token -q worker | cut -d- -f1-3'));
 }
 
 async function expectSandbox({ server, laptop, attic }: Home): Promise<void> {
@@ -185,7 +195,9 @@ async function installFeeds({ server, laptop, attic, cellar }: Home): Promise<vo
 }
 
 /** The last one returns only after the others have given up waiting for it. */
-async function cutPower({ server, laptop }: Home, order: [Box, Box, Box]): Promise<void> {
+async function cutPower(home: Home, [first, second, last]: (typeof ORDERS)[number]): Promise<void> {
+  const { server, laptop } = home;
+  const order = [home[first], home[second], home[last]] as const;
   await Promise.all(order.map((box) => box.cut()));
   await order[0].boot().then(order[1].boot);
   await laptop.run('sleep 45').then(order[2].boot);
@@ -198,13 +210,27 @@ async function cutPower({ server, laptop }: Home, order: [Box, Box, Box]): Promi
   await until(() => laptop.run(`for visit in $(seq 12); do ${visit}; done`));
 }
 
+async function expectExclusion({ server, cellar }: Home): Promise<void> {
+  await server.run('hearth set swarmmember/cellar excluded=true');
+  await until(async () => {
+    const { ready, nodes } = (await statusOf(server, 'app/pages')).replicas;
+    expect([await swarmState(cellar), ready, nodes.includes('cellar')]).toEqual(['inactive', 3, false]);
+  });
+  await server.run('hearth set swarmmember/cellar excluded=false');
+  await approve(server, 'cellar', cellar);
+  await expectSpread(server, 'pages');
+}
+
 async function expectRemoval({ server, attic, cellar }: Home): Promise<void> {
   const token = await server.run('docker swarm join-token -q worker');
+  await cellar.cut();
+  await expectConnection(server, 'cellar', 'Disconnected');
   await server.run('hearth machine remove cellar --yes');
-  await until(async () => {
-    expect([await swarmState(cellar), await server.run('docker node ls | grep -c Ready')]).toEqual(['inactive', '2']);
-  });
+  await until(async () => expect(await server.run('docker node ls --quiet | wc -l')).toBe('2'));
   expect(await server.run('docker swarm join-token -q worker')).not.toBe(token);
+  await cellar.boot();
+  await until(() => cellar.run('hearth agent leave --yes'));
+  expect(await swarmState(cellar)).toBe('inactive');
   await server.run('hearth stop pages; hearth wait app/pages');
   expect(await attic.run(`echo ${replicaOf('pages')}`)).toBe('');
   await server.run('hearth start pages; hearth wait app/pages; hearth uninstall pages --data --yes');
