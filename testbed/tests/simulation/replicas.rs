@@ -6,7 +6,7 @@ use std::time::Duration;
 use futures::FutureExt;
 use hearth_backends::contract::swarm::manager_runs_and_replaces_replicas;
 use hearth_backends::swarm::{SwarmState, Worker};
-use hearth_backends::{Services, Swarm};
+use hearth_backends::{Perimeter, Services, Swarm};
 use hearth_fake::Behaviour;
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
@@ -15,7 +15,11 @@ use crate::machines::{home, wait_until_ready};
 use crate::manifests::{app, secret, with};
 use crate::simulation::Simulation;
 
+mod backups;
+
 const MOMENT: Duration = Duration::from_secs(20);
+const MAIN_ADDRESS: Ipv4Addr = Ipv4Addr::new(192, 168, 1, 5);
+const NEAR_ADDRESS: Ipv4Addr = Ipv4Addr::new(192, 168, 1, 6);
 
 fn pages(version: u32, fields: &Value) -> Value {
     let image = format!("registry.home/web:{version}");
@@ -106,6 +110,91 @@ fn replicas_follow_scale_secret_state_and_updates() {
         assert_eq!(simulation.store().get(&key("Route", "pages")).unwrap().spec()["mode"], "Upstream");
     }
     assert_eq!(status(&simulation, "App", "pages")["update"]["phase"], "RolledBack");
+}
+
+/// Runs the app on a swarm that root has approved on `main`, and on `attic` with this address.
+fn approved_home(seed: u64, address: Ipv4Addr) -> Simulation {
+    let mut simulation = Simulation::split(seed);
+    simulation.start();
+    simulation.check_invariants();
+    simulation.add_machine("attic").unwrap().set_lan_address(address);
+    simulation.apply(&secret("sesame"));
+    change(&mut simulation, &pages(1, &json!({})));
+    for node in ["main", "attic"] {
+        simulation.approve_grants_on(node).unwrap();
+        simulation.wait(MOMENT).unwrap();
+    }
+    simulation
+}
+
+/// Reports `attic` to the fake manager, and waits until it has a replica.
+fn connect_worker(simulation: &mut Simulation) -> Worker {
+    let id = status(simulation, "SwarmMember", "/attic")["nodeId"].as_str().unwrap().to_owned();
+    let worker = Worker { id, address: NEAR_ADDRESS };
+    simulation.machine_of("main").set_worker(&worker, true);
+    wait_until_ready(simulation);
+    assert_eq!(status(simulation, "App", "pages")["replicas"]["nodes"], json!(["attic", "main"]));
+    worker
+}
+
+fn check_manager_is_alone(simulation: &Simulation) {
+    let main = simulation.machine_of("main");
+    assert!(Swarm::inspect(&main).now_or_never().unwrap().unwrap().workers.is_empty());
+    assert!(main.has_swarm_filter(&[MAIN_ADDRESS]).now_or_never().unwrap().unwrap());
+    let app = status(simulation, "App", "pages");
+    assert_eq!(app["summary"], "Ready", "{app}");
+    assert_eq!(app["replicas"]["nodes"], json!(["main", "main"]));
+}
+
+fn cluster_object(kind: &str, name: &str, spec: &Value) -> Value {
+    json!({ "apiVersion": "hearth.dev/v1", "kind": kind, "metadata": { "name": name }, "spec": spec })
+}
+
+fn set_excluded(simulation: &mut Simulation, excluded: bool) {
+    let stored = simulation.store().get(&key("SwarmMember", "/attic")).unwrap().spec().clone();
+    let spec = json!({ "excluded": excluded, "manager": stored["manager"], "peers": stored["peers"] });
+    change(simulation, &cluster_object("SwarmMember", "attic", &spec));
+}
+
+#[test]
+fn long_excluded_machine_leaves_swarm_and_can_return() {
+    let mut simulation = approved_home(5, NEAR_ADDRESS);
+    connect_worker(&mut simulation);
+    set_excluded(&mut simulation, true);
+    assert_eq!(swarm_state(&simulation, "attic"), SwarmState::Outside);
+    check_manager_is_alone(&simulation);
+
+    set_excluded(&mut simulation, false);
+    simulation.approve_grants_on("attic").unwrap();
+    simulation.wait(MOMENT).unwrap();
+    connect_worker(&mut simulation);
+}
+
+#[test]
+fn long_dead_member_leaves_swarm_with_its_machine() {
+    let mut simulation = approved_home(6, NEAR_ADDRESS);
+    let (worker, main) = (connect_worker(&mut simulation), simulation.machine_of("main"));
+    simulation.destroy("attic");
+    main.set_worker(&worker, false);
+    simulation.wait(MOMENT * 4).unwrap();
+    // Until a person removes it, it may return.
+    assert_eq!(Swarm::inspect(&main).now_or_never().unwrap().unwrap().workers, [worker]);
+
+    simulation.delete("Machine", "/attic");
+    simulation.wait(MOMENT).unwrap();
+    check_manager_is_alone(&simulation);
+}
+
+#[test]
+fn machine_behind_nat_is_left_out_with_reason() {
+    let simulation = approved_home(7, Ipv4Addr::new(192, 168, 77, 6));
+    assert_eq!(swarm_state(&simulation, "attic"), SwarmState::Outside);
+    check_manager_is_alone(&simulation);
+    for (kind, name, field) in [("SwarmMember", "/attic", "message"), ("Container", "pages-web", "warnings")]
+    {
+        let reported = status(&simulation, kind, name);
+        assert!(reported[field].to_string().contains("through a NAT"), "{reported}");
+    }
 }
 
 #[test]

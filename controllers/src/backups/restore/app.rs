@@ -17,7 +17,7 @@ use hearth_engine::{Key, Object, WriteOptions};
 use hearth_kinds::app::DataClass;
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus};
 use hearth_kinds::{App, Restore, Volume};
-use hearth_meta::node::{ANY, node_of, set_node};
+use hearth_meta::node::{ANY, MAIN, node_of, set_node};
 
 use super::{copy, files, machine, secrets, storage, survivor};
 use crate::app::data_folders;
@@ -59,6 +59,9 @@ pub(super) fn read(
         Restored { app, files: description.files(), secrets: secrets::of(description, &namespace) };
     let mut restored = if copy::is_copy(restore) { copy::make(restore, restored)? } else { restored };
     let App { metadata, spec, .. } = &mut restored.app;
+    if spec.replica_count().is_some() && node != MAIN {
+        return Err(format!("It cannot be restored on {node}, because only {MAIN} manages replicas"));
+    }
     set_node(metadata, node);
     spec.node = spec.node.take().filter(|it| it == node || it == ANY).or_else(|| status.node.clone());
     Ok(restored)

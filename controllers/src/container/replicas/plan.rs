@@ -135,10 +135,11 @@ fn plan_running(
     let has_old = service.tasks.iter().any(|task| task.hash != hash && is_active(task));
     let is_complete = !has_old && i32::try_from(ready.len()) == Ok(service.replicas);
     let wait = wait_for_replicas(desired, service, &ready);
-    if wait.reason == Reason::CrashLoopBackOff {
-        Plan::wait(wait)
-    } else if is_spreading(service, count) && (is_complete || wait.reason != Reason::Starting) {
+    if is_spreading(service, count) && (is_complete || wait.reason != Reason::Starting) {
+        // Also in a crash loop, since the extra replica may be the one that cannot run on its machine.
         scale(count, &service.note)
+    } else if wait.reason == Reason::CrashLoopBackOff {
+        Plan::wait(wait)
     } else if is_complete {
         find_uneven_spread(service, &ready).map_or_else(Plan::nothing, |note| scale(count + 1, &note))
     } else if service.is_paused && are_all_ready && has_settled(&ready, desired.now) {
