@@ -10,6 +10,7 @@ use hearth_engine::Key;
 use hearth_gate::check_service;
 use hearth_kinds::SwarmMember;
 use hearth_kinds::container::MAX_REPLICAS;
+use hearth_meta::labels::UID;
 use hearth_meta::node::MAIN;
 
 use super::StoredDeclarations;
@@ -20,7 +21,14 @@ pub(crate) async fn check(agent: &Arc<Agent>, request: &Request) -> Result<(), B
         Request::Services(ServicesRequest::ApplyService(service)) => {
             require_manager(agent)?;
             let checked = check_service(service, &StoredDeclarations::new(agent.clone())).await;
-            checked.map_err(|error| BackendError::Rejected(error.to_string()))
+            checked.map_err(|error| BackendError::Rejected(error.to_string()))?;
+            for link in &service.spec.networks {
+                let network = agent.backends.networks.inspect(&link.name).await?;
+                if network.is_some_and(|network| !network.labels.contains_key(UID)) {
+                    return Err(BackendError::Rejected(format!("network {} is not the server's", link.name)));
+                }
+            }
+            Ok(())
         }
         Request::Services(ServicesRequest::ScaleService { uid, replicas, .. }) if *replicas != 0 => {
             require_manager(agent)?;

@@ -1,6 +1,7 @@
 //! A hostile server gets neither a swarm nor a service that a container could not be.
 
 use hearth_backends::contract::swarm::sample_service;
+use hearth_backends::networks::NewNetwork;
 use hearth_backends::{BackendError, Request};
 use hearth_gate::Declarations;
 use serde_json::{Value, from_value, json};
@@ -110,4 +111,16 @@ async fn service_has_limits_and_declaration_of_container() {
         *request.pointer_mut(&format!("/ApplyService/{field}")).unwrap() = undeclared;
         assert!(call(&gate, request).await.is_err(), "{field}");
     }
+}
+
+#[tokio::test]
+async fn service_cannot_join_network_of_somebody_else() {
+    let (gate, _folder) = start().await;
+    declare_member(&gate, "main", json!({})).await;
+    approve_as_root(&gate).await;
+    let (name, subnet) = ("hearth_household_pages".into(), "10.89.4.0/24".into());
+    let network = NewNetwork { name, subnet, internal: false, overlay: false, labels: [].into() };
+    gate.agent.backends.networks.create(&network).await.unwrap();
+    let refusal = call(&gate, declare_service(&gate).await).await.unwrap_err();
+    assert!(refusal.message().contains("is not the server's"), "{refusal}");
 }
