@@ -73,14 +73,13 @@ impl AppContents {
         }
         data.sort_by(|one, other| one.path.cmp(&other.path));
         let files = home.backends.instance_files.load_files(app.uid()).await?.unwrap_or_default();
-        let mut record = files.get(RECORD).and_then(|bytes| Record::parse(bytes).ok());
-        // The containers in the record may be those of another version than the spec.
-        record.iter_mut().for_each(|record| record.app = object.clone());
-        // A joined machine must not choose the Secrets.
-        if let Some(record) = record.as_mut().filter(|_| object.node() != MAIN) {
-            record.children = store.dependents(app.uid()).iter().map(|it| Object::clone(it)).collect();
-        }
-        let used = record.iter().flat_map(Record::secrets).map(|(name, _)| name);
+        // The record may also have containers of another version, but a joined machine must not choose the Secrets.
+        let recorded = files.get(RECORD).filter(|_| object.node() == MAIN);
+        let mut children = Vec::from_iter(store.dependents(app.uid()).iter().map(|it| Object::clone(it)));
+        children
+            .extend(recorded.into_iter().flat_map(|bytes| Record::parse(bytes)).flat_map(|it| it.children));
+        let record = Record { app: object.clone(), lineage: None, is_deleted: false, children };
+        let used = record.secrets().into_iter().map(|(name, _)| name);
         let names = BTreeSet::from_iter(
             used.chain(app.spec.image_pull_secrets.iter().map(|secret| secret.name.clone())),
         );
