@@ -87,7 +87,5 @@ check_conformance() {
         "$(command -v kubectl-debian || true)" "$python"
 }
 
-shell_scripts() {
-    git ls-files --cached --others --exclude-standard |
-        xargs grep -lE -m 1 '^(#!.*[ /](sh|bash)$|# shellcheck shell=)' --
-}
+# Not `xargs grep`: it splits a long list of files, and fails if one part has no script.
+shell_scripts() { git grep --untracked -lE '^(#!.*[ /](sh|bash)$|# shellcheck shell=)'; }
