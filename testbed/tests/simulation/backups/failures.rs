@@ -1,7 +1,9 @@
 //! What goes wrong around a backup never makes it look good, and never harms the live data.
 
-use hearth_backends::BackendError;
+use hearth_backends::{BackendError, InstanceFiles};
+use hearth_controllers::app::RECORD;
 use hearth_fake::Op;
+use hearth_simulation::settle::key;
 use hearth_simulation::{Fault, Operation};
 use serde_json::{Value, json};
 
@@ -9,7 +11,7 @@ use super::{
     backup, changed_home, complete, directory, home, read_state, restore, restore_ledger, status, succeed,
     wait_until, wait_until_ready, write_notes,
 };
-use crate::manifests::{secret, shop};
+use crate::manifests::{app, secret, shop, with};
 use crate::simulation::Simulation;
 use crate::updates::ledger::{self, NEW, OLD};
 
@@ -142,4 +144,35 @@ fn long_kept_data_of_removed_app_is_not_replaced() {
     let message = item(&complete(&mut simulation, &restore_ledger()), "app/ledger")["message"].to_string();
     assert!(message.contains("hearth recover adopt app/household/ledger"), "{message}");
     assert_eq!(simulation.machine.read_data(&rows)[super::NOTE], "changed");
+}
+
+#[test]
+fn long_secrets_are_saved_despite_an_unreadable_record() {
+    let web =
+        json!({ "image": "registry.home/wiki:1", "expose": ["8080"], "environment": { "DOOR": "${DOOR}" } });
+    let value = json!({ "name": "DOOR", "valueFrom": { "secretKeyRef": { "name": "door", "key": "word" } } });
+    let wiki = with(app("wiki", &json!({ "web": web })), &json!({ "values": [value] }));
+    let mut simulation = Simulation::new(58);
+    simulation.start();
+    for object in [secret("sesame"), wiki, super::target()] {
+        simulation.apply(&object);
+    }
+    wait_until(&mut simulation, "the app", |it| status(it, "App", "wiki")["summary"] == "Ready");
+
+    let (machine, instance) = (simulation.machine_of("main"), directory(&simulation, "wiki", "").instance);
+    let mut files = simulation.block_on(machine.load_files(&instance)).unwrap().unwrap();
+    files.insert(RECORD.to_owned(), b"{ damaged".to_vec());
+    simulation.block_on(machine.save_files(&instance, &files)).unwrap();
+    // The App controller would repair the record.
+    simulation.faults = Box::new(|operation| match operation {
+        Operation::Call(Op::SaveFiles, _) => Fault::Error(BackendError::Unavailable("injected".into())),
+        _ => Fault::None,
+    });
+    succeed(&mut simulation, &backup("first"));
+    simulation.faults = Box::new(|_| Fault::None);
+
+    simulation.apply(&secret("other"));
+    succeed(&mut simulation, &restore("copy", json!({ "item": "app/wiki", "as": "copy" })));
+    let restored = simulation.store().get(&key("Secret", "copy-door")).unwrap();
+    assert_eq!(restored.body["data"]["word"], "c2VzYW1l");
 }
