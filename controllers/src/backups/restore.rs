@@ -173,6 +173,7 @@ impl RestoreProcedure {
             }
             parsed => parsed?,
         };
+        app::check_fits_replicas(&self.0, restore, &description, &phase.item)?;
         let on = &machine::choose(&self.0, restore, &description, &mut phase.item)?;
         match phase.item.item.parse()? {
             Item::Home => {

@@ -20,9 +20,9 @@ use hearth_kinds::{App, Restore, Volume};
 use hearth_meta::node::{ANY, MAIN, node_of, set_node};
 
 use super::{copy, files, machine, secrets, storage, survivor};
-use crate::app::data_folders;
+use crate::app::{data_folders, database_directory, restored};
 use crate::backups::description::{Description, SavedDirectory, portable};
-use crate::backups::joined::node_of_item;
+use crate::backups::joined::{find_object, node_of_item};
 use crate::backups::procedure::{Halt, Phase, write_options};
 use crate::backups::{Home, lost};
 use crate::typed::ResourceExt;
@@ -65,6 +65,33 @@ pub(super) fn read(
     set_node(metadata, node);
     spec.node = spec.node.take().filter(|it| it == node || it == ANY).or_else(|| status.node.clone());
     Ok(restored)
+}
+
+/// Refuses the backup of an app on one machine that could not run in the app with `node: Any` that has its name now.
+pub(super) fn check_fits_replicas(
+    home: &Home,
+    restore: &Restore,
+    description: &Description,
+    item: &ItemStatus,
+) -> Result<(), String> {
+    let live = find_object(&home.store, &item.item).filter(|it| it.is::<App>() && it.spec()["node"] == ANY);
+    let Some(live) = live.filter(|_| !copy::is_copy(restore)) else { return Ok(()) };
+    let (mut app, saved) = (live.typed::<App>()?, description.find::<App>()?);
+    if saved.spec.replica_count().is_some() {
+        return Ok(());
+    }
+    // The description has no caches, which the compose file of the saved version may mount.
+    let refusal = restored::as_it_ran(&mut app, description.files()).err();
+    let databases =
+        Vec::from_iter(saved.spec.databases.iter().chain(&app.spec.databases).map(database_directory));
+    let reason = match (description.data.iter().find(|it| !databases.contains(&it.path)), refusal) {
+        (Some(data), _) => format!("its replicas cannot have the backup's data directory {}", data.path),
+        (None, Some(refusal)) => format!("cannot run the backup's version ({refusal})"),
+        (None, None) => return Ok(()),
+    };
+    Err(format!(
+        "The app has node: Any, and {reason}; restore a copy with `--as NAME`, or delete the app first"
+    ))
 }
 
 /// The phases in which the app still runs.

@@ -4,7 +4,7 @@ use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
 use super::{MOMENT, change, cluster_object, status};
-use crate::manifests::{page, secret, with};
+use crate::manifests::{app, page, secret, with};
 use crate::shared_databases::user;
 use crate::simulation::Simulation;
 
@@ -74,4 +74,28 @@ fn long_replicas_stop_for_backup_and_restore_of_database() {
     assert_ne!(after_backup, before);
     run(simulation, "Restore", "back", json!({ "item": "app/pages" }), "Succeeded");
     assert_ne!(wait_for_replicas(simulation), after_backup);
+}
+
+#[test]
+fn long_backup_with_data_is_not_restored_into_replicas() {
+    let simulation = &mut crate::machines::home(93, &[]);
+    simulation.checker = None;
+    let web = json!({ "image": "registry.home/web:1", "expose": ["8080"], "volumes": ["./rows:/data"] });
+    simulation.apply(&app("pages", &json!({ "web": web })));
+    simulation.apply(&cluster_object(
+        "BackupTarget",
+        "nas",
+        &json!({ "folder": "/mnt/nas", "suspend": true }),
+    ));
+    wait_until(simulation, |it| status(it, "App", "pages")["summary"] == "Ready");
+    run(simulation, "Backup", "first", json!({}), "Succeeded");
+    simulation.delete("App", "pages");
+    wait_until(simulation, |it| it.store().get(&key("App", "pages")).is_none());
+    simulation.apply(&with(page("pages"), &json!({ "node": "Any", "replicas": 2 })));
+    let before = wait_for_replicas(simulation);
+
+    let refused = run(simulation, "Restore", "back", json!({ "item": "app/pages" }), "Failed");
+    assert!(refused.to_string().contains("cannot have the backup's data directory rows"), "{refused}");
+    assert_eq!(wait_for_replicas(simulation), before, "nothing has stopped them");
+    run(simulation, "Restore", "copy", json!({ "item": "app/pages", "as": "copy" }), "Succeeded");
 }
