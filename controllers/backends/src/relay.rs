@@ -21,6 +21,8 @@ use crate::{BackendError, Backends};
 
 /// The most that one call carries.
 pub const CHUNK_BYTES: usize = 2 << 20;
+/// How many unreadable files are named.
+pub const MAX_UNREADABLE: usize = 20;
 
 #[backend(Disk)]
 pub trait Relay: Send + Sync {
@@ -67,6 +69,13 @@ pub struct Side {
     pub is_in_use: bool,
 }
 
+impl Side {
+    /// Whether a sender goes on without a file that it cannot read. Only a backup of live files does, as restic would.
+    pub fn skips_unreadable(&self) -> bool {
+        matches!(self.tree, Tree::Backup(BackupTree::Live(_)))
+    }
+}
+
 #[derive(Default, Serialize, Deserialize)]
 pub struct Output {
     #[serde(skip)]
@@ -74,6 +83,9 @@ pub struct Output {
     pub progress: CopyProgress,
     /// Set once the side has ended.
     pub result: Option<Copied>,
+    /// With the result of a sender: some of the files that it could not read, with the reasons.
+    #[serde(default)]
+    pub unreadable: Vec<String>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]
@@ -106,13 +118,24 @@ impl Output {
 /// sockets, setuid and setgid bits of files, capabilities and Hearth's markers are left out.
 ///
 /// # Errors
-/// [`BackendError::Unavailable`] if another pass may succeed at once.
+/// [`BackendError::Unavailable`] if another pass may succeed at once. A file that cannot be read is an error too.
 pub async fn copy_tree(
+    from: (&Backends, &Tree),
+    to: (&Backends, &Tree),
+    is_in_use: bool,
+    progress: &(dyn Fn(CopyProgress) + Sync),
+) -> Result<Copied, BackendError> {
+    let (copied, unreadable) = copy_readable(from, to, is_in_use, progress).await?;
+    unreadable.into_iter().next().map_or(Ok(copied), |first| Err(BackendError::Failed(first)))
+}
+
+/// Like [`copy_tree`], but also returns some of the files that the copy lacks; see [`Side::skips_unreadable`].
+pub async fn copy_readable(
     (from, source): (&Backends, &Tree),
     (to, destination): (&Backends, &Tree),
     is_in_use: bool,
     progress: &(dyn Fn(CopyProgress) + Sync),
-) -> Result<Copied, BackendError> {
+) -> Result<(Copied, Vec<String>), BackendError> {
     let side = |tree: &Tree, is_destination| Side { tree: tree.clone(), is_destination, is_in_use };
     let sender = (&*from.relay, from.relay.begin_pass(&side(source, false)).await?);
     let result = async {
@@ -120,7 +143,9 @@ pub async fn copy_tree(
         let (forth, back) =
             (pin!(carry(&sender, &receiver, progress)), pin!(carry(&receiver, &sender, &drop)));
         let result = match select(forth, back).await {
-            Either::Left((Ok(_), back)) => back.await,
+            Either::Left((Ok((_, unreadable)), back)) => back.await.map(|(copied, _)| (copied, unreadable)),
+            // Only the sender knows what is missing.
+            Either::Right((Ok((Copied::Complete, _)), forth)) => forth.await,
             Either::Left((result, _)) | Either::Right((result, _)) => result,
         };
         drop(to.relay.end_pass(&receiver.1).await);
@@ -136,19 +161,19 @@ async fn carry(
     (from, source): &(&dyn Relay, String),
     (to, destination): &(&dyn Relay, String),
     progress: &(dyn Fn(CopyProgress) + Sync),
-) -> Result<Copied, BackendError> {
+) -> Result<(Copied, Vec<String>), BackendError> {
     let mut output = from.pull_bytes(source).await?;
     loop {
         progress(output.progress);
-        let Output { bytes, result, .. } = output;
+        let Output { bytes, result, unreadable, .. } = output;
         let push = async { if bytes.is_empty() { Ok(()) } else { to.push_bytes(destination, bytes).await } };
         match result {
             None => (output, ()) = try_join(from.pull_bytes(source), push).await?,
             Some(Copied::Complete) => {
                 push.await?;
-                return to.push_bytes(destination, Vec::new()).await.map(|()| Copied::Complete);
+                return to.push_bytes(destination, Vec::new()).await.map(|()| (Copied::Complete, unreadable));
             }
-            Some(result) => return Ok(result),
+            Some(result) => return Ok((result, unreadable)),
         }
     }
 }

@@ -160,6 +160,9 @@ pub enum Source {
         owner: String,
         paths: Vec<String>,
         description: String,
+        /// Some of the files that the joined machine could not read. With any, the snapshot is incomplete.
+        #[serde(default)]
+        unreadable: Vec<String>,
     },
 }
 

@@ -11,9 +11,11 @@ use std::sync::PoisonError;
 use std::time::Duration;
 
 use hearth_backends::Backends;
-use hearth_backends::relay::{Copied, Tree, copy_tree};
+use hearth_backends::relay::{Copied, MAX_UNREADABLE, Tree, copy_readable};
 use hearth_backends::snapshots::rounded_up;
-use hearth_backends::transfers::{BackupTree, Destination, Lane, Report, Seal, Source, Transfer, Work};
+use hearth_backends::transfers::{
+    BackupTree, Destination, Lane, Report, Seal, Selection, Source, Transfer, Work,
+};
 use hearth_backends::volumes::DataDir;
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::{App, Folder};
@@ -23,6 +25,8 @@ use super::Home;
 use super::procedure::{Halt, Phase};
 
 const CLEAN_UP_DEADLINE: Duration = Duration::from_mins(2);
+/// A joined machine chooses the text about an unreadable file, which ends up in a status.
+const MAX_PROBLEM_LENGTH: usize = 300;
 
 /// What was sealed last. The description holds Secrets, so it stays in the server, and a restart repeats the copy.
 #[derive(Clone)]
@@ -45,6 +49,11 @@ pub(super) fn copy_name(object: &Object) -> String {
 
 fn kept_name(uid: &str, node: &str) -> String {
     format!("{uid}@{node}")
+}
+
+fn describe_unreadable(directory: &str, problem: &str) -> String {
+    let text = format!("{directory}/{problem}").replace(char::is_control, " ");
+    text.trim_start_matches('/').chars().take(MAX_PROBLEM_LENGTH).collect()
 }
 
 pub(super) fn apps_and_folders(store: &Store) -> Vec<std::sync::Arc<Object>> {
@@ -96,7 +105,11 @@ impl Relay<'_> {
                 self.deliver(Some(id.instance.clone()), Work::AcceptDownload { id, paths }).await
             }
             Work::RestoreFiles { from, into, selection, keep_changed_as } => {
-                let (owner, path) = self.keep_live(&into).await?;
+                let (owner, path, unreadable) = self.keep_live(&into).await?;
+                // It would count as missing, and be replaced.
+                if let Some(first) = unreadable.first().filter(|_| selection == Selection::Missing) {
+                    return Err(format!("Some of its files cannot be read, such as {first}").into());
+                }
                 let fetched = self.on_first(Work::FetchFiles { from, owner, path, selection }).await?;
                 let instance = into.data_dir().map(|data_dir| data_dir.instance.clone());
                 match (fetched, self.deliver(instance, Work::AcceptFiles { into, keep_changed_as }).await?) {
@@ -122,8 +135,8 @@ impl Relay<'_> {
     async fn collect(&self, source: Source, backup: &str) -> Result<Option<Source>, Halt> {
         let (instance, sealed_paths, live_paths, description) = match source {
             Source::Folder { folder, description } => {
-                let (owner, path) = self.keep_live(&Destination::Folder(folder)).await?;
-                return Ok(Some(Source::Kept { owner, paths: vec![path], description }));
+                let (owner, path, unreadable) = self.keep_live(&Destination::Folder(folder)).await?;
+                return Ok(Some(Source::Kept { owner, paths: vec![path], description, unreadable }));
             }
             Source::LiveApp { instance, live_paths, description } => {
                 (instance, Vec::new(), live_paths, description)
@@ -138,22 +151,21 @@ impl Relay<'_> {
         };
         let owner = kept_name(&instance, self.node);
         let data_dir = |path: &String| DataDir { instance: instance.clone(), path: path.clone() };
+        let mut unreadable = Vec::new();
         for path in &sealed_paths {
-            self.keep(
-                BackupTree::Sealed { data_dir: data_dir(path), backup: backup.to_owned() },
-                &owner,
-                path,
-            )
-            .await?;
+            let sealed = BackupTree::Sealed { data_dir: data_dir(path), backup: backup.to_owned() };
+            unreadable.extend(self.keep(sealed, &owner, path).await?);
         }
         for path in &live_paths {
-            self.keep_live(&Destination::DataDir(data_dir(path))).await?;
+            let live = BackupTree::Live(Destination::DataDir(data_dir(path)));
+            unreadable.extend(self.keep(live, &owner, path).await?);
         }
-        Ok(Some(Source::Kept { owner, paths: [sealed_paths, live_paths].concat(), description }))
+        unreadable.truncate(MAX_UNREADABLE);
+        Ok(Some(Source::Kept { owner, paths: [sealed_paths, live_paths].concat(), description, unreadable }))
     }
 
-    /// Returns the owner and the path of the copy.
-    async fn keep_live(&self, live: &Destination) -> Result<(String, String), Halt> {
+    /// Returns the owner and the path of the copy, and some of the files that could not be read.
+    async fn keep_live(&self, live: &Destination) -> Result<(String, String, Vec<String>), Halt> {
         let (owner, path) = match live {
             Destination::DataDir(it) => (kept_name(&it.instance, self.node), it.path.clone()),
             Destination::Folder(it) => {
@@ -164,15 +176,20 @@ impl Relay<'_> {
                 )
             }
         };
-        self.keep(BackupTree::Live(live.clone()), &owner, &path).await?;
-        Ok((owner, path))
+        let unreadable = self.keep(BackupTree::Live(live.clone()), &owner, &path).await?;
+        Ok((owner, path, unreadable))
     }
 
-    async fn keep(&self, from: BackupTree, owner: &str, path: &str) -> Result<(), Halt> {
+    /// Returns some of the files that could not be read, by their paths in the item.
+    async fn keep(&self, from: BackupTree, owner: &str, path: &str) -> Result<Vec<String>, Halt> {
         let (home, to) = (self.phase.home, BackupTree::Kept { owner: owner.into(), path: path.into() });
-        let Copied::NoRoom { missing_bytes } = self.copy((&self.joined, from), (&home.backends, to)).await?
-        else {
-            return Ok(());
+        let (copied, unreadable) = self.copy((&self.joined, from), (&home.backends, to)).await?;
+        let Copied::NoRoom { missing_bytes } = copied else {
+            return Ok(unreadable
+                .iter()
+                .take(MAX_UNREADABLE)
+                .map(|it| describe_unreadable(path, it))
+                .collect());
         };
         // The next item may fit.
         let others =
@@ -189,7 +206,7 @@ impl Relay<'_> {
         // An acceptance from before a restart would move files away while they arrive.
         self.joined.transfers.cancel(Lane::Restore).await.map_err(Halt::of_item)?;
         let from = (&self.phase.home.backends, BackupTree::Fetched);
-        match self.copy(from, (&self.joined, BackupTree::Received { instance })).await? {
+        match self.copy(from, (&self.joined, BackupTree::Received { instance })).await?.0 {
             Copied::Complete => self.on_joined(accept).await,
             Copied::NoRoom { missing_bytes } => Err(format!(
                 "The machine {} has no room for the restored data; free at least {} there, and restore again",
@@ -200,9 +217,13 @@ impl Relay<'_> {
         }
     }
 
-    async fn copy(&self, from: (&Backends, BackupTree), to: (&Backends, BackupTree)) -> Result<Copied, Halt> {
+    async fn copy(
+        &self,
+        from: (&Backends, BackupTree),
+        to: (&Backends, BackupTree),
+    ) -> Result<(Copied, Vec<String>), Halt> {
         let (is_in_use, report) = (matches!(from.1, BackupTree::Live(_)), |copied| self.phase.report(copied));
-        copy_tree((from.0, &Tree::Backup(from.1)), (to.0, &Tree::Backup(to.1)), is_in_use, &report)
+        copy_readable((from.0, &Tree::Backup(from.1)), (to.0, &Tree::Backup(to.1)), is_in_use, &report)
             .await
             .map_err(Halt::of_item)
     }

@@ -40,6 +40,8 @@ pub(crate) struct BackupState {
     kept: BTreeMap<String, Directories>,
     /// What was fetched for a joined machine, or what that has received.
     relayed: Option<Directories>,
+    /// The name of the live files that cannot be read for another machine.
+    unreadable: Option<String>,
 }
 
 #[derive(Clone, Serialize, Deserialize)]
@@ -220,6 +222,11 @@ impl Machine {
     /// Damages the data in every repository, which only reading it back notices.
     pub fn damage_backups(&self) {
         self.update(|state| state.backups.repositories.values_mut().for_each(|it| it.is_damaged = true));
+    }
+
+    /// Makes the live files of this name unreadable when this machine sends them for a backup.
+    pub fn set_unreadable_file(&self, name: &str) {
+        self.update(|state| state.backups.unreadable = Some(name.to_owned()));
     }
 
     /// Gives this machine the targets of another, and returns the key of one of them.

@@ -9,7 +9,7 @@ use hearth_backends::remote::{decode, encode};
 use hearth_backends::volumes::{DataDir, DataDirState};
 use hearth_backends::{BackendError, Op, Relay};
 
-use crate::backups::relay::{read_tree, write_tree};
+use crate::backups::relay::{read_tree, remove_unreadable, write_tree};
 use crate::machine::Machine;
 use crate::state::State;
 use crate::volumes::{Node, check_data_dir, host_path};
@@ -67,6 +67,12 @@ impl Relay for Machine {
     async fn pull_bytes(&self, id: &str) -> Result<Output, BackendError> {
         let pull = |state: &mut State| match find_side(state, id)? {
             (side, result) if side.is_destination => Ok(Output { result, ..Output::default() }),
+            (side, _) if side.skips_unreadable() => {
+                let mut content = decode(&load(state, &side.tree)?)?;
+                let unreadable = remove_unreadable(state, &mut content);
+                let bytes = encode(&content)?;
+                Ok(Output { bytes, result: Some(Copied::Complete), unreadable, ..Output::default() })
+            }
             (side, _) => {
                 let bytes = load(state, &side.tree)?;
                 Ok(Output { bytes, result: Some(Copied::Complete), ..Output::default() })

@@ -42,13 +42,16 @@ pub struct LinuxRelay {
     changing: tokio::sync::Mutex<()>,
 }
 
+/// How a side has ended, and some of the files that it could not read.
+type Outcome = (Copied, Vec<String>);
+
 struct Running {
     side: Side,
     job: Arc<Job>,
     asked_at: Mutex<Instant>,
     input: Mutex<Option<mpsc::Sender<Vec<u8>>>>,
     output: tokio::sync::Mutex<mpsc::Receiver<Vec<u8>>>,
-    result: Shared<oneshot::Receiver<Result<Copied, BackendError>>>,
+    result: Shared<oneshot::Receiver<Result<Outcome, BackendError>>>,
 }
 
 fn lock<T>(mutex: &Mutex<T>) -> MutexGuard<'_, T> {
@@ -62,7 +65,7 @@ fn interrupted() -> BackendError {
 impl Running {
     fn start(
         side: Side,
-        work: impl FnOnce(&mut Wire, &Job) -> io::Result<Copied> + Send + 'static,
+        work: impl FnOnce(&mut Wire, &Job) -> io::Result<Outcome> + Send + 'static,
     ) -> Result<Self, BackendError> {
         let ((input, incoming), (outgoing, output)) = (mpsc::channel(1), mpsc::channel(1));
         let (job, (ended, result)) = (Arc::new(Job::default()), oneshot::channel());
@@ -143,10 +146,10 @@ impl Relay for LinuxRelay {
         let (volumes, folders, own) = (self.volumes.clone(), self.folders.clone(), side.clone());
         let top = self.volumes.run_blocking(move |_| trees::open(&volumes, &folders, &own)).await?;
         let (id, ledger) = (private_files::random_id()?, ledger::path(&self.volumes.disk.root, top.path()));
-        let Side { is_destination, is_in_use, .. } = *side;
-        let running = Running::start(side.clone(), move |wire, job| match is_destination {
-            true => receive::run(&top, ledger, is_in_use, wire, job),
-            false => send::run(&top, is_in_use, wire, job).map(|()| Copied::Complete),
+        let own = side.clone();
+        let running = Running::start(side.clone(), move |wire, job| match own.is_destination {
+            true => receive::run(&top, ledger, own.is_in_use, wire, job).map(|copied| (copied, Vec::new())),
+            false => send::run(&top, &own, wire, job).map(|unreadable| (Copied::Complete, unreadable)),
         })?;
         lock(&self.sides).insert(id.clone(), Arc::new(running));
         self.end_when_abandoned(id.clone());
@@ -157,11 +160,17 @@ impl Relay for LinuxRelay {
         let running = self.find(id)?;
         let next = tokio::time::timeout(POLL_TIME, async { running.output.lock().await.recv().await }).await;
         let panicked = |_| BackendError::Failed("the copy panicked".into());
-        let (bytes, result) = match next {
+        let (bytes, outcome) = match next {
             Ok(None) => (Vec::new(), Some(running.result.clone().await.map_err(panicked)??)),
             next => (next.ok().flatten().unwrap_or_default(), None),
         };
-        Ok(Output { bytes, progress: running.job.progress(), result })
+        let (result, unreadable) = outcome.unzip();
+        Ok(Output {
+            bytes,
+            progress: running.job.progress(),
+            result,
+            unreadable: unreadable.unwrap_or_default(),
+        })
     }
 
     async fn push_bytes(&self, id: &str, bytes: Vec<u8>) -> Result<(), BackendError> {

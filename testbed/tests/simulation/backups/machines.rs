@@ -129,6 +129,24 @@ fn long_machine_that_is_cut_off_fails_only_its_items() {
 }
 
 #[test]
+fn long_unreadable_file_is_named_and_the_rest_is_saved() {
+    let mut simulation = home(84, &[]);
+    let (attic, album) = (simulation.machine_of("attic"), directory(&simulation, "ledger", PHOTOS));
+    attic.write_data(&album, "bad", "photo");
+    attic.set_unreadable_file("bad");
+    let saved = item(&complete(&mut simulation, &backup("second")), "app/ledger");
+    assert_eq!(saved["phase"], "Failed", "{saved:#}");
+    assert_eq!(saved["leftOut"], json!(["photos/bad: Input/output error"]));
+
+    wait_until_ready(&mut simulation, "ledger");
+    write_notes(&simulation, "later");
+    let restored = complete(&mut simulation, &restore_ledger());
+    assert!(restored.to_string().contains("the backup first is complete"), "{restored:#}");
+    assert_eq!(read_state(&simulation, "ledger").0, "changed");
+    assert_eq!(attic.read_data(&album)[NOTE], "changed");
+}
+
+#[test]
 fn lost_app_is_restored_and_its_old_copy_stops() {
     let mut simulation = home(73, &[]);
     update(&mut simulation);

@@ -27,6 +27,13 @@ pub(crate) fn read_tree(state: &State, tree: &BackupTree) -> Result<Directories,
     }
 }
 
+/// Takes the files that cannot be read out of a tree, and returns them with the reasons.
+pub(crate) fn remove_unreadable(state: &State, content: &mut Directories) -> Vec<String> {
+    let Some(name) = &state.backups.unreadable else { return Vec::new() };
+    let removed = content.values_mut().filter_map(|it| it.files.remove(name));
+    removed.map(|_| format!("{name}: Input/output error")).collect()
+}
+
 pub(crate) fn write_tree(
     state: &mut State,
     tree: &BackupTree,

@@ -125,7 +125,7 @@ fn upload(
         Source::LiveApp { instance, live_paths, description } => {
             (description.clone(), state.disk.copy_all(instance, live_paths)?)
         }
-        Source::Kept { owner, paths, description } => {
+        Source::Kept { owner, paths, description, .. } => {
             (description.clone(), relay::read_kept(state, owner, paths)?)
         }
         Source::SealedApp { instance, live_paths } => {
@@ -142,19 +142,22 @@ fn upload(
     let bytes = DIRECTORY_BYTES * directories.len() as u64 + description.len() as u64;
     let (snapshot, files) =
         (state.new_id("snapshot"), directories.values().map(|it| it.files.len() as u64).sum());
+    let unreadable =
+        if let Source::Kept { unreadable, .. } = source { unreadable.clone() } else { Vec::new() };
     let saved = SavedItem {
         label: label.clone(),
         snapshot: snapshot.clone(),
         time: state.now.wall.clone(),
         bytes,
         files,
-        is_incomplete: false,
+        is_incomplete: !unreadable.is_empty(),
     };
     state.backups.open(target)?.items.push(StoredItem { saved, description, directories, passwords });
     Ok(Transfer::Done(Report {
         snapshot: Some(snapshot),
         bytes,
         added_bytes: bytes / 100,
+        unreadable,
         ..Report::default()
     }))
 }

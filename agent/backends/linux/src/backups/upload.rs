@@ -4,6 +4,7 @@ use std::fs;
 use std::time::Duration;
 
 use hearth_backends::BackendError;
+use hearth_backends::relay::MAX_UNREADABLE;
 use hearth_backends::repositories::ItemLabel;
 use hearth_backends::transfers::{MAX_DESCRIPTION_BYTES, Report, Source, Transfer};
 use hearth_kinds::backup::Item;
@@ -25,7 +26,6 @@ pub(super) const ITEM_TAG: &str = "item=";
 /// With the ID of a snapshot that lacks files, on a small snapshot that exists only to say so.
 pub(super) const INCOMPLETE_TAG: &str = "incomplete=";
 
-const MAX_UNREADABLE: usize = 20;
 /// A disk or a network that hangs must not keep an app stopped.
 const UPLOAD_PATIENCE: Duration = Duration::from_mins(10);
 
@@ -67,6 +67,9 @@ impl Machine {
         let tags = format!("--tag={BACKUP_TAG}{},{ITEM_TAG}{}", label.backup, label.item);
         let call = Call { directory: Some(&top), ..Call::new(&["backup", &host, &tags, "data", "hearth"]) };
         let mut report = Report::default();
+        if let Source::Kept { unreadable, .. } = source {
+            report.unreadable.clone_from(unreadable);
+        }
         let ending = restic.run(&call.within(UPLOAD_PATIENCE), |line| {
             match line {
                 Line::Message(summary) if summary.message_type == "summary" => {
@@ -82,8 +85,8 @@ impl Machine {
             Ok(())
         })?;
         match (&report.snapshot, ending) {
-            (Some(_), Ending::Complete) => Ok(Transfer::Done(report)),
-            (Some(id), Ending::Incomplete) if !report.unreadable.is_empty() => {
+            (Some(_), Ending::Complete) if report.unreadable.is_empty() => Ok(Transfer::Done(report)),
+            (Some(id), _) if !report.unreadable.is_empty() => {
                 // A tag cannot be added to a snapshot on a target that refuses deletions.
                 let mark = Call::new(&["backup", &host, &format!("--tag={INCOMPLETE_TAG}{id}"), DESCRIPTION]);
                 restic.run(&Call { directory: Some(&top), ..mark }.within(UPLOAD_PATIENCE), |_| Ok(()))?;
@@ -111,7 +114,7 @@ impl Machine {
             Source::LiveApp { instance, live_paths, description } => {
                 (description.clone(), open_live(instance, live_paths)?)
             }
-            Source::Kept { owner, paths, description } => {
+            Source::Kept { owner, paths, description, .. } => {
                 (description.clone(), self.open_kept(owner, paths)?)
             }
             Source::SealedApp { instance, live_paths } => {

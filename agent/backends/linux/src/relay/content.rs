@@ -1,4 +1,4 @@
-//! The bytes of one file: its length, any number of `HOLE`, `COMPARE` and `DATA`, and `END`.
+//! The bytes of one file: its length, any number of `HOLE`, `COMPARE` and `DATA`, and `END` or `UNREADABLE`.
 //!
 //! If the receiver has an earlier copy, both sides hash the same range at the same time, and only the blocks that differ
 //! travel. Databases change their files in place, so blocks are compared only at the same offset.
@@ -61,9 +61,10 @@ fn hash_blocks(file: &File, range: &Range<u64>, job: &Job) -> io::Result<Vec<u8>
 fn find_changes(file: &File, window: &Range<u64>, wire: &mut Wire, job: &Job) -> io::Result<Vec<Range<u64>>> {
     wire.write_numbers(&[wire::COMPARE, window.start, window.end - window.start])?;
     wire.flush()?;
-    let own = hash_blocks(file, window, job)?;
-    let (mut others, mut changes) =
-        (wire.read_bytes(own.len())?.chunks(HASH_BYTES), Vec::<Range<u64>>::new());
+    let own = hash_blocks(file, window, job);
+    // The answer is read even after an error, since the pass may go on without this file.
+    let mut others = wire.read_bytes(split(window, BLOCK_BYTES).count() * HASH_BYTES)?.chunks(HASH_BYTES);
+    let (own, mut changes) = (own?, Vec::<Range<u64>>::new());
     for (block, hash) in split(window, BLOCK_BYTES).zip(own.chunks(HASH_BYTES)) {
         match (others.next() == Some(hash), changes.last_mut()) {
             (true, _) => job.advance(block.end - block.start)?,
@@ -104,19 +105,20 @@ pub(super) fn send(
     wire.write_numbers(&[wire::END])
 }
 
+/// Returns whether the sender could read all of the file.
 pub(super) fn receive(
     file: &File,
     path: &[u8],
     ledger: &mut Ledger<'_>,
     wire: &mut Wire,
     job: &Job,
-) -> io::Result<()> {
+) -> io::Result<bool> {
     let length = wire.read_at_most(i64::MAX.cast_unsigned())?;
     file.set_len(length)?;
     loop {
         let tag = wire.read_number()?;
-        if tag == wire::END {
-            return Ok(());
+        if matches!(tag, wire::END | wire::UNREADABLE) {
+            return Ok(tag == wire::END);
         }
         let offset = wire.read_at_most(length)?;
         let at_most = |limit: usize| (length - offset).min(limit as u64);

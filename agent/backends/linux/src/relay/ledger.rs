@@ -142,6 +142,11 @@ impl<'a> Ledger<'a> {
         File::options().create(true).append(true).open(&self.file)?.write_all(new.as_flattened())
     }
 
+    /// Drops the writes to the current file, which is about to be deleted.
+    pub(super) fn forget_written(&mut self, path: &[u8]) {
+        self.unverified.pop_if(|(last, _)| last.as_slice() == path);
+    }
+
     pub(super) fn finish(mut self) -> io::Result<()> {
         self.verify()?;
         fs::write(&self.file, self.receipts.as_flattened())

@@ -179,10 +179,23 @@ impl Receiver<'_> {
         Ok(())
     }
 
+    /// Neither a part of an unreadable file nor an earlier version may pass for its copy.
+    fn discard(&mut self, path: &[u8]) -> io::Result<()> {
+        if !self.is_in_use {
+            return Err(invalid("an incomplete file"));
+        }
+        self.ledger.forget_written(path);
+        let (parent, name) = self.open_parent(path)?;
+        clear(&parent, &name)
+    }
+
     fn receive_entry(&mut self, path: &[u8], is_linked: bool, has_copy: bool) -> io::Result<()> {
         let tag = self.wire.read_number()?;
         if tag == wire::SKIPPED && self.is_in_use {
             return Ok(());
+        }
+        if tag == wire::UNREADABLE {
+            return self.discard(path);
         }
         let (version, mut node) = (self.wire.read_number()?, self.wire.read_metadata()?);
         node.mode &= !SETUID_AND_SETGID;
@@ -197,7 +210,9 @@ impl Receiver<'_> {
                 } else {
                     tree::create_file(parent.as_fd(), name.to_bytes())?
                 };
-                content::receive(&file, path, &mut self.ledger, self.wire, self.job)?;
+                if !content::receive(&file, path, &mut self.ledger, self.wire, self.job)? {
+                    return self.discard(path);
+                }
                 set_metadata(&file, node)?;
             }
             wire::SYMLINK => {

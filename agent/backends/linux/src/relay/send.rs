@@ -7,6 +7,7 @@ use std::io;
 use std::os::fd::AsFd as _;
 use std::time::UNIX_EPOCH;
 
+use hearth_backends::relay::{MAX_UNREADABLE, Side};
 use rustix::fs::{FileType, Statx};
 use rustix::io::Errno;
 
@@ -31,7 +32,8 @@ enum Offer {
 
 struct Sender<'a> {
     top: &'a File,
-    is_in_use: bool,
+    side: &'a Side,
+    unreadable: Vec<String>,
     /// An entry that has changed since this second may change again without getting another time.
     started_at: i64,
     /// The first path of each file that has several names, by its inode.
@@ -41,9 +43,10 @@ struct Sender<'a> {
     job: &'a Job,
 }
 
-pub(super) fn run(top: &Directory, is_in_use: bool, wire: &mut Wire, job: &Job) -> io::Result<()> {
+/// Returns some of the files that it could not read, with the reasons.
+pub(super) fn run(top: &Directory, side: &Side, wire: &mut Wire, job: &Job) -> io::Result<Vec<String>> {
     let started_at = UNIX_EPOCH.elapsed().unwrap_or_default().as_secs().cast_signed() - CLOCK_MARGIN_SECONDS;
-    if is_in_use {
+    if side.is_in_use {
         // A write to a mapped page changes the file's times only if the page was clean.
         rustix::fs::syncfs(top.fd())?;
     }
@@ -54,27 +57,55 @@ pub(super) fn run(top: &Directory, is_in_use: bool, wire: &mut Wire, job: &Job) 
     job.set_total(size.content_bytes, 1);
     wire.write_numbers(&[wire::FORMAT, size.disk_bytes])?;
     let top = &walk::open_dir(top.fd(), b".")?;
-    let mut sender =
-        Sender { top, is_in_use, started_at, linked: HashMap::new(), offers: Vec::new(), wire, job };
+    let mut sender = Sender {
+        top,
+        side,
+        unreadable: Vec::new(),
+        started_at,
+        linked: HashMap::new(),
+        offers: Vec::new(),
+        wire,
+        job,
+    };
     sender.offer_directory(top, b".", 0)?;
     sender.send_batch()?;
-    wire.flush()
+    Ok(sender.unreadable)
 }
 
 impl Sender<'_> {
     /// While the app runs, an entry may vanish or be replaced at any moment.
-    fn unless_in_use<T>(&self, path: &[u8], result: io::Result<T>) -> io::Result<Option<T>> {
-        let has_changed = |error: &io::Error| {
-            matches!(
+    fn has_changed(&self, error: &io::Error) -> bool {
+        self.side.is_in_use
+            && matches!(
                 Errno::from_io_error(error),
                 None | Some(Errno::NOENT | Errno::NOTDIR | Errno::LOOP | Errno::NODATA)
             )
-        };
+    }
+
+    /// Returns the error unless the pass may go on without this entry.
+    fn note_unreadable(&mut self, path: &[u8], error: &io::Error) -> io::Result<()> {
+        let named = name_file(path, error);
+        // The errors of the wire and of a cancelled job have no code. Without the top, there is nothing to save.
+        if !self.side.skips_unreadable() || error.raw_os_error().is_none() || path == b"." {
+            return Err(named);
+        }
+        if self.unreadable.len() < MAX_UNREADABLE {
+            self.unreadable.push(named.to_string());
+        }
+        Ok(())
+    }
+
+    fn unless_skipped<T>(&mut self, path: &[u8], result: io::Result<T>) -> io::Result<Option<T>> {
         match result {
             Ok(value) => Ok(Some(value)),
-            Err(ref error) if self.is_in_use && has_changed(error) => Ok(None),
-            Err(ref error) => Err(name_file(path, error)),
+            Err(ref error) if self.has_changed(error) => Ok(None),
+            Err(ref error) => self.note_unreadable(path, error).map(|()| None),
         }
+    }
+
+    fn send_unreadable(&mut self, path: &[u8], error: &io::Error) -> io::Result<()> {
+        self.note_unreadable(path, error)?;
+        self.wire.write_numbers(&[wire::UNREADABLE])
     }
 
     fn version(&self, stat: &Statx) -> u64 {
@@ -93,13 +124,13 @@ impl Sender<'_> {
         walk::check_depth(depth)?;
         let node =
             walk::describe(b"", Kind::Directory, &walk::stat(directory.as_fd(), c"")?, Some(directory))?;
-        for name in self.unless_in_use(path, walk::names(directory.as_fd()))?.unwrap_or_default() {
+        for name in self.unless_skipped(path, walk::names(directory.as_fd()))?.unwrap_or_default() {
             let (stat, name) = (walk::stat(directory.as_fd(), &name), name.to_bytes());
             let path = [path, name].join(&b'/');
-            let Some(stat) = self.unless_in_use(&path, stat)? else { continue };
+            let Some(stat) = self.unless_skipped(&path, stat)? else { continue };
             match walk::file_type(&stat) {
                 FileType::Directory => {
-                    let Some(child) = self.unless_in_use(&path, walk::open_dir(directory, name))? else {
+                    let Some(child) = self.unless_skipped(&path, walk::open_dir(directory, name))? else {
                         continue;
                     };
                     walk::check_same_mount(directory.as_fd(), child.as_fd(), &path)?;
@@ -169,8 +200,10 @@ impl Sender<'_> {
     }
 
     fn send_entry(&mut self, path: &[u8], has_copy: bool) -> io::Result<()> {
-        let Some((node, stat, file)) = self.unless_in_use(path, self.open_entry(path))? else {
-            return self.wire.write_numbers(&[wire::SKIPPED]);
+        let (node, stat, file) = match self.open_entry(path) {
+            Ok(opened) => opened,
+            Err(ref error) if self.has_changed(error) => return self.wire.write_numbers(&[wire::SKIPPED]),
+            Err(ref error) => return self.send_unreadable(path, error),
         };
         let tag = match node.kind {
             Kind::File { .. } => wire::FILE,
@@ -183,9 +216,12 @@ impl Sender<'_> {
             self.wire.write_bytes(target)?;
         }
         let Some(file) = file else { return Ok(()) };
-        content::send((&file, stat.stx_size), node.extents(), has_copy, self.wire, self.job)
-            .map_err(|error| name_file(path, &error))?;
-        if !self.is_in_use && changed_at(&walk::stat(file.as_fd(), c"")?) != changed_at(&stat) {
+        if let Err(error) =
+            content::send((&file, stat.stx_size), node.extents(), has_copy, self.wire, self.job)
+        {
+            return self.send_unreadable(path, &error);
+        }
+        if !self.side.is_in_use && changed_at(&walk::stat(file.as_fd(), c"")?) != changed_at(&stat) {
             return Err(name_file(path, &walk::changed()));
         }
         Ok(())

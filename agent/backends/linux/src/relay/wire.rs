@@ -6,7 +6,7 @@
 //! repeated:
 //!   sender    offers (ENTER name | ENTRY name version is_linked | HARD_LINK name | LEAVE), then END
 //!   receiver  one answer for each offer
-//!   sender    for each offer that is not CURRENT: SKIPPED, or its kind with its metadata and content
+//!   sender    for each offer that is not CURRENT: SKIPPED, UNREADABLE, or its kind with its metadata and content
 //! ```
 //!
 //! The pass ends with the batch that leaves the top directory. Neither side trusts the other, so every length has a limit.
@@ -34,6 +34,8 @@ pub(super) const PIPE: u64 = 8;
 pub(super) const DATA: u64 = 9;
 pub(super) const HOLE: u64 = 10;
 pub(super) const COMPARE: u64 = 11;
+/// In place of an entry or of the rest of its content. The receiver deletes its copy.
+pub(super) const UNREADABLE: u64 = 12;
 
 pub(super) const CURRENT: u8 = 0;
 pub(super) const SEND_ALL: u8 = 1;

@@ -16,11 +16,12 @@ use hearth_backends::repositories::{Connection, ItemLabel, Target};
 use hearth_backends::transfers::{Destination, Report, Saved, Selection, Source, Transfer, Work};
 use hearth_backends::volumes::DataDir;
 use hearth_kinds::backup_target::Location;
-use hearth_linux::{LinuxBackups, LinuxFolders, LinuxVolumes};
+use hearth_linux::{LinuxBackups, LinuxFolders, LinuxRelay, LinuxVolumes};
 use serde_json::Value;
 use tempfile::TempDir;
 
 mod files;
+mod joined;
 mod state;
 mod targets;
 
@@ -53,6 +54,7 @@ impl Fixture {
         Backends {
             repositories: backups.clone(),
             transfers: backups,
+            relay: Arc::new(LinuxRelay::new(folders.clone(), volumes.clone())),
             snapshots: Arc::new(volumes.clone()),
             volumes: Arc::new(volumes),
             folders: Arc::new(folders),
