@@ -39,12 +39,14 @@ mod act;
 mod clean_up;
 mod copy;
 mod left_behind;
+mod original;
 mod parts;
 mod plan;
 mod prepare;
 mod step;
 
 pub use left_behind::{assign_app, find_left_copies};
+pub(crate) use original::{find_move_with_original, is_original_complete};
 pub(crate) use parts::{destination, find_closing_move, is_under_way, list_moves, new_move};
 use prepare::Readiness;
 pub use step::MoveStep;

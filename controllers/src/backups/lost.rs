@@ -5,18 +5,23 @@
 
 use std::sync::Arc;
 
+use hearth_backends::transfers::Saved;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
 use hearth_kinds::app::DataClass;
+use hearth_kinds::backup::{ItemPhase, ItemStatus};
 use hearth_kinds::folder::split_reference;
-use hearth_kinds::{App, Container, Folder, HOUSEHOLD, Volume};
-use hearth_meta::node::node_of;
+use hearth_kinds::r#move::MovePhase;
+use hearth_kinds::{App, Container, Folder, HOUSEHOLD, Move, Volume};
+use hearth_meta::node::{MAIN, node_of};
 
+use super::Home;
 use super::backup::{all_items, item_of};
 use super::description::{Description, find_class};
-use super::joined::{find_object, find_outage};
+use super::joined::{find_object, find_outage, node_of_item};
 use super::procedure::{Halt, write_options};
-use crate::relocation::{assign_app, find_closing_move};
+use crate::disk::is_usable;
+use crate::relocation::{assign_app, find_move_with_original, is_original_complete};
 use crate::typed::ResourceExt;
 
 /// Annotation on a Folder, with the name of the lost machine.
@@ -29,6 +34,8 @@ pub struct LostItem {
     pub folders: Vec<String>,
     /// Why the other machine cannot take it.
     pub obstacle: Option<String>,
+    /// The machine that an app has moved away from, if its data there is not deleted yet.
+    pub original_on: Option<String>,
 }
 
 /// With folders first.
@@ -44,8 +51,11 @@ pub async fn list_lost(store: &Store, lost: &str, to: &str) -> Vec<LostItem> {
                 item,
                 folders: missing_folders(store, &app, to),
                 obstacle: check_claims(store, &app, to).await.err(),
+                original_on: find_move_with_original(store, &app)
+                    .map(|it| it.spec.from)
+                    .filter(|from| from != lost),
             },
-            None => LostItem { item, folders: Vec::new(), obstacle: None },
+            None => LostItem { item, folders: Vec::new(), obstacle: None, original_on: None },
         });
     }
     items
@@ -111,15 +121,53 @@ fn is_cache(app: &App, child: &Object) -> bool {
         && child.spec()["path"].as_str().and_then(|path| find_class(app, path)) == Some(DataClass::Cache)
 }
 
-/// Returns an app to the machine that it was leaving when the other one was lost, and whether that was the case. The
-/// original there is complete, and newer than any backup.
-pub(super) async fn return_to_original(home: &super::Home, app: &App, node: &str) -> Result<bool, Halt> {
-    if find_closing_move(&home.store, app.uid()).is_none_or(|it| it.spec.from != node) {
+/// Returns an app to the machine that it was leaving when the other one was lost, if the original there is complete and
+/// newer than the backup. The result says whether it did.
+pub(super) async fn return_to_original(
+    home: &Home,
+    app: &App,
+    backup: &Saved,
+    item: &ItemStatus,
+) -> Result<bool, Halt> {
+    let (store, node) = (&home.store, node_of_item(item));
+    let record = find_move_with_original(store, app);
+    let Some(record) = record.filter(|it| it.spec.from == node && item.phase == ItemPhase::Pending) else {
         return Ok(false);
+    };
+    let is_back = node_of(&app.metadata) == node;
+    if !is_back {
+        check_is_lost(store, node_of(&app.metadata))?;
     }
-    check_is_lost(&home.store, node_of(&app.metadata))?;
     let disk = home.backends.moves.find_placement(app.uid()).await?.place.disk().map(str::to_owned);
-    reassign(&home.store, app, node, disk).await.map(|()| true)
+    if !is_back && record.phase() == MovePhase::Releasing {
+        if is_after_move(home, backup, &record).await? {
+            return Ok(false);
+        }
+        if let Some(disk) = disk.as_deref().filter(|disk| !is_usable(&store.on_node(node), disk)) {
+            return Err(
+                format!("It may have newer data on the disk {disk} of {node}; mount that first").into()
+            );
+        }
+        if !is_original_complete(&home.backends, &record).await? {
+            return Ok(false);
+        }
+        check_claims(store, app, node).await?;
+        // The app may have been updated on the lost machine.
+        for child in store.dependents(app.uid()) {
+            if child.is::<Container>() {
+                forget(store, &child).await?;
+            }
+        }
+    }
+    reassign(store, app, node, disk).await.map(|()| true)
+}
+
+/// Whether a backup was made after the app had opened on its new machine. The Move must be in `Releasing`.
+async fn is_after_move(home: &Home, backup: &Saved, record: &Move) -> Result<bool, Halt> {
+    let first = home.on(MAIN)?;
+    let saved = first.backends.repositories.list(&backup.target).await?;
+    let opened_at = record.status.as_ref().and_then(|status| status.since.as_ref());
+    Ok(saved.iter().any(|it| it.snapshot == backup.snapshot && opened_at.is_some_and(|at| at.0 < it.time.0)))
 }
 
 /// Its Containers may be those of a newer version than the restored data, and its Cache is created again.

@@ -3,7 +3,7 @@
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::container::ContainerType;
 use hearth_kinds::r#move::MovePhase;
-use hearth_kinds::{App, Container, Move};
+use hearth_kinds::{App, Container, Move, MoveSpec};
 use hearth_meta::node::node_of;
 use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
 
@@ -38,6 +38,19 @@ fn wait_for(node: &str) -> Wait {
     Wait::new(Reason::DependencyNotReady, format!("Waiting for the machine {node}, which does not answer"))
 }
 
+fn wait_to_discard(desired: &Desired<Move>, observed: &MoveObservation) -> Wait {
+    let MoveSpec { app, from, to, .. } = &desired.object.spec;
+    // A machine cannot be removed while an App names it.
+    let cancel = find_willing_app(desired, observed).map(|_| format!("hearth move {app} {from}; "));
+    let command = format!("`{}hearth machine remove {to}`", cancel.unwrap_or_default());
+    Wait::new(
+        Reason::DependencyNotReady,
+        format!(
+            "Waiting to clean up on the machine {to}, which does not answer. If it is lost, run {command}"
+        ),
+    )
+}
+
 fn after(time: Timestamp, duration: SignedDuration) -> Timestamp {
     time.saturating_add(duration).unwrap_or(Timestamp::MAX)
 }
@@ -66,7 +79,14 @@ pub(super) fn plan(desired: &Desired<Move>, observed: &MoveObservation) -> Plan<
         phase if observed.has_result => step(MoveStep::Leave(phase)),
         MovePhase::Done | MovePhase::Returned => plan_ended(desired, observed),
         _ if spec.left_behind => plan_left_copy(desired, observed),
+        MovePhase::Discarding if observed.to == Presence::Away => {
+            Plan::wait(wait_to_discard(desired, observed))
+        }
         MovePhase::Discarding => when_there((&spec.to, observed.to), MoveStep::Discard),
+        // A recovery that is repeated after a crash finds the original by the phase.
+        _ if is_abandoned(&desired.object) && observed.is_in_use => {
+            Plan::wait(wait("Waiting for the backup or the restore of the app"))
+        }
         _ if is_abandoned(&desired.object) => step(MoveStep::Abandon),
         // Neither copy is deleted while the machine of the other may be dead.
         MovePhase::Releasing if observed.to == Presence::Away => Plan::wait(wait_for(&spec.to)),

@@ -112,7 +112,7 @@ pub(super) async fn prepare(
     }
     let lost = live.as_ref().filter(|_| machine::is_recovery(restore));
     if let Some(lost) = lost {
-        if Box::pin(lost::return_to_original(home, lost, &node)).await? {
+        if Box::pin(lost::return_to_original(home, lost, &from, &phase.item)).await? {
             phase.item.message = Some(format!("It keeps the newer data that it has on {node}"));
             return files::finish(phase);
         }

@@ -19,6 +19,9 @@ use crate::manifests::{object, page, secret, with};
 use crate::simulation::Simulation;
 use crate::updates::ledger::{self, NEW, OLD, PHOTOS, SERVICES};
 
+mod discarding;
+mod releasing;
+
 const RECOVERING_FROM: &str = "hearth.dev/recovering-from";
 
 fn record_starts(machine: &Machine) {

@@ -47,6 +47,12 @@ pub(super) async fn recover(
     }
     let backups = list_backups(&access, &mut recovery.warnings).await;
     for item in lost {
+        recovery.warnings.extend(item.original_on.as_ref().map(|node| {
+            format!(
+                "The machine {node} still has the original of {}. Only a recovery to that machine uses it, if it is complete and newer than the backup",
+                item.item
+            )
+        }));
         let mut item = plan(item, &backups, &recovery.items);
         item.restore = find_running(store, &item.item);
         if !dry_run && item.restore.is_none() && item.problem.is_none() {

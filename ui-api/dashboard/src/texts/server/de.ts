@@ -193,6 +193,10 @@ export const de: Sentences = {
   'remote access is off; an admin must turn it on first':
     'Der Zugriff von unterwegs ist aus; ein Admin muss ihn zuerst einschalten',
   'Waiting for the machine {name}, which does not answer': 'Hearth wartet auf den Rechner {name}, der nicht antwortet',
+  'Waiting to clean up on the machine {name}, which does not answer. If it is lost, run {command}':
+    'Hearth wartet darauf, auf dem Rechner {name} aufzuräumen, der nicht antwortet. Ist er verloren, führe {command} aus',
+  'The machine {name} still has the original of {item}. Only a recovery to that machine uses it, if it is complete and newer than the backup':
+    'Der Rechner {name} hat noch das Original von {item}. Nur eine Wiederherstellung auf diesem Rechner verwendet es, wenn es vollständig und neuer als die Sicherung ist',
   'Waiting for another move': 'Hearth wartet auf einen anderen Umzug',
   'The machine {name} stopped answering': 'Der Rechner {name} antwortet nicht mehr',
   'It did not start on {name}: {cause}': 'Die App ist auf {name} nicht gestartet: {cause}',

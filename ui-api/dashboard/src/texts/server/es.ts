@@ -193,6 +193,10 @@ export const es: Sentences = {
   'remote access is off; an admin must turn it on first':
     'El acceso remoto está desactivado; un administrador debe activarlo primero',
   'Waiting for the machine {name}, which does not answer': 'Esperando a la máquina {name}, que no responde',
+  'Waiting to clean up on the machine {name}, which does not answer. If it is lost, run {command}':
+    'Esperando para limpiar la máquina {name}, que no responde. Si se ha perdido, ejecuta {command}',
+  'The machine {name} still has the original of {item}. Only a recovery to that machine uses it, if it is complete and newer than the backup':
+    'La máquina {name} aún tiene el original de {item}. Solo se usa al restaurar en esa máquina, si está completo y es más reciente que la copia de seguridad',
   'Waiting for another move': 'Esperando a que termine otro traslado',
   'The machine {name} stopped answering': 'La máquina {name} dejó de responder',
   'It did not start on {name}: {cause}': 'No se inició en {name}: {cause}',

@@ -196,6 +196,10 @@ export const fr: Sentences = {
   'remote access is off; an admin must turn it on first':
     'L’accès à distance est désactivé ; un admin doit d’abord l’activer',
   'Waiting for the machine {name}, which does not answer': 'Hearth attend la machine {name}, qui ne répond pas',
+  'Waiting to clean up on the machine {name}, which does not answer. If it is lost, run {command}':
+    'Hearth attend de pouvoir nettoyer la machine {name}, qui ne répond pas. Si elle est perdue, exécutez {command}',
+  'The machine {name} still has the original of {item}. Only a recovery to that machine uses it, if it is complete and newer than the backup':
+    'La machine {name} a encore l’original de {item}. Seule une restauration sur cette machine l’utilise, s’il est complet et plus récent que la sauvegarde',
   'Waiting for another move': 'Hearth attend la fin d’un autre déplacement',
   'The machine {name} stopped answering': 'La machine {name} ne répond plus',
   'It did not start on {name}: {cause}': 'Elle n’a pas démarré sur {name} : {cause}',
