@@ -15,7 +15,7 @@ use crate::instance_files::MountedFiles;
 
 #[backend(Engine)]
 pub trait Services: Send + Sync {
-    /// Every service with Hearth's UID label; none outside a swarm.
+    /// Every service with Hearth's UID label, also one of which only files exist; none outside a swarm.
     #[read(ListServices, remote = ListServices)]
     async fn list(&self) -> Result<Vec<ObservedService>, BackendError>;
 
@@ -83,6 +83,9 @@ pub struct ObservedService {
     pub is_edited: bool,
     /// Whether Swarm has stopped an update, because a new replica failed.
     pub is_paused: bool,
+    /// Whether only its files exist, for example because its creation or its removal was interrupted.
+    #[serde(default)]
+    pub has_only_files: bool,
     /// Those on reachable machines, and some that have ended; oldest first.
     pub tasks: Vec<Task>,
     /// The machines that can take replicas, each with a number that changes when it returns.

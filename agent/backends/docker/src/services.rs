@@ -30,13 +30,18 @@ impl Services for Docker {
         }
         let services = self.load_labelled("services", UID).await?;
         let (tasks, nodes) = (self.load("/tasks").await?, self.load("/nodes").await?);
-        Ok(services.iter().map(|service| observe::parse_service(service, &tasks, &nodes)).collect())
+        let secrets = self.load_labelled("secrets", UID).await?;
+        let mut observed =
+            Vec::from_iter(services.iter().map(|it| observe::parse_service(it, &tasks, &nodes)));
+        observe::add_leftovers(&mut observed, &secrets);
+        Ok(observed)
     }
 
     async fn apply(&self, service: &NewService) -> Result<(), BackendError> {
         if !self.is_manager().await? {
             return Err(BackendError::NotFound("this machine does not manage Hearth's swarm".into()));
         }
+        self.remove_unused_ingress().await?;
         let mut unused = self.load_parts("secrets", service.uid()).await?;
         let mut secrets = Vec::new();
         for (index, file) in service.files.files.iter().enumerate() {
@@ -47,7 +52,7 @@ impl Services for Docker {
                     let data = BASE64_STANDARD.encode(&file.bytes);
                     self.post(
                         "/secrets/create",
-                        &json!({ "Name": name, "Labels": { UID: service.uid() }, "Data": data }),
+                        &json!({ "Name": name, "Labels": service.labels, "Data": data }),
                     )
                     .await?
                 }
@@ -107,6 +112,19 @@ impl Services for Docker {
 }
 
 impl Docker {
+    /// A crash while the swarm was created leaves that network behind. Before the first service, nothing can use it.
+    async fn remove_unused_ingress(&self) -> Result<(), BackendError> {
+        let services = self.load("/services").await?;
+        if items(&services).next().is_some() {
+            return Ok(());
+        }
+        match self.delete("/networks/ingress").await {
+            Err(error @ BackendError::Unavailable(_)) => Err(error),
+            // A refusal must not keep the app from running.
+            _ => Ok(()),
+        }
+    }
+
     async fn load_labelled(&self, kind: &str, label: &str) -> Result<Vec<Value>, BackendError> {
         let filters = json!({ "label": [label] }).to_string();
         let filters = String::from_iter(form_urlencoded::byte_serialize(filters.as_bytes()));

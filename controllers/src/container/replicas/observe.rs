@@ -39,6 +39,8 @@ impl WithReplicas {
         let (ContainerController { store, backends, .. }, spec) = (&self.single, &desired.object.spec);
         let services = backends.services.list().await.map_err(unavailable)?;
         let service = services.into_iter().find(|service| service.label(UID) == desired.uid());
+        // Applying the service reuses or removes such files.
+        let service = service.filter(|service| desired.deleting || !service.has_only_files);
         let has_health_check = match spec.health.as_ref().map(HealthCheck::is_enabled) {
             Some(is_enabled) => is_enabled,
             None => find_image(store, &*backends.images, &spec.image)

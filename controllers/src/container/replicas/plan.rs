@@ -196,3 +196,6 @@ fn wait_for_replicas(desired: &Desired<Container>, service: &ObservedService, re
 fn after(time: Timestamp, seconds: i64) -> Timestamp {
     time.saturating_add(SignedDuration::from_secs(seconds)).unwrap_or(Timestamp::MAX)
 }
+
+#[cfg(test)]
+mod tests;

@@ -2,7 +2,7 @@
 
 use hearth_backends::services::{ObservedService, Task, TaskState};
 use hearth_meta::Time;
-use hearth_meta::labels::APPLIED_HASH;
+use hearth_meta::labels::{APPLIED_HASH, UID};
 use serde::Deserialize;
 use serde_json::Value;
 
@@ -28,10 +28,26 @@ pub(super) fn parse_service(service: &Value, tasks: &Value, nodes: &Value) -> Ob
         note: text(&spec["Labels"][NOTE_LABEL]).unwrap_or_default(),
         is_edited: is_edited(service),
         is_paused: service["UpdateStatus"]["State"] == "paused",
+        has_only_files: false,
         tasks,
         nodes: usable
             .filter_map(|node| Some((text(&node["ID"])?, node["Version"]["Index"].as_u64()?)))
             .collect(),
+    }
+}
+
+/// Adds an entry for each service of which only secrets exist, so that it can still be removed.
+pub(super) fn add_leftovers(services: &mut Vec<ObservedService>, secrets: &[Value]) {
+    for spec in secrets.iter().map(|secret| &secret["Spec"]) {
+        let leftover = ObservedService {
+            name: text(&spec["Name"]).unwrap_or_default(),
+            labels: Deserialize::deserialize(&spec["Labels"]).unwrap_or_default(),
+            has_only_files: true,
+            ..ObservedService::default()
+        };
+        if services.iter().all(|service| service.label(UID) != leftover.label(UID)) {
+            services.push(leftover);
+        }
     }
 }
 

@@ -12,6 +12,8 @@ use hearth_docker::Docker;
 use tokio::io::{AsyncReadExt, AsyncWriteExt};
 use tokio::net::{UnixListener, UnixStream};
 
+mod swarm;
+
 enum Response {
     /// A status and a body; then the connection is closed.
     Complete(u16, &'static str),
