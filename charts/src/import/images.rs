@@ -91,6 +91,28 @@ pub(super) fn manages_containers(service: &Node) -> bool {
     is_of_portainer || has_word(word, NAMES)
 }
 
+/// The port of the pages of widespread images that often use the network of the machine, where files list no ports.
+pub(super) fn page_port(service: &Node) -> Option<u16> {
+    match name(service) {
+        "home-assistant" | "homeassistant" => Some(8123),
+        "jellyfin" | "emby" | "embyserver" => Some(8096),
+        "plex" | "pms-docker" => Some(32400),
+        _ => None,
+    }
+}
+
+/// Whether the image is a version of Bitnami's on Docker Hub, which only keeps their tag `latest`.
+pub(super) fn is_withdrawn(service: &Node) -> bool {
+    let (repository, tag) = repository_and_tag(service);
+    let has_digest = text_of(service, "image").contains('@');
+    repository.trim_start_matches("docker.io/").starts_with("bitnami/") && tag != "latest" && !has_digest
+}
+
+/// Whether the image keeps settings that it writes itself in this folder, which therefore starts empty.
+pub(super) fn fills_folder(service: &Node, target: &str) -> bool {
+    matches!((name(service), target), ("pihole", "/etc/dnsmasq.d") | ("couchdb", "/opt/couchdb/etc/local.d"))
+}
+
 pub(super) fn is_dns_server(service: &Node) -> bool {
     has_word(name(service), "dns adguardhome pihole unbound dnsmasq blocky coredns bind9")
 }

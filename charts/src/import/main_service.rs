@@ -23,6 +23,8 @@ pub(super) struct MainService {
     pub has_own_tls: bool,
     /// Whether it is a usual port for https, and the file does not say what it speaks.
     pub may_have_tls: bool,
+    /// Whether the port is a guess, and nothing shows that it speaks HTTP.
+    pub may_lack_http: bool,
     /// Whether the file keeps people from the pages.
     pub is_protected: bool,
     pub uses_host_network: bool,
@@ -49,7 +51,7 @@ const ONLY_EXPOSED: &str =
     "the file has the page only in `expose`, yet the whole home reaches it unless you limit access";
 
 pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainService {
-    let Conversion { catalogue, report, .. } = conversion;
+    let Conversion { catalogue, report, keeps_literals, .. } = conversion;
     let target = |node: &Node| {
         let published = catalogue.published_port?;
         port_of(tcp_ports(node).find(|port| port_of(port, "published") == Some(published))?, "target")
@@ -58,7 +60,7 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
     let named = services().find(|(name, _)| catalogue.main_service.as_ref() == Some(name));
     let publishing = services().find(|(_, node)| catalogue.main_port.is_none() && target(node).is_some());
     let Some((name, node)) = publishing.or(named).or_else(|| guess_service(root, &report.name)) else {
-        report.reject("services", "no service runs; remove a profile");
+        report.reject("services", "no service runs; choose a profile with COMPOSE_PROFILES in .env");
         return MainService::default();
     };
     let is_guess = publishing.or(named).is_none();
@@ -71,16 +73,20 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
     let closed_tunnel = find_closed_tunnel(root, stack_owner.as_deref());
     let forwarded = closed_tunnel.and_then(|tunnel| pages::forwarded_port(root, tunnel));
     let port = declared.or(forwarded).or_else(|| guess_port(node));
+    // An app that has run may have another port in its data.
+    let port = port.or_else(|| find_unlisted_port(node).filter(|_| !*keeps_literals));
     let port = port.filter(|port| *port > 0 && !catalogue.has_no_pages && !is_other_protocol(*port));
     let speaks_https = port.and_then(|port| pages::speaks_https(node, port));
     let has_own_tls = port.is_some_and(|port| catalogue.has_own_tls || speaks_https.unwrap_or(port == 443));
     let has_sign = |port| is_usual_for_https(port) || pages::has_https_switch(node);
     let may_have_tls = !has_own_tls && speaks_https.is_none() && port.is_some_and(has_sign);
+    // CasaOS wants a published port also of an app without pages.
+    let is_routed = catalogue.main_port.is_some() || forwarded.is_some();
+    let is_unclear =
+        port.is_some_and(|port| !(is_routed || has_own_tls || may_have_tls || shows_http(node, port)));
     if let Some(port) = port {
         let mut note = describe_page(name, node, port, declared.is_none());
-        // CasaOS wants a published port also of an app without pages.
-        let is_routed = catalogue.main_port.is_some() || forwarded.is_some();
-        if !(is_routed || has_own_tls || may_have_tls || shows_http(node, port)) {
+        if is_unclear {
             let advice = if uses_host_network { "use" } else { "grant and use" };
             note = format!(
                 "{note}; only HTTP passes, so if it speaks https or another protocol, {advice} port {port} itself"
@@ -113,6 +119,7 @@ pub(super) fn detect(conversion: &mut Conversion<'_>, root: &Node) -> MainServic
         published,
         has_own_tls,
         may_have_tls,
+        may_lack_http: is_unclear && declared.is_none(),
         is_protected,
         uses_host_network,
         stack_owner,
@@ -153,6 +160,7 @@ fn shows_http(node: &Node, port: u16) -> bool {
         entries_of(node, "environment").filter_map(|(_, value)| value.as_text()?.strip_prefix("http://"));
     let mut in_urls = urls.filter_map(|url| url.split('/').next()?.rsplit_once(':')?.1.parse().ok());
     checked_port(node).map_or(matches!(port, 80 | 8080), |checked| checked == port)
+        || images::page_port(node) == Some(port)
         || pages::labelled_ports(node).contains(&port)
         || in_urls.any(|other: u16| other == port || Some(other) == published)
 }
@@ -289,12 +297,22 @@ pub fn most_likely_port(ports: &[u16]) -> Option<u16> {
 pub(super) fn guess_port(node: &Node) -> Option<u16> {
     let listed = || most_likely_port(&ports_of(node)).filter(|port| !is_other_protocol(*port));
     let ports = ports_of(node);
-    let has_usual = ports.iter().any(|port| WEB_PORTS.contains(port));
+    // Port 9000 is as often that of PHP or of a database.
+    let has_usual = ports.iter().any(|port| *port != 9000 && WEB_PORTS.contains(port));
     labelled_port(node)
         .or_else(|| checked_port(node).filter(|port| !has_usual && ports.contains(port)))
         .or_else(listed)
         .or_else(|| checked_port(node))
         .or_else(|| port_of(node.get("environment")?, "PORT"))
+}
+
+/// The port of the pages of a service that lists no port, from a setting or from what is known of its image.
+fn find_unlisted_port(node: &Node) -> Option<u16> {
+    let names = ["WEBUI_PORT", "WEB_PORT", "HTTP_PORT", "APP_PORT"];
+    let setting = names.into_iter().find_map(|name| port_of(node.get("environment")?, name));
+    let is_unlisted = items_of(node, "ports").is_empty() && ports_of(node).is_empty();
+    // A lower port would cost the app the network of the machine.
+    setting.or_else(|| images::page_port(node)).filter(|port| is_unlisted && *port >= 1024)
 }
 
 fn labelled_port(node: &Node) -> Option<u16> {

@@ -11,6 +11,7 @@ mod databases;
 mod files;
 mod leftovers;
 mod options;
+mod passwords;
 mod paths;
 mod ports;
 mod remains;
@@ -22,6 +23,7 @@ pub(super) fn run(conversion: &mut Conversion<'_>, root: &Node, services: &mut M
     if conversion.keeps_literals {
         return;
     }
+    passwords::fill_in(conversion, services);
     repairs::apply(conversion, services);
     addresses::review(conversion, services);
     settings::review(conversion, services);

@@ -8,12 +8,13 @@
 use std::collections::{BTreeMap, BTreeSet};
 
 use super::catalogue::MAX_ENTRIES;
-use super::{Conversion, ImportRequest, entries_of, literals, services_mut, siblings, text_of, values};
+use super::{Conversion, entries_of, literals, services_mut, siblings, text_of, values};
 use crate::compose::{interpolate, secret, template};
 use crate::errors::ValidationErrors;
 use crate::node::{Node, Value};
 use crate::package::{PROVIDED_VARIABLES, Question, QuestionType};
 
+mod env_files;
 mod guess;
 pub(super) mod names;
 mod usage;
@@ -42,7 +43,8 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, root: &mut Node) -> Resul
     let image = super::main_service::guess_service(root, &app).map(|(_, main)| super::images::name(main));
     let mut resolver = Resolver {
         own_names: [format!("{:.50}", image.unwrap_or_default()), app],
-        examples: find_examples(conversion.request),
+        examples: env_files::find_examples(conversion.request),
+        commented_out: env_files::find_commented_out(conversion.request),
         conversion,
         root,
         usages: &usages,
@@ -81,22 +83,6 @@ pub(super) fn replace(conversion: &mut Conversion<'_>, root: &mut Node) -> Resul
     Ok(())
 }
 
-/// The variables that have a value in an example env file, each with the first such file. It reads single lines, since
-/// an example that is not used need not be valid.
-fn find_examples(request: &ImportRequest<'_>) -> BTreeMap<String, &'static str> {
-    let mut examples = BTreeMap::new();
-    for file in siblings::ENV_FILES.into_iter().filter(|file| *file != ".env") {
-        let lines = request.text(file).unwrap_or_default().lines();
-        for (name, value) in lines.filter_map(|line| line.split_once('=')).take(MAX_ENTRIES) {
-            let (name, value) = (name.trim().trim_start_matches("export "), value.trim());
-            if is_name(name) && value.trim_start_matches(['"', '\'', ' ']).starts_with(|c: char| c != '#') {
-                examples.entry(name.to_owned()).or_insert(file);
-            }
-        }
-    }
-    examples
-}
-
 /// The variables that only their use shows to be passwords, as in `POSTGRES_PASSWORD: ${DBPW}`.
 pub(super) fn used_as_passwords(root: &Node) -> BTreeSet<String> {
     let is_password = |usage: &Usage| usage.keys.iter().any(|key| names::is_password(key));
@@ -119,6 +105,7 @@ struct Resolver<'a, 'b> {
     unknown_settings: Vec<String>,
     /// The example env file that has a value for a variable.
     examples: BTreeMap<String, &'static str>,
+    commented_out: BTreeSet<String>,
     depth: usize,
     bytes: usize,
 }
@@ -308,7 +295,8 @@ impl Resolver<'_, '_> {
     fn ask(&mut self, name: &str, usage: &Usage) -> String {
         let Conversion { catalogue, report, values, .. } = &mut *self.conversion;
         let is_unknown = usage.needs_value && !catalogue.is_complete && !names::is_external(name);
-        let is_essential = is_unknown && (usage.is_part || names::is_connection(name));
+        let is_optional = self.commented_out.contains(name) && !names::is_of_database(name);
+        let is_essential = is_unknown && (usage.is_part || (names::is_connection(name) && !is_optional));
         if is_essential && usage.demand.is_none() {
             report.warn(name, "the app needs a value, and the file does not say which");
         } else if is_unknown && usage.demand.is_none() {

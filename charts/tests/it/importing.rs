@@ -12,6 +12,7 @@ mod hostile;
 mod metadata;
 mod review;
 mod saved_files;
+mod templates;
 
 fn files(compose: &str, siblings: &[(&str, &str)]) -> BTreeMap<String, Vec<u8>> {
     siblings

@@ -2,7 +2,7 @@
 
 use super::{field_of, variables};
 use crate::import::variables::names::{ends_with_word, has_word};
-use crate::import::{Conversion, items_of, volumes};
+use crate::import::{Conversion, images, items_of, volumes};
 use crate::node::{Map, Node};
 
 /// Each variable is compared with these mounts of its service.
@@ -13,7 +13,18 @@ const WEB_ROOTS: [&str; 3] = ["/usr/share/nginx/html", "/usr/local/apache2/htdoc
 
 pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
     let report = &mut conversion.report;
+    let main = &conversion.main.service;
+    let of_main = services.get(main).map(written_folders).unwrap_or_default();
     for (service, node) in services {
+        let is_database = service != main && images::database(node).is_some();
+        for (folder, target) in written_folders(node) {
+            if is_database && target.starts_with("/var/lib/") && of_main.iter().any(|it| it.0 == folder) {
+                let reason = format!(
+                    "`{main}` also writes to `{folder}`, which the database takes over; use two folders"
+                );
+                report.change(format!("services.{service}.volumes"), reason);
+            }
+        }
         let targets = mount_targets(node);
         for target in &targets {
             let reason = if volumes::is_written_file(target) || target.ends_with(".sock") {
@@ -32,6 +43,12 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
             }
         }
     }
+}
+
+/// The source and target of each mount that a service can write to.
+fn written_folders(service: &Node) -> Vec<(&str, &str)> {
+    let mounts = items_of(service, "volumes").iter().take(MAX_MOUNTS).filter_map(Node::as_text);
+    mounts.filter(|mount| !mount.ends_with(":ro")).filter_map(|mount| mount.split_once(':')).collect()
 }
 
 pub(super) fn mount_targets(service: &Node) -> Vec<&str> {

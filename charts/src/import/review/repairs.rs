@@ -15,6 +15,15 @@ pub(super) fn apply(conversion: &mut Conversion<'_>, services: &mut Map) {
         ask_for_complex_passwords(conversion, service, node);
         let is_new_mysql = images::is_official_since(node, "mysql", [8, 4]);
         let Some(fields) = node.as_map_mut() else { continue };
+        for (name, value) in fields.get_mut("environment").and_then(Node::as_map_mut).into_iter().flatten() {
+            // Docker Compose reads the comment in `NAME= #optional` of an env file as the value.
+            if value.as_text().is_some_and(|text| text.eq_ignore_ascii_case("#optional")) {
+                *value = render::text("");
+                conversion
+                    .report
+                    .change(field_of(service, name), "its value is only a comment, so it is empty");
+            }
+        }
         if is_new_mysql && remove_option(fields, "--default-authentication-plugin=") {
             let reason = "MySQL 8.4 and newer do not start with `--default-authentication-plugin`; if the app \
                           cannot sign in to it, use mysql:8.0";

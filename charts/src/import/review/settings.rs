@@ -20,6 +20,7 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
         let is_empty = |value: &str| value.trim_matches(['"', '\'']).is_empty() || unanswered.contains(value);
         let mut empty: BTreeMap<&str, Vec<&str>> = BTreeMap::new();
         for (name, value) in variables(node).filter(|(_, value)| is_empty(value)) {
+            let name = name.trim_start_matches("HEARTH_SECRET_");
             let effect = effect_of_empty(node, name, unanswered.contains(value));
             if let Some(effect) = effect.filter(|_| reported.insert(name)) {
                 empty.entry(effect).or_default().push(name);
@@ -36,6 +37,19 @@ pub(super) fn review(conversion: &mut Conversion<'_>, services: &Map) {
         if let Some((name, _)) = variables(node).find(|(name, value)| has_stray_quotes(name, value)) {
             report
                 .change(&field, format!("the quotes are part of values such as that of {name}; remove them"));
+        }
+        let command = node.get("command").map(render::texts_of).unwrap_or_default().join(" ");
+        let options = command.split_whitespace().filter_map(|word| word.strip_prefix("--")?.split_once('='));
+        for (option, value) in options.filter(|(_, value)| unanswered.contains(*value)).take(MAX_NAMES) {
+            let reason = format!(
+                "`--{option}` is empty unless `{value}` has an answer; give one, or remove the option"
+            );
+            report.change(format!("services.{service}.command"), reason);
+        }
+        if images::is_withdrawn(node) {
+            let reason =
+                "Bitnami has withdrawn its versions; use another image, or `bitnamilegacy/` without updates";
+            report.warn(format!("services.{service}.image"), reason);
         }
         if let Some(reason) = missing_privilege(node) {
             report.change(format!("services.{service}"), reason);
@@ -114,7 +128,8 @@ fn effect_of_empty(service: &Node, name: &str, is_asked: bool) -> Option<&'stati
     let is_token = ends_with_word(name, "TOKEN APIKEY") || name.ends_with("API_KEY");
     let is_for_own_service =
         name == "TOKEN" || name == "TUNNEL_TOKEN" || name.split('_').take(2).any(is_in_image);
-    let is_of_admin = names::is_password(name) && has_word(name, "ADMIN SUPERUSER");
+    let is_of_root = has_word(name, "ROOT") && !names::is_of_database(name);
+    let is_of_admin = names::is_password(name) && (is_of_root || has_word(name, "ADMIN SUPERUSER"));
     let is_for_client = names::is_of_database(name) && images::database(service).is_none();
     if has_word(name, "PROXY WEBHOOK") {
         None
@@ -132,7 +147,10 @@ fn effect_of_empty(service: &Node, name: &str, is_asked: bool) -> Option<&'stati
 }
 
 /// The official images of these databases refuse to create one unless a variable says how it is protected.
-fn missing_database_password(service: &Node, is_empty: impl Fn(&str) -> bool) -> Option<&'static str> {
+pub(super) fn missing_database_password(
+    service: &Node,
+    is_empty: impl Fn(&str) -> bool,
+) -> Option<&'static str> {
     let command = service.get("command").map(render::texts_of).unwrap_or_default().join(" ");
     let is_server = ["-", "postgres", "mysqld", "mariadbd"].iter().any(|start| command.starts_with(start));
     let has_own_start = service.get("entrypoint").is_some() || !(command.is_empty() || is_server);

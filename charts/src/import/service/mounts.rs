@@ -244,8 +244,10 @@ impl ServiceConverter<'_, '_> {
         {
             return self.request_folder(folder, mount);
         }
-        let lacks_settings =
-            is_beside && !self.conversion.catalogue.is_complete && volumes::expects_files(source, target);
+        let lacks_settings = is_beside
+            && !self.conversion.catalogue.is_complete
+            && volumes::expects_files(source, target)
+            && !images::fills_folder(self.node, target);
         if mounted_files::has_other_content(self.conversion, source) {
             self.warn(format!("the content of `{source}` is not taken along; the app gets an empty folder"));
         } else if is_never_written || lacks_settings || source.contains("/app-data/") {

@@ -40,7 +40,10 @@ impl ServiceConverter<'_, '_> {
                 .iter()
                 .take(MAX_PORTS)
                 .any(|other| other.service == self.service && other.port == port);
+            // The plan advises to grant this port for another protocol. An app that moves in keeps it at the proxy.
+            let is_offered = main.may_lack_http && !is_offline && !self.conversion.keeps_literals;
             let need = match published {
+                Some(number) if is_web && is_offered && !matches!(number, 80 | 443) => Need::Optional,
                 _ if is_web => continue,
                 None if is_endpoint => continue,
                 _ if is_offline => {
@@ -117,6 +120,7 @@ impl ServiceConverter<'_, '_> {
         let exposed = exposed.iter().filter_map(|text| text.split(['/', '-']).next()?.parse().ok());
         let published = items_of(self.node, "ports").iter().filter_map(|port| port_of(port, "target"));
         let known = images::is_dns_server(self.node).then_some(53);
+        let known = known.or((images::name(self.node) == "samba").then_some(445));
         let low: BTreeSet<u16> = exposed.chain(published).chain(known).filter(|port| *port < 1024).collect();
         let added = self.node.get("cap_add").map(render::texts_of).unwrap_or_default();
         let reason = "in the network of the machine, the app cannot open ports below 1024";

@@ -82,6 +82,12 @@ fn names_a_fault_only_until_it_is_corrected() {
         ("image: 'mariadb:@@', healthcheck: {test: mysqladmin ping}", "11", "10.11", "mariadb-admin"),
         ("command: -c /@@/a.yml, volumes: ['./a:/a']", "a", "app", "does not come with"),
         ("command: --data-dir /@@, volumes: ['./a:/a']", "b", "a", "does not mount"),
+        ("image: 'docker.io/bitnami/nginx:@@'", "1.27", "latest", "withdrawn"),
+        ("image: tools/@@, network_mode: host", "samba", "a", "here `445`"),
+        ("image: @@, volumes: ['./a:/etc/dnsmasq.d']", "a", "pihole/pihole", "expects files"),
+        ("command: ['--size=${SIZE:-@@}']", "", "1", "`--size` is empty unless `${SIZE}`"),
+        ("environment: [SHOP_ROOT_PASSWORD=@@]", "", "tulip7", "may be unprotected"),
+        ("environment: ['ROOM=#@@']", "optional", "general", "only a comment"),
         ("volumes: ['./a:/app/@@']", "consume", "data", "only the app can put"),
     ] {
         for value in [wrong, right] {
@@ -115,6 +121,8 @@ fn names_example_value_that_is_not_used() {
         (vec![example], "FORUM_PASSWORD: its value in .env.example is not used"),
         (vec![example, (".env", "A=1")], "TAG: its value in .env.example is not used"),
         (vec![example, (".env", "A=1")], "LEVEL: the value in the example env file is not used"),
+        (vec![(".env.example", "not valid!\nTAG: 2"), (".env", "A=1")], "TAG: its value in"),
+        (vec![(".env.example", "A='one\nTAG=2'"), (".env", "A=1")], "TAG: it has no value"),
         (vec![(".env.example", "FORUM_PASSWORD=''")], "FORUM_PASSWORD: it has no value"),
     ] {
         let notes = notes(&compose, &siblings);
