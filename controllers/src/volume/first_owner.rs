@@ -60,12 +60,15 @@ impl VolumeController {
     }
 
     pub(super) async fn first_owner(&self, volume: &Desired<Volume>) -> Result<FirstOwner, Unavailable> {
-        let objects = self.store.list(&Query::of::<Container>().in_namespace(volume.namespace())).items;
+        let mut objects = self.store.list(&Query::of::<Container>().in_namespace(volume.namespace())).items;
+        // Parsing the Containers of all other apps would make each installation slower than the last.
+        objects.retain(|object| {
+            object.spec()["mounts"].as_array().into_iter().flatten().any(|it| it["volume"] == volume.name())
+        });
         let containers: Result<Vec<Container>, String> =
             objects.iter().map(|object| object.typed()).collect();
         let mut containers = containers.map_err(Unavailable)?;
         let is_this = |mount: &Mount| mount.volume == volume.name();
-        containers.retain(|container| container.spec.mounts.iter().any(is_this));
         if containers.is_empty() {
             return Ok(FirstOwner::NoContainer);
         }
