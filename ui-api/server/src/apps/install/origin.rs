@@ -25,6 +25,8 @@ pub(crate) struct Origin {
     /// The [`permission_keys`] of all requests, granted or not.
     pub(super) requests: BTreeSet<String>,
     pub(super) data: Vec<AppData>,
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub(super) main_port: Option<i32>,
 }
 
 impl Origin {
@@ -46,6 +48,7 @@ pub(super) fn annotations(
         internet: spec.permissions.internet,
         requests: grants.iter().flat_map(|grant| permission_keys(&grant.permissions)).collect(),
         data: spec.data.clone(),
+        main_port: spec.main_port,
     };
     Some(BTreeMap::from([
         (PACKAGE_VERSION.to_owned(), source.package.file.spec.version.clone()),

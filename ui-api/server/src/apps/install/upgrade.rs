@@ -94,6 +94,9 @@ fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest)
         }
     }
     merge(&mut plan.app.spec, new, origin.as_ref(), request);
+    if let Some((old, new)) = installed.spec.main_port.zip(plan.app.spec.main_port).filter(|(a, b)| a != b) {
+        plan.notes.push(format!("The app's address will lead to its port {new} instead of {old}."));
+    }
     let is_kept = |name: &str| installed.spec.values.iter().any(|value| value.name == name);
     plan.questions.retain(|question| !is_kept(&question.name));
     // Values and grants that stay as they are need no answer and no admin.
@@ -112,8 +115,11 @@ fn keep_settings(plan: &mut InstallPlan, installed: &App, request: &PlanRequest)
 
 fn merge(spec: &mut AppSpec, new: AppSpec, origin: Option<&Origin>, request: &PlanRequest) {
     (spec.compose, spec.package) = (new.compose, None);
+    // A person may have corrected the port, so it follows the package only when that changes it.
+    if spec.main_service != new.main_service || origin.is_none_or(|it| it.main_port != new.main_port) {
+        spec.main_port = new.main_port.or(spec.main_port);
+    }
     (spec.main_service, spec.oidc) = (new.main_service, new.oidc);
-    spec.main_port = new.main_port.or(spec.main_port);
     if new.health_deadline_seconds != default_health_deadline() {
         spec.health_deadline_seconds = spec.health_deadline_seconds.max(new.health_deadline_seconds);
     }

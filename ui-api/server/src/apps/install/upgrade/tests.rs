@@ -49,6 +49,19 @@ fn declined_request_is_not_new() {
 }
 
 #[test]
+fn corrected_port_stays_until_the_package_changes_it() {
+    let mut source = source(json!({}));
+    source.package.file.spec.main_port = Some(9000);
+    let mut app = plan(&source, None, &json!({})).app;
+    app.spec.main_port = Some(8080);
+    assert_eq!(plan(&source, Some(&app), &json!({})).app.spec.main_port, Some(8080));
+    source.package.file.spec.main_port = Some(3000);
+    let next = plan(&source, Some(&app), &json!({}));
+    assert_eq!(next.app.spec.main_port, Some(3000));
+    assert!(next.notes.iter().any(|note| note.contains("port 3000 instead of 8080")), "{:?}", next.notes);
+}
+
+#[test]
 fn update_does_not_close_app_for_setup() {
     let mut source = source(json!({}));
     let app = plan(&source, None, &json!({})).app;
