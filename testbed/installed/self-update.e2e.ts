@@ -82,7 +82,8 @@ async function tryBrokenVersion(home: Home, releases: Releases): Promise<void> {
 async function installGoodVersion(home: Home, releases: Releases): Promise<void> {
   const { server, laptop, anna } = home;
   const caddy = Buffer.concat([readFileSync(process.env.HEARTH_TEST_CADDY ?? ''), Buffer.from('2')]);
-  await releases.add('2.0.0', save(home, 'hearth', working('2')), '--caddy', save(home, 'caddy', caddy));
+  // Only Caddy differs from 1.0.0.
+  await releases.add('2.0.0', undefined, '--caddy', save(home, 'caddy', caddy));
   const proxy = await server.run(PROXY_IMAGE);
   // A visitor waits for an answer, as a browser does, but never asks twice.
   const visitor = laptop.run(`address=$(getent ahostsv4 hearth.local | cut -d ' ' -f 1 | head -n 1)

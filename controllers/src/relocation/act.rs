@@ -91,9 +91,12 @@ impl MoveController {
     pub(super) async fn record_result(&self, record: &Move) -> Result<(), BackendError> {
         let Some((uid, (before, status))) = self.results().remove_entry(record.uid()) else { return Ok(()) };
         let write = move |stored: &Object| {
-            let is_unchanged =
-                stored.uid() == uid && stored.typed::<Move>().is_ok_and(|it| it.phase() == before);
-            Ok(if is_unchanged { json!(status) } else { stored.status().clone() })
+            let current =
+                stored.typed::<Move>().ok().filter(|it| stored.uid() == uid && it.phase() == before);
+            let Some(current) = current else { return Ok(stored.status().clone()) };
+            // The result has the message from before its step, which must not return.
+            let common = current.status.unwrap_or_default().common;
+            Ok(json!(MoveStatus { common, ..status }))
         };
         let key = Key::of::<Move>(record.metadata.namespace.as_deref().unwrap_or_default(), record.name());
         self.store.change_status(&key, &WriteOptions::default(), write).await.map(drop).map_err(store_error)

@@ -393,7 +393,7 @@ impl Client {
         let text = |value: &Value| value.as_str().unwrap_or_default().to_owned();
         let message = match text(&status["message"]) {
             empty if empty.is_empty() => String::from_utf8_lossy(&bytes).trim().to_owned(),
-            message => message,
+            message => error::shorten_conflict(&message).unwrap_or(message),
         };
         let causes = status["details"]["causes"].as_array().into_iter().flatten();
         let problems =

@@ -122,6 +122,15 @@ impl From<ApiError> for Failure {
     }
 }
 
+/// Drops the words with which Kubernetes begins every conflict. The object is named unless the cause does that.
+pub(super) fn shorten_conflict(message: &str) -> Option<String> {
+    let (resource, rest) = message.strip_prefix("Operation cannot be fulfilled on ")?.split_once(" \"")?;
+    let (name, cause) = rest.split_once("\": ")?;
+    let plural = resource.split('.').next()?;
+    let is_named = cause.split(' ').any(|word| word == name);
+    Some(if is_named { cause.to_owned() } else { format!("{plural}/{name}: {cause}") })
+}
+
 #[cfg(test)]
 mod tests {
     use super::{Installation, advice};

@@ -79,3 +79,11 @@ fn server_cannot_add_a_program_to_a_new_kubeconfig() {
         write(text, "hearth_0a").unwrap_err();
     }
 }
+
+#[test]
+fn conflict_names_its_object_once() {
+    let prefix = r#"Operation cannot be fulfilled on machines.hearth.dev "attic""#;
+    let shorten = |cause: &str| super::error::shorten_conflict(&format!("{prefix}: {cause}")).unwrap();
+    assert_eq!(shorten("the machine attic still has app/notes"), "the machine attic still has app/notes");
+    assert_eq!(shorten("it is being deleted"), "machines/attic: it is being deleted");
+}

@@ -151,10 +151,21 @@ async fn follow(app: &Target, machine: &str, client: &Client, out: &Output) -> O
             (None, _) => stored["status"]["message"].as_str().map(str::to_owned),
         };
         if shown != line {
-            line.iter().for_each(|line| out.note(line));
+            line.iter().for_each(|line| out.note(&as_progress(line)));
             shown = line;
         }
         tokio::time::sleep(POLL_INTERVAL).await;
+    }
+}
+
+/// A status names a step in the imperative, which would read as an order among the lines of progress.
+fn as_progress(message: &str) -> String {
+    let (verb, rest) = message.split_once(' ').unwrap_or_default();
+    match verb {
+        "Assign" | "Copy" | "Create" | "Delete" | "Enter" | "Give" | "Prepare" | "Remove" | "Update" => {
+            format!("{}ing {rest}", verb.trim_end_matches('e'))
+        }
+        _ => message.to_owned(),
     }
 }
 
@@ -212,4 +223,16 @@ async fn discard_copy(args: &MoveApp, app: &Target, client: &Client, out: &Outpu
     out.record(&target, result);
     out.line(&format!("{result} the old copy of {app} on {machine}"));
     Ok(Exit::Done)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::as_progress;
+
+    #[test]
+    fn steps_of_move_read_as_progress() {
+        assert_eq!(as_progress("Copy the last changes"), "Copying the last changes");
+        assert_eq!(as_progress("Delete the old copy"), "Deleting the old copy");
+        assert_eq!(as_progress("Checking the machine"), "Checking the machine");
+    }
 }

@@ -53,8 +53,9 @@ impl Installer {
         Ok(match load(&result)?.as_deref().map(str::trim) {
             None | Some("") => Outcome::Failed(INTERRUPTED.into()),
             Some("0") => {
-                let age =
-                    result.metadata().and_then(|it| it.modified()).ok().and_then(|it| it.elapsed().ok());
+                // A clock that was set back must not keep the result young.
+                let written = result.metadata().and_then(|it| it.modified());
+                let age = written.map(|it| it.elapsed().unwrap_or_else(|ahead| ahead.duration()));
                 Outcome::Succeeded { age: age.unwrap_or_default() }
             }
             Some(_) => Outcome::Failed(self.last_error()),

@@ -9,7 +9,7 @@ use hearth_meta::{Time, Timestamp};
 
 use super::installer::{INTERRUPTED, Outcome};
 use super::record::{Record, note_check};
-use super::source::Source;
+use super::source::{Source, load_digest};
 use super::{Job, Jobs, LinuxReleases, Versions, security};
 use crate::host_config::packages;
 use crate::private_files::load;
@@ -30,7 +30,11 @@ impl LinuxReleases {
         let manifest = source.as_ref().and_then(|source| record.manifest_of(&source.url));
         let available = manifest.and_then(|it| it.offer(&versions.running, self.installation)).map(|it| it.0);
         let has_rebooted = record.boot_id != load_boot_id()?;
-        let attempt = record.attempt.clone().map(|it| observe(it, outcome, &versions, has_rebooted));
+        let attempt = record.attempt.clone().map(|it| {
+            let has_ended = !matches!(outcome, Outcome::Running);
+            let it = observe(it, outcome, &versions, has_rebooted);
+            if has_ended && it.phase == AttemptPhase::Installing { self.check_start(it) } else { it }
+        });
         let is_obsolete = |attempt: &Attempt| {
             matches!(attempt.phase, AttemptPhase::Downloaded | AttemptPhase::Failed)
                 && attempt.version.as_ref() != available.as_ref().map(|it| &it.version)
@@ -54,6 +58,26 @@ impl LinuxReleases {
             version: versions.running,
             held: versions.failed,
         })
+    }
+
+    /// Fails an attempt whose installer has succeeded, if the launcher will never start its version.
+    fn check_start(&self, attempt: Attempt) -> Attempt {
+        let installed = std::fs::read_to_string(self.root.join("usr/lib/hearth/version")).ok();
+        match installed.as_deref().map(str::trim) {
+            Some(other) if attempt.version.as_deref() != Some(other) => {
+                failed(attempt, format!("Hearth {other} is installed instead"))
+            }
+            _ if self.is_installed_executable_running().unwrap_or(false) => {
+                failed(attempt, "it has the same executable as the version that runs, so it was not started")
+            }
+            _ => attempt,
+        }
+    }
+
+    fn is_installed_executable_running(&self) -> std::io::Result<bool> {
+        let (installed, running) = (self.root.join("usr/bin/hearth"), self.root.join("proc/self/exe"));
+        Ok(installed.metadata()?.len() == running.metadata()?.len()
+            && load_digest(&installed)? == load_digest(&running)?)
     }
 
     fn report_security(&self, record: &Record, jobs: &Jobs) -> Result<SecurityUpdates, BackendError> {

@@ -211,3 +211,24 @@ async fn appliance_reports_what_its_slots_show() {
     assert_eq!(report.untried_release(), None);
     assert_eq!(report.attempt.unwrap().message.unwrap(), "panic");
 }
+
+#[tokio::test]
+async fn installation_ends_if_its_version_cannot_start() {
+    let fixture = Fixture::new();
+    fixture.write("proc/self/exe", "old");
+    fixture.write("usr/bin/hearth", "old");
+    fixture.sign(&[fixture.release("2.0.0", "echo 2.0.0 >usr/lib/hearth/version; exit")], TRUSTED);
+    fixture.downloaded().await;
+    assert!(fixture.installed().await.message.unwrap().contains("the same executable"));
+
+    fixture.write("usr/bin/hearth", "new");
+    assert!(fixture.releases.inspect().await.unwrap().is_changing(), "the agent still finishes its work");
+
+    // A person installs a lower version, and then a higher one.
+    fixture.write("usr/lib/hearth/version", "1.5.0");
+    let attempt = fixture.releases.inspect().await.unwrap().attempt.unwrap();
+    assert_eq!(attempt.message.unwrap(), "Hearth 1.5.0 is installed instead");
+    fixture.write("usr/lib/hearth/version", "3.0.0");
+    fixture.write("version", "3.0.0");
+    assert_eq!(fixture.releases.inspect().await.unwrap().attempt, None);
+}

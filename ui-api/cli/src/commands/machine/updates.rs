@@ -93,7 +93,7 @@ pub(super) async fn show(args: &Updates, client: &Client, out: &Output) -> Resul
     let (machine, flag) = (&args.machine, args.machine.after(" --node "));
     let updates = if args.check { check(machine, client).await? } else { load(machine, client).await? };
     let report = &updates.report;
-    let newer = match (&report.available, find_obstacle(report), &report.checked_at) {
+    let newer = match (&report.available, find_obstacle(report, machine), &report.checked_at) {
         (Some(new), ..) => format!("{}; install it with `hearth machine update{flag}`", new.version),
         (None, Some(obstacle), _) => format!("not known: {obstacle}"),
         (None, None, Some(time)) => format!("none, as of {}", time.0),
@@ -111,7 +111,7 @@ pub(super) async fn show(args: &Updates, client: &Client, out: &Output) -> Resul
     let lines = [
         ("Version:", Some(format!("{}{withdrawn}", report.version))),
         ("Newer:", Some(newer)),
-        ("Source:", report.available.as_ref().and(find_obstacle(report))),
+        ("Source:", report.available.as_ref().and(find_obstacle(report, machine))),
         ("Held:", report.held.as_ref().map(|it| format!("{}, because {}", it.version, it.reason))),
         ("Update:", report.attempt.as_ref().map(|it| describe(it, &updates))),
         ("Security:", security),
@@ -132,14 +132,17 @@ fn print_notes(report: &UpdateReport, out: &Output) {
 }
 
 /// Why new versions are not found.
-fn find_obstacle(report: &UpdateReport) -> Option<String> {
+fn find_obstacle(report: &UpdateReport, machine: &Choice) -> Option<String> {
     match (&report.check_failure, &report.source) {
         _ if report.installation == Installation::Executable => {
             Some("only the package, the tarball and the appliance update themselves".into())
         }
-        (Some(failure), _) => Some(failure.message.clone()),
+        (Some(failure), _) => Some(format!("{}{}", failure.message, machine.after(", on the machine "))),
         (None, None) => {
-            Some("this build has no source of releases; name one in /etc/hearth/release-source.json".into())
+            let node = machine.node.as_deref().unwrap_or(hearth_kinds::machine::NAME);
+            Some(format!(
+                "the machine {node} has no source of releases; name one in its /etc/hearth/release-source.json"
+            ))
         }
         (None, Some(_)) => None,
     }
@@ -207,7 +210,7 @@ fn plan(args: &Update, report: &UpdateReport) -> Result<Option<(&'static str, Va
             );
             return Ok(Some(("security", json!({}), effect)));
         }
-        (false, None, _) => find_obstacle(report),
+        (false, None, _) => find_obstacle(report, &args.machine),
         (true, _, Some(security)) => security.check_failure.clone().map(|it| it.message),
         (true, _, None) => Some("Hearth does not manage the packages of this machine".into()),
     };
@@ -227,7 +230,10 @@ async fn follow(
             true => updates.report.security.as_ref().and_then(|it| it.attempt.as_ref()),
             false => updates.report.attempt.as_ref(),
         };
-        let withdrawn = || Failure::new(Exit::Conflict, "the update is no longer offered");
+        let withdrawn = || {
+            let running = &updates.report.version;
+            Failure::new(Exit::Conflict, format!("the update is no longer offered; Hearth {running} runs"))
+        };
         let attempt = attempt.ok_or_else(withdrawn)?;
         let line = describe(attempt, &updates);
         if attempt.phase == AttemptPhase::Failed {
@@ -253,5 +259,17 @@ async fn load_when_back(machine: &Choice, client: &Client) -> MachineUpdates {
         if let Ok(Ok(updates)) = tokio::time::timeout(ANSWER_TIMEOUT, load(machine, client)).await {
             return updates;
         }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use super::{Choice, Installation, UpdateReport, find_obstacle};
+
+    #[test]
+    fn missing_source_names_its_machine() {
+        let report = UpdateReport { installation: Installation::Package, ..UpdateReport::default() };
+        let obstacle = find_obstacle(&report, &Choice { node: Some("attic".into()) }).unwrap();
+        assert!(obstacle.starts_with("the machine attic has no source"), "{obstacle}");
     }
 }
