@@ -111,6 +111,18 @@ test('machines join, are cut off, return and leave', { tag: ['@real', '@box', '@
       await expectPage(home, 'notes');
     });
 
+    await timed('a wrapped token repairs its damaged membership, and its app keeps running', async () => {
+      await attic.run(': > /var/lib/hearth/agent/membership.json; systemctl restart hearth-agent');
+      await eventually(() => expect(attic.run('hearth agent status')).rejects.toThrow('is damaged (it is empty)'));
+      await expect(attic.run('hearth agent leave')).rejects.toThrow('their data. That needs confirmation');
+      await expectRefusal(attic, await newToken(server, 'shed'), 'has not recognised this computer as shed');
+      await server.run('hearth machine remove shed --yes');
+      await expectConnection(server, 'attic', 'Disconnected');
+      await attic.run(`echo ${await newToken(server, 'attic')} | fold -w60 | hearth agent join`);
+      await expectPage(home, 'notes');
+      expect(await startTime(attic, 'notes')).toBe(started);
+    });
+
     await timed('it is upgraded alone to the next version', async () => {
       expect(await attic.install(await pack(home, '1.1.0', working('next')))).toContain('1.1.0 is running');
       expect(await read(server, 'machine/attic', 'status.version')).toBe('1.1.0');

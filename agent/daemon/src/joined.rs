@@ -50,7 +50,7 @@ struct Connected {
 impl Link {
     pub(crate) fn load(directory: &Path) -> anyhow::Result<Self> {
         Ok(Self {
-            name: Membership::load(directory)?.map(|membership| membership.name),
+            name: Membership::load_or_unknown(directory)?.map(|membership| membership.name),
             state: watch::Sender::new(Err("the agent is starting".into())),
             changing: Mutex::default(),
             restart: CancellationToken::new(),
@@ -81,6 +81,16 @@ impl Link {
     }
 }
 
+/// Reads from the agent's directory under which name the machine has joined. The error for a damaged file has the remedy.
+pub fn find_name(directory: &Path) -> anyhow::Result<Option<String>> {
+    Ok(Membership::load(directory)?.map(|membership| membership.name))
+}
+
+/// Whether the text has a complete token for joining.
+pub fn is_token(text: &str) -> bool {
+    text.parse::<hearth_link::Token>().is_ok()
+}
+
 /// Runs until cancelled. An open link lasts until the process ends, so that open requests are still answered.
 pub(crate) async fn run(agent: Arc<Agent>, stop: CancellationToken) {
     let mut repetitions = 0;
@@ -102,8 +112,10 @@ pub(crate) async fn run(agent: Arc<Agent>, stop: CancellationToken) {
 
 async fn take_step(agent: &Arc<Agent>) -> anyhow::Result<()> {
     let (changing, directory) = (agent.link.changing.lock().await, agent.config.agent_dir());
-    let Some(membership) = Membership::load(&directory)?.filter(|_| !agent.link.restart.is_cancelled())
-    else {
+    // The name differs once a damaged file was put back from a copy.
+    let is_current =
+        |it: &Membership| agent.link.name.as_ref() == Some(&it.name) && !agent.link.restart.is_cancelled();
+    let Some(membership) = Membership::load(&directory)?.filter(is_current) else {
         agent.link.restart.cancel();
         return Ok(());
     };

@@ -36,6 +36,7 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
             "hearth-meta",
             "hearth-kinds",
             "hearth-engine",
+            "hearth-charts",
             "hearth-backends",
             "hearth-controllers",
             "hearth-docker",

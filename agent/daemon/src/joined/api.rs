@@ -11,9 +11,10 @@ use hearth_backends::BackendError;
 use hearth_engine::Object;
 use hearth_kinds::{BackupSpace, BackupTarget, Container, Disk, Domain, RemoteAccess, SYSTEM, User, Volume};
 use hearth_link::Token;
+use hearth_link::handshake::DialError;
 
 use super::connection::{dial, set_tunnel};
-use super::membership::{Membership, Phase};
+use super::membership::{Damage, Membership, Phase};
 use crate::Agent;
 use crate::api::{Peer, Reply};
 
@@ -48,7 +49,7 @@ fn restart_with(agent: &Agent, membership: Result<Membership>) -> Reply<()> {
 
 fn plan_leaving(agent: &Agent) -> Result<Membership> {
     let membership =
-        Membership::load(&agent.config.agent_dir())?.context("this machine has joined no home")?;
+        Membership::load_or_unknown(&agent.config.agent_dir())?.context("this machine has joined no home")?;
     Ok(Membership { phase: Phase::Leaving, ..membership })
 }
 
@@ -56,8 +57,13 @@ fn plan_leaving(agent: &Agent) -> Result<Membership> {
 async fn register(agent: &Agent, token: &str) -> Result<Membership> {
     let Token { name, addresses, server, secret, tunnel } =
         token.parse().map_err(|error: &str| anyhow!(error.to_owned()))?;
-    let (config, before) = (&agent.config, Membership::load(&agent.config.agent_dir())?);
+    let config = &agent.config;
+    let (before, is_damaged) = match Membership::load(&config.agent_dir()) {
+        Err(error) if error.is::<Damage>() => (None, true),
+        other => (other?, false),
+    };
     let phase = match &before {
+        None if is_damaged => Phase::Member,
         None => check_unused(agent).map(|()| Phase::Joining)?,
         Some(own) if own.server == server && own.phase != Phase::Leaving => own.phase,
         Some(own) => bail!(
@@ -78,6 +84,9 @@ async fn register(agent: &Agent, token: &str) -> Result<Membership> {
             set_tunnel(config, None).await?;
             set_tunnel(config, membership.tunnel.clone()).await?;
         }
+        if is_damaged {
+            Box::pin(check_known(agent, &membership)).await?;
+        }
         dial(config, &membership, &membership.addresses, Some(secret))
             .await
             .map_err(|error| explain(error, &membership))
@@ -90,10 +99,25 @@ async fn register(agent: &Agent, token: &str) -> Result<Membership> {
     registered.map(|_| membership)
 }
 
+/// Without the token's secret, a server admits only the key that has joined under that name. So the token of another
+/// home or machine cannot replace a damaged membership, and with it the machine's apps.
+async fn check_known(agent: &Agent, membership: &Membership) -> Result<()> {
+    let Err(error) = dial(&agent.config, membership, &membership.addresses, None).await else {
+        return Ok(());
+    };
+    if matches!(error.downcast_ref::<DialError>(), None | Some(DialError::Unreachable(..))) {
+        return Err(explain(error, membership));
+    }
+    bail!(
+        "the home has not recognised this computer as {} ({error:#}); use a token for the name that it had, or run `sudo hearth agent leave` first",
+        membership.name
+    )
+}
+
 /// WireGuard does not answer a key that it no longer knows.
 fn explain(error: anyhow::Error, membership: &Membership) -> anyhow::Error {
     match (error.downcast_ref(), &membership.tunnel) {
-        (Some(hearth_link::handshake::DialError::Unreachable(..)), Some(tunnel)) => anyhow!(
+        (Some(DialError::Unreachable(..)), Some(tunnel)) => anyhow!(
             "the home does not answer at {}: the token has expired or was replaced, or its router does not forward that UDP port",
             tunnel.endpoint
         ),

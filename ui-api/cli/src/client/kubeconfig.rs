@@ -17,6 +17,9 @@ pub(crate) const VARIABLE: &str = "HEARTH_KUBECONFIG";
 /// The admin's kubeconfig file in the default data directory.
 pub(crate) const ADMIN_FILE: &str = "/var/lib/hearth/admin.kubeconfig";
 
+/// The message of every command that needs a server on a joined machine.
+pub(crate) const HAS_JOINED: &str = "this machine has joined a home, and has no server";
+
 /// A server on the same machine or network accepts connections at once.
 const CONNECT_TIMEOUT: Duration = Duration::from_secs(5);
 
@@ -89,8 +92,11 @@ pub(crate) async fn load(
     let file_name = path.display();
     match std::fs::metadata(path).map_err(|error| error.kind()) {
         Err(std::io::ErrorKind::NotFound) if path.with_file_name("agent/membership.json").exists() => {
-            return Err(Failure::new(Exit::Unreachable, "this machine has joined a home, and has no server")
-                .hint("run the command on the first machine, or see `sudo hearth agent status`"));
+            let problem = hearth_agent::joined::find_name(&path.with_file_name("agent")).err();
+            let problem = problem.map(|error| format!("; {error:#}")).unwrap_or_default();
+            return Err(Failure::new(Exit::Unreachable, HAS_JOINED).hint(format!(
+                "run the command on the first machine, or see `sudo hearth agent status`{problem}"
+            )));
         }
         Err(std::io::ErrorKind::NotFound) => {
             let message = format!("there is no kubeconfig file {file_name}");

@@ -1,6 +1,6 @@
 //! `hearth doctor`: checks everything the server depends on and shows how to fix problems.
 
-use std::path::PathBuf;
+use std::path::{Path, PathBuf};
 use std::time::Instant;
 
 use clap::{Args, ValueEnum};
@@ -13,6 +13,7 @@ use hearth_server::installation::Installation;
 use http::Method;
 use serde_json::{Value, json};
 
+use crate::client::kubeconfig::HAS_JOINED;
 use crate::client::{ConnectionOptions, JSON};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, Style, display_width, paint};
@@ -48,7 +49,7 @@ enum OutputFormat {
 
 pub(super) async fn run(args: Doctor, connection: &ConnectionOptions<'_>, out: &Output) -> Outcome {
     let checks = match &args.data_dir {
-        Some(_) => check_offline(&args).await?,
+        Some(data_dir) => check_without_server(&args, data_dir).await?,
         None => check_server(&args, connection).await?,
     };
     match args.output {
@@ -60,6 +61,28 @@ pub(super) async fn run(args: Doctor, connection: &ConnectionOptions<'_>, out: &
     }
     let failed = checks.iter().any(|check| check.status == CheckStatus::Failure);
     Ok(if failed { Exit::Differs } else { Exit::Done })
+}
+
+/// A joined machine has no store and no certificates, so it must get no advice to restore them.
+async fn check_without_server(args: &Doctor, data_dir: &Path) -> Result<Vec<Check>, Failure> {
+    let next = "see `sudo hearth agent status`, and run `hearth doctor` on the first machine";
+    let is_absent = |name: &str| matches!(data_dir.join(name).try_exists(), Ok(false));
+    match data_dir.join("agent/membership.json").try_exists() {
+        Ok(true) => Ok(vec![match hearth_agent::joined::find_name(&data_dir.join("agent")) {
+            Ok(_) => Check::warning("machine", HAS_JOINED, next),
+            Err(error) => Check::failure("machine", format!("{HAS_JOINED}; {error:#}"), next),
+        }]),
+        // Only root can look into the agent's directory.
+        Err(_) if ["admin.kubeconfig", "store.db", "server/store.db"].into_iter().all(is_absent) => {
+            let mut checks = if is_absent("server") { Vec::new() } else { check_offline(args).await? };
+            checks.retain(|check| matches!(check.name.as_str(), "agent" | "docker" | "disk" | "clock"));
+            let message = "this machine has joined a home, or its server has never started";
+            let next = format!("`sudo hearth doctor` says if it has joined; then {next}");
+            checks.push(Check::warning("machine", message, next));
+            Ok(checks)
+        }
+        _ => check_offline(args).await,
+    }
 }
 
 async fn check_offline(args: &Doctor) -> Result<Vec<Check>, Failure> {
@@ -74,7 +97,7 @@ async fn check_offline(args: &Doctor) -> Result<Vec<Check>, Failure> {
 
 async fn check_server(args: &Doctor, connection: &ConnectionOptions<'_>) -> Result<Vec<Check>, Failure> {
     let suggest_offline = |failure: Failure| match failure.exit {
-        Exit::Unreachable => {
+        Exit::Unreachable if failure.message != HAS_JOINED => {
             let check = Installation::of_machine().check_command();
             let hint = format!("{}; `{check}` needs no server", failure.hint);
             failure.hint(hint)

@@ -10,6 +10,9 @@ use tokio::signal::unix::{SignalKind, signal};
 use super::Output;
 use crate::exit::{Exit, Failure};
 
+/// Far more than any token, so that a wrong file is not read to its end.
+const MAX_SECRET_BYTES: usize = 8192;
+
 /// Set during a prompt, when Ctrl+C means no.
 static IS_ACTIVE: AtomicBool = AtomicBool::new(false);
 
@@ -27,7 +30,7 @@ pub(crate) fn is_active() -> bool {
 /// Asks for confirmation. `hint` names the flag that replaces the answer where prompts are impossible.
 pub(crate) async fn confirm(effect: &str, hint: &str, out: &Output) -> Result<(), Failure> {
     if !is_interactive(out) {
-        return Err(Failure::usage(format!("{effect}, which needs confirmation on a terminal")).hint(hint));
+        return Err(Failure::usage(format!("{effect}. That needs confirmation on a terminal")).hint(hint));
     }
     out.message(&format!("{effect}. Type yes to continue:"));
     if read_line().await?.trim() == "yes" { Ok(()) } else { Err(Failure::usage("nothing was changed")) }
@@ -40,6 +43,38 @@ pub(crate) fn is_interactive(out: &Output) -> bool {
 
 /// Reads a line without showing it on the screen.
 pub(crate) async fn read_secret(question: &str, out: &Output) -> Result<String, Failure> {
+    without_echo(question, read_line(), out).await
+}
+
+/// Reads a secret that may be wrapped: until it is complete, the input ends, or an empty line is typed.
+pub(crate) async fn read_wrapped_secret(
+    question: &str,
+    is_complete: fn(&str) -> bool,
+    out: &Output,
+) -> Result<String, Failure> {
+    if std::io::stdin().is_terminal() {
+        without_echo(question, read_lines(read_line, |line| line.trim().is_empty(), is_complete), out).await
+    } else {
+        read_lines(read_line, str::is_empty, is_complete).await
+    }
+}
+
+async fn read_lines<F: Future<Output = Result<String, Failure>>>(
+    mut next: impl FnMut() -> F,
+    is_last_line: fn(&str) -> bool,
+    is_complete: fn(&str) -> bool,
+) -> Result<String, Failure> {
+    let mut text = String::new();
+    loop {
+        let line = next().await?;
+        text.push_str(&line);
+        if is_last_line(&line) || is_complete(&text) || text.len() > MAX_SECRET_BYTES {
+            return Ok(text);
+        }
+    }
+}
+
+async fn without_echo<T>(question: &str, read: impl Future<Output = T>, out: &Output) -> T {
     let stdin = std::io::stdin();
     if let Ok(original) = tcgetattr(&stdin) {
         let mut hidden = original.clone();
@@ -49,9 +84,9 @@ pub(crate) async fn read_secret(question: &str, out: &Output) -> Result<String, 
         let _ = tcsetattr(&stdin, OptionalActions::Flush, &hidden);
     }
     out.message(question);
-    let line = read_line().await;
+    let answer = read.await;
     restore_terminal();
-    line
+    answer
 }
 
 /// Restores the terminal's settings.
@@ -108,4 +143,18 @@ fn exit_on_interrupt() {
             std::process::exit(Exit::Interrupted.code().into());
         }
     });
+}
+
+#[cfg(test)]
+mod tests {
+    use super::read_lines;
+
+    #[tokio::test]
+    async fn reads_wrapped_secret_until_complete_or_ended() {
+        for (input, expected) in [("a\n\nb.\nrest\n", "a\n\nb.\n"), ("a\nb", "a\nb"), ("", "")] {
+            let mut lines = input.split_inclusive('\n');
+            let next = || std::future::ready(Ok(lines.next().unwrap_or_default().to_owned()));
+            assert_eq!(read_lines(next, str::is_empty, |text| text.contains('.')).await.unwrap(), expected);
+        }
+    }
 }

@@ -292,6 +292,21 @@ async fn checks_data_directory_without_server() {
     );
 }
 
+#[tokio::test(flavor = "multi_thread")]
+async fn joined_machine_gets_no_advice_for_a_server() {
+    let (server, folder) = (TestServer::start().await, tempfile::tempdir().unwrap());
+    std::fs::create_dir(folder.path().join("agent")).unwrap();
+    std::fs::write(folder.path().join("agent/membership.json"), "").unwrap();
+    let data = folder.path().display().to_string();
+    let output = server.run_with(&format!("{data}/admin.kubeconfig"), &["doctor"]).await;
+    assert!(output.stderr.contains("damaged") && !output.stderr.contains("--data-dir"), "{output:?}");
+    let output = server.run(&["doctor", "--data-dir", &data, "-o", "json"]).await;
+    let report: Value = serde_json::from_str(&output.stdout).unwrap();
+    assert_eq!((output.exit, report["checks"].as_array().unwrap().len()), (Exit::Differs, 1));
+    let (_, message, next) = find_check(&report, "machine");
+    assert!(message.contains("membership.json is damaged") && next.contains("agent status"), "{report:#}");
+}
+
 /// A small file system in memory. Only root can mount it; with `HEARTH_REAL=1` this must succeed.
 struct SmallDisk(tempfile::TempDir);
 

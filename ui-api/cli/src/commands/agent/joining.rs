@@ -3,6 +3,7 @@
 use std::time::{Duration, Instant};
 
 use clap::Args;
+use hearth_agent::joined::is_token;
 use hearth_agent_client::Client;
 use hearth_agent_client::joining::{JOIN_PATH, LEAVE_PATH, LinkStatus, STATUS_PATH};
 use serde_json::json;
@@ -35,7 +36,7 @@ pub(super) async fn load_status(client: &Client) -> Result<Option<LinkStatus>, F
 
 pub(super) async fn join(args: &Join, client: &Client, out: &Output) -> Outcome {
     let token = match args.token.is_empty() {
-        true => prompt::read_secret("Token: ", out).await?,
+        true => prompt::read_wrapped_secret("Token (an empty line ends the input):", is_token, out).await?,
         false => args.token.concat(),
     };
     let () = client.post(JOIN_PATH, &token).await.map_err(failure)?;
@@ -48,10 +49,10 @@ pub(super) async fn join(args: &Join, client: &Client, out: &Output) -> Outcome 
 
 pub(super) async fn leave(args: &Leave, client: &Client, out: &Output) -> Outcome {
     let status = load_status(client).await?;
-    if let Some(LinkStatus { name, .. }) = status.as_ref().filter(|_| !args.yes) {
+    if status.is_some() && !args.yes {
         prompt::confirm(
-            &format!("all apps on {name} stop; their data stays on this computer"),
-            "add --yes",
+            "leaving stops all apps on this computer and keeps their data",
+            "add --yes to confirm",
             out,
         )
         .await?;
