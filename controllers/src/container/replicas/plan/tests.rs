@@ -14,7 +14,12 @@ const NOW: Timestamp = Timestamp::UNIX_EPOCH;
 
 /// For a Container with two replicas.
 fn plan(service: ObservedService, deleting: bool) -> Plan<ContainerAction> {
-    let spec = ContainerSpec { replicas: Some(2), power: Power::Running, ..ContainerSpec::default() };
+    let spec = ContainerSpec {
+        replicas: Some(2),
+        power: Power::Running,
+        health_deadline_seconds: 120,
+        ..ContainerSpec::default()
+    };
     let desired =
         Desired { object: Arc::new(Container::new("web", spec)), deleting, now: NOW, is_held: false };
     let observed = ServiceObservation {
