@@ -84,19 +84,22 @@ async function measure(page: Page): Promise<void> {
   await expect(page.locator('.tile', { hasText: 'Working' })).toHaveCount(APPS.length, { timeout: 120_000 });
   await page.addInitScript(installStopwatch, LAST_TILE);
   const tools = await page.context().newCDPSession(page);
-  const [cold, warm, changes]: [number[], number[], number[]] = [[], [], []];
+  const [cold, reload, warm, changes]: [number[], number[], number[], number[]] = [[], [], [], []];
   const clicks = Object.entries(INTERACTIONS).map(([name, click]) => ({ name, click, times: [] as number[] }));
   for (let round = 0; round < ROUNDS; round++) {
     await page.goto('about:blank');
     await tools.send('Network.clearBrowserCache');
     cold.push(await timeLoad(page));
-    warm.push(await timeLoad(page));
+    // It interrupts the first page, and is the load in which Chromium stores the compiled scripts.
+    reload.push(await timeLoad(page));
     for (const { click, times } of clicks) times.push(await page.evaluate(timeClick, click));
+    await page.goto('about:blank');
+    warm.push(await timeLoad(page));
   }
-  await page.keyboard.press('Escape');
   for (const app of APPS.slice(0, CHANGES)) changes.push(await page.evaluate(timeChange, app));
   report('cold load', cold, 1500);
-  report('warm load', warm, 400);
+  report('reload directly after it', reload, 400);
+  report('warm load at a later visit', warm, 400);
   for (const { name, times } of clicks) report(name, times, 200);
   report('change to screen, p95', changes, 500, 0.95);
 }

@@ -43,18 +43,24 @@ let streamCount = 0;
 const listeners = new Set<() => void>();
 let state: ConnectionState = { isLive: false };
 let connection: Connection | undefined;
-let isNotifying = false;
+let notification: ReturnType<typeof setTimeout> | undefined;
 let reopening: ReturnType<typeof setTimeout> | undefined;
 
+function publish(): void {
+  notification = undefined;
+  for (const [of, events] of waiting) collections.set(of, reduce(collections.get(of) ?? EMPTY, events));
+  waiting.clear();
+  for (const listener of listeners) listener();
+}
+
 function notify(): void {
-  if (isNotifying) return;
-  isNotifying = true;
-  setTimeout(() => {
-    isNotifying = false;
-    for (const [of, events] of waiting) collections.set(of, reduce(collections.get(of) ?? EMPTY, events));
-    waiting.clear();
-    for (const listener of listeners) listener();
-  }, BATCH);
+  notification ??= setTimeout(publish, BATCH);
+}
+
+/** A page that waits for its first answer gets it without the delay of a batch. */
+function isFirstAnswer({ of, type }: WatchEvent): boolean {
+  const { isComplete, value } = collections.get(of) ?? EMPTY;
+  return type === 'VALUE' ? value === undefined : type === 'BOOKMARK' && !isComplete;
 }
 
 function connect(): Connection {
@@ -63,7 +69,9 @@ function connect(): Connection {
       if (!uses.has(event.of)) return streams.get(event.of)?.onEvent(event);
       if (!waiting.has(event.of)) waiting.set(event.of, []);
       waiting.get(event.of)?.push(event);
-      notify();
+      if (!isFirstAnswer(event)) return notify();
+      clearTimeout(notification);
+      notification = setTimeout(publish);
     },
     onAlive() {
       const wasLive = state.isLive;

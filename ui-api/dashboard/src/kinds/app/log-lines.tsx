@@ -2,6 +2,7 @@ import { Fragment, memo, useLayoutEffect, useRef } from 'react';
 import { openedBundle } from '../../api/bundle';
 import { exact } from '../../lib/format';
 import type { LogLine } from '../../lib/log-lines';
+import { memoizeLast } from '../../lib/memoize-last';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { serviceName } from './parts';
@@ -10,8 +11,9 @@ import type { LogPage } from './use-logs';
 const { logs: texts } = t.details;
 /** The download has the rest of a longer line. */
 const MAX_CHARACTERS = 4000;
-const TIME = new Intl.DateTimeFormat(t.language, { timeStyle: 'medium' });
-const DAY = new Intl.DateTimeFormat(t.language, { dateStyle: 'full' });
+// The browser's first date format is slow to make, and this module loads with Home.
+const timeFormat = memoizeLast(() => new Intl.DateTimeFormat(t.language, { timeStyle: 'medium' }));
+const dayFormat = memoizeLast(() => new Intl.DateTimeFormat(t.language, { dateStyle: 'full' }));
 
 interface LogLinesProps {
   page: LogPage;
@@ -103,9 +105,9 @@ const Line = memo(({ line: { at, part, text }, previous = '', search, hasPart }:
   const isNewDay = at && date.toDateString() !== new Date(previous).toDateString();
   return (
     <>
-      {isNewDay && <p>{DAY.format(date)}</p>}
+      {isNewDay && <p>{dayFormat().format(date)}</p>}
       <div>
-        <time dateTime={at}>{at && TIME.format(date)}</time>
+        <time dateTime={at}>{at && timeFormat().format(date)}</time>
         {hasPart && <b title={part}>{serviceName(part)}</b>}
         <span>{highlight(text.length > MAX_CHARACTERS ? `${text.slice(0, MAX_CHARACTERS)}…` : text, search)}</span>
       </div>
