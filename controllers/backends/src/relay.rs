@@ -8,8 +8,6 @@
 //! Machines reach only the server, so [`copy_tree`] carries the bytes between the two sides without reading them. Those
 //! calls cannot be repeated. A pass ends at its first error, and the next one continues from what has arrived.
 
-use std::pin::pin;
-
 use futures::future::{Either, select, try_join};
 use hearth_backend_macros::backend;
 use serde::{Deserialize, Serialize};
@@ -140,8 +138,9 @@ pub async fn copy_readable(
     let sender = (&*from.relay, from.relay.begin_pass(&side(source, false)).await?);
     let result = async {
         let receiver = (&*to.relay, to.relay.begin_pass(&side(destination, true)).await?);
+        // They are boxed so that the match drops the unfinished one. A side cannot end during a pull that nobody polls.
         let (forth, back) =
-            (pin!(carry(&sender, &receiver, progress)), pin!(carry(&receiver, &sender, &drop)));
+            (Box::pin(carry(&sender, &receiver, progress)), Box::pin(carry(&receiver, &sender, &drop)));
         let result = match select(forth, back).await {
             Either::Left((Ok((_, unreadable)), back)) => back.await.map(|(copied, _)| (copied, unreadable)),
             // Only the sender knows what is missing.
