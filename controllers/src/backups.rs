@@ -9,7 +9,7 @@ use std::collections::BTreeMap;
 use std::sync::{Arc, Mutex};
 
 use hearth_backends::Backends;
-use hearth_backends::repositories::Target;
+use hearth_backends::repositories::{Series, Target};
 use hearth_engine::{Engine, Key, Store};
 use hearth_kinds::core::Secret;
 use hearth_kinds::{BackupTarget, SYSTEM};
@@ -108,6 +108,18 @@ pub fn find_target(store: &Store, name: &str) -> Result<(BackupTarget, Target), 
         username: text("username"),
         password: text("password"),
         may_create: !object.spec.existing,
+        upload_limit: object.spec.upload_limit_kilobits_per_second.and_then(|limit| limit.try_into().ok()),
     };
     Ok((object, target))
+}
+
+/// The backups of the present app or Folder of an item, or of the home; `None` if there is no such object.
+pub fn find_series(store: &Store, item: &str) -> Option<Series> {
+    let object = if item == "home" { None } else { Some(joined::find_object(store, item)?) };
+    Some(Series {
+        home: store.lineage().to_owned(),
+        item: item.to_owned(),
+        uid: object.as_ref().map(|object| object.uid().to_owned()),
+        since: object.and_then(|object| object.metadata.creation_timestamp.clone()),
+    })
 }

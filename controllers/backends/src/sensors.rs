@@ -3,6 +3,7 @@
 use std::collections::BTreeMap;
 
 use hearth_backend_macros::backend;
+use hearth_kinds::hardware::Hardware;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
@@ -64,6 +65,9 @@ pub struct Mount {
     /// The same for all mounts of one file system.
     pub device: String,
     pub access: MountAccess,
+    /// All that holds its files. It is empty if the agent is too old to tell.
+    #[serde(default)]
+    pub hardware: Vec<Hardware>,
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -109,6 +109,8 @@ impl Procedure for BackupProcedure {
                     home: self.0.store.lineage().to_owned(),
                     backup: backup.name().to_owned(),
                     item: phase.item.item.clone(),
+                    uid: super::find_series(&self.0.store, &phase.item.item).and_then(|series| series.uid),
+                    machine: super::home::machine_name(&self.0).await,
                 };
                 self.back_up_item(backup, Upload { target, label }, phase).await
             }

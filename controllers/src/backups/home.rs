@@ -177,3 +177,8 @@ pub async fn request_reconcile(store: &Store, key: &Key) -> Result<(), WriteErro
     };
     store.update(key, &write_options(), request).await.map(drop)
 }
+
+/// What people call the first machine.
+pub(super) async fn machine_name(_home: &Home) -> Option<String> {
+    None
+}

@@ -13,7 +13,7 @@ mod run;
 
 pub use item::Item;
 pub(crate) use item::check_items;
-pub use run::{ItemPhase, ItemStatus, Run, RunPhase};
+pub use run::{FileChanges, ItemPhase, ItemStatus, Run, RunPhase};
 
 /// One backup to a BackupTarget. Deleting the object ends a running backup, and removes nothing from the target.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -39,6 +39,9 @@ pub struct BackupSpec {
     /// Only these items, such as `app/immich`. By default everything that the target does not exclude.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub items: Vec<String>,
+    /// Whether it first removes the damaged parts of the repository, and then reads and sends their files again.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub repair: bool,
 }
 
 /// Observed state of a Backup.

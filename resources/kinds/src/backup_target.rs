@@ -11,10 +11,13 @@ use serde::{Deserialize, Serialize};
 
 use crate::app::parse_time_of_day;
 use crate::backup::check_items;
+use crate::hardware::Hardware;
 use crate::kind::{Kind, Placement, Rights};
 
+mod contents;
 mod location;
 
+pub use contents::{Damage, LatestBackup, MassChange, Vanished};
 pub use location::{DiskLocation, Location, Place, S3Location, SftpLocation, UrlLocation};
 
 /// A place for encrypted backups of the whole home, with their schedule.
@@ -61,6 +64,13 @@ pub struct BackupTargetSpec {
     /// later.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub exclude: Vec<String>,
+    /// Items in which most files change as a matter of course. Hearth does not warn about that.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub expect_changes: Vec<String>,
+    /// How fast backups may be sent, in kilobits per second. By default there is no limit.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    #[schemars(range(min = 100, max = 100_000_000))]
+    pub upload_limit_kilobits_per_second: Option<i32>,
     /// How Hearth proves that the backups can be restored.
     #[serde(default)]
     pub restore_test: RestoreTest,
@@ -103,7 +113,7 @@ pub struct Retention {
 
 impl Default for Retention {
     fn default() -> Self {
-        Self { daily: 7, weekly: 4, monthly: 12 }
+        Self { daily: 30, weekly: 4, monthly: 12 }
     }
 }
 
@@ -114,7 +124,8 @@ pub struct RestoreTest {
     /// Days between two tests; 0 turns them off.
     #[schemars(range(min = 0, max = 366))]
     pub every_days: i32,
-    /// The share of the repository that a test reads back, in percent.
+    /// The share of the repository that a test reads back, in percent. The shares take turns, and are made larger if
+    /// that is needed to read everything within a year.
     #[schemars(range(min = 1, max = 100))]
     pub read_percent: i32,
 }
@@ -165,6 +176,24 @@ pub struct BackupTargetStatus {
     /// Size of the data in the last successful backup, in bytes, before compression.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bytes: Option<i64>,
+    /// What held the repository when it was last opened.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub hardware: Vec<Hardware>,
+    /// The newest good backup of each item that exists.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub latest: Vec<LatestBackup>,
+    /// Why the repository could not be opened although its place was reached. None of its backups counts meanwhile.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub unusable: Option<String>,
+    /// What is known to be damaged.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub damage: Option<Damage>,
+    /// Backups that have disappeared.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub vanished: Option<Vanished>,
+    /// The items in which most files have changed or vanished, oldest first.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub mass_changes: Vec<MassChange>,
 }
 
 /// The result of one Backup.
@@ -236,6 +265,7 @@ impl Kind for BackupTarget {
         let mut problems = Vec::from_iter(name.map(|message| Problem::new("metadata.name", message)));
         problems.extend(spec.location.place().err());
         problems.extend(check_items("spec.exclude", &spec.exclude));
+        problems.extend(check_items("spec.expectChanges", &spec.expect_changes));
         match (&spec.schedule.at, spec.schedule.every_hours) {
             (Some(_), Some(_)) => {
                 problems.push(Problem::new("spec.schedule", "has both at and everyHours; remove one of them"))

@@ -25,6 +25,7 @@ pub mod restore;
 pub mod disk;
 pub mod domain;
 pub mod erasure;
+pub mod hardware;
 pub mod exposure;
 pub mod folder;
 pub mod image;

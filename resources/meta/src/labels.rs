@@ -73,6 +73,8 @@ pub const PUT_BACK_AT: &str = "hearth.dev/put-back-at";
 pub const DECLARED_IN: &str = "hearth.dev/declared-in";
 /// Annotation: requests a reconcile now. Any new value triggers it.
 pub const RECONCILE_REQUESTED_AT: &str = "hearth.dev/reconcile-requested-at";
+/// Annotation on a BackupTarget: IDs of the findings in its status that an admin has accepted, separated by commas.
+pub const ACCEPTED: &str = "hearth.dev/accepted";
 
 /// Annotation on an App: stops its services and starts them again. Any new value triggers it once.
 pub const RESTART_REQUESTED_AT: &str = "hearth.dev/restart-requested-at";
@@ -112,7 +114,7 @@ pub fn is_user_request(annotation: &str) -> bool {
     let orphan_prefixes = ["remove-orphans-of-", "keep-orphans-of-"];
     let updates =
         [CHECK_REQUESTED_AT, PULL_REQUESTED_AT, RETRY_REQUESTED_AT, MIGRATION_REQUESTED_AT, ROLLBACK];
-    [EXPORTING_UNTIL, PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT, RESTART_REQUESTED_AT]
+    [ACCEPTED, EXPORTING_UNTIL, PAUSED_UNTIL, PUT_BACK_AT, RECONCILE_REQUESTED_AT, RESTART_REQUESTED_AT]
         .contains(&annotation)
         || updates.contains(&annotation)
         || annotation

@@ -174,6 +174,12 @@ reasons! {
     BackupFailed: NeedsInput, "Correct what the message names, then run `hearth backup now`";
     /// No backup has succeeded for more than a day after it was due.
     BackupOverdue: NeedsInput, "Run `hearth backup now`, and check that the machine runs at the scheduled time";
+    /// Parts of the backups cannot be read.
+    BackupDamaged: NeedsInput, "Check the target's drive, then run `hearth backup now --repair`";
+    /// Backups have disappeared from the target, and Hearth has not removed them.
+    BackupsVanished: NeedsInput, "Find out what has deleted them, then run `hearth backup accept`";
+    /// Most files of an app or a folder have changed or vanished since its last backup.
+    FilesChanged: NeedsInput, "Look at the files, and restore them with `hearth backup restore` if they are spoilt; then run `hearth backup accept`";
     /// A restore failed, as a whole or for some items.
     RestoreFailed: NeedsInput, "Correct what the message names and restore again; then remove this attempt with `hearth delete KIND/NAME`";
     /// An app could not be moved into Hearth, and the original runs again.

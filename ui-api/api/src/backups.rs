@@ -1,6 +1,6 @@
 //! What a BackupTarget holds, its key, and the restore of a home on the first-run screen.
 
-use hearth_kinds::backup::RunPhase;
+use hearth_kinds::backup::{FileChanges, RunPhase};
 use hearth_kinds::backup_target::Location;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
@@ -18,6 +18,9 @@ pub struct BackupDisk {
     pub is_removable: bool,
     /// Where the machine has mounted it.
     pub mount_point: Option<String>,
+    /// The items whose data is on the same drive, so that a backup here does not protect them from its loss.
+    #[serde(default)]
+    pub holds: Vec<String>,
 }
 
 /// An item of `GET /hearth/v1/backup-targets/NAME/backups`, newest first.
@@ -29,6 +32,9 @@ pub struct SavedBackup {
     pub time: String,
     /// Whether this installation made it, and not an earlier or another one.
     pub is_own: bool,
+    /// The name of the first machine of the home that made it, if the backup has that.
+    #[serde(default)]
+    pub machine: Option<String>,
     pub items: Vec<SavedBackupItem>,
 }
 
@@ -41,6 +47,18 @@ pub struct SavedBackupItem {
     pub snapshot: String,
     pub bytes: u64,
     pub files: u64,
+    /// How its files differ from the backup before it; `None` if that is not known.
+    #[serde(default)]
+    pub changes: Option<FileChanges>,
+    /// Whether it lacks files.
+    #[serde(default)]
+    pub is_incomplete: bool,
+    /// Whether it has data in a part of the repository that is known to be damaged.
+    #[serde(default)]
+    pub is_damaged: bool,
+    /// Whether it is the last one before most files changed or vanished, and no admin has accepted that yet.
+    #[serde(default)]
+    pub is_held: bool,
 }
 
 /// `GET /hearth/v1/backup-targets/NAME/files?snapshot=ID&path=DIRECTORY`

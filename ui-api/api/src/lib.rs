@@ -20,6 +20,7 @@ pub mod oidc;
 pub mod overview;
 pub mod people;
 pub mod recover;
+pub mod safety;
 pub mod schema;
 pub mod shares;
 pub mod storage;

@@ -44,6 +44,8 @@ pub fn schemas() -> Value {
     responses.subschema_for::<backups::SavedBackup>();
     responses.subschema_for::<backups::SavedDirectory>();
     responses.subschema_for::<backups::SetupProgress>();
+    responses.subschema_for::<crate::safety::Safety>();
+    responses.subschema_for::<crate::safety::PlaceSafety>();
     responses.subschema_for::<crate::machine_recovery::MachineRecovery>();
     responses.subschema_for::<changes::ChangeWithSpec>();
     responses.subschema_for::<changes::HistoryPage>();

@@ -27,7 +27,7 @@ pub(crate) struct OpenTarget {
 }
 
 pub(crate) async fn list_disks(repositories: &dyn Repositories) -> Result<List<BackupDisk>, ApiError> {
-    let disk = |Disk { uuid, label, model, file_system, bytes, is_removable, mount_point }| BackupDisk {
+    let disk = |Disk { uuid, label, model, file_system, bytes, is_removable, mount_point, .. }| BackupDisk {
         uuid,
         label,
         model,
@@ -35,6 +35,7 @@ pub(crate) async fn list_disks(repositories: &dyn Repositories) -> Result<List<B
         bytes,
         is_removable,
         mount_point,
+        holds: Vec::new(),
     };
     Ok(repositories.list_disks().await.map_err(api_error)?.into_iter().map(disk).collect())
 }
@@ -99,12 +100,30 @@ impl OpenTarget {
 /// `items` is sorted by time. An item that was saved twice after a crash is listed once.
 fn group(items: Vec<SavedItem>, lineage: &str) -> Vec<SavedBackup> {
     let mut backups = BTreeMap::new();
-    for SavedItem { label, snapshot, time, bytes, files, .. } in items {
+    for SavedItem {
+        label, snapshot, time, bytes, files, changes, is_incomplete, is_damaged, is_held, ..
+    } in items
+    {
         let (is_own, name) = (label.home == lineage, label.backup);
-        let new = SavedBackup { name: name.clone(), time: time.0.to_string(), is_own, items: Vec::new() };
+        let new = SavedBackup {
+            name: name.clone(),
+            time: time.0.to_string(),
+            is_own,
+            machine: label.machine,
+            items: Vec::new(),
+        };
         let (_, backup) = backups.entry((label.home, name)).or_insert((time.0, new));
         backup.items.retain(|earlier| earlier.item != label.item);
-        backup.items.push(SavedBackupItem { item: label.item, snapshot, bytes, files });
+        backup.items.push(SavedBackupItem {
+            item: label.item,
+            snapshot,
+            bytes,
+            files,
+            changes,
+            is_incomplete,
+            is_damaged,
+            is_held,
+        });
     }
     let mut backups = Vec::from_iter(backups.into_values());
     backups.sort_by_key(|(time, _)| std::cmp::Reverse(*time));

@@ -8,6 +8,7 @@ use hearth_backends::repositories::{
 };
 use hearth_backends::{BackendError, Op, Repositories};
 use hearth_kinds::backup_target::Place;
+use hearth_kinds::hardware::{Hardware, HardwareClass};
 use hearth_meta::Time;
 use serde::{Deserialize, Serialize};
 
@@ -162,6 +163,11 @@ impl Repositories for Machine {
             bytes: 2_000_000_000_000,
             is_removable: true,
             mount_point: None,
+            hardware: vec![Hardware {
+                class: HardwareClass::External,
+                name: "Portable USB disk".into(),
+                ids: vec![DISK_UUID.into()],
+            }],
         };
         self.call(Op::ListDisks, "", |state| {
             Ok(Vec::from_iter((!state.backups.are_targets_away).then_some(disk)))

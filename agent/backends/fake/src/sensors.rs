@@ -3,6 +3,7 @@
 use async_trait::async_trait;
 use hearth_backends::sensors::{Counters, Drive, Load, Mount, MountAccess, Vitals};
 use hearth_backends::{Backend, BackendError, Sensors};
+use hearth_kinds::hardware::{Hardware, HardwareClass};
 use serde::{Deserialize, Serialize};
 
 use crate::machine::Machine;
@@ -29,7 +30,12 @@ fn healthy() -> Vitals {
 }
 
 fn mount(point: &str, access: MountAccess) -> Mount {
-    Mount { point: point.into(), device: point.into(), access }
+    let drive = Hardware {
+        class: HardwareClass::Internal,
+        name: format!("Drive of {point}"),
+        ids: vec![point.into()],
+    };
+    Mount { point: point.into(), device: point.into(), access, hardware: vec![drive] }
 }
 
 impl Machine {

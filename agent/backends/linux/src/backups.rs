@@ -141,7 +141,9 @@ impl Machine {
         let disk = &self.volumes.disk;
         let mut report = Report::default();
         match work {
-            Work::Open { target } => self.open_for_writing(target, job)?,
+            Work::Open { target } => {
+                self.open_verified(target, job).map_err(|failure| Failure::Target(failure.into_message()))?;
+            }
             Work::Copy { instance, paths, seal } => {
                 if disk.update_backup_copy(instance, paths, seal.as_ref(), job)? == CopyResult::NoRoom {
                     return Ok(Transfer::NoRoom);

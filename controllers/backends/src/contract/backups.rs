@@ -47,6 +47,7 @@ pub async fn run_tests(fixture: &dyn BackupFixture) {
         username: None,
         password: None,
         may_create: true,
+        upload_limit: None,
     };
     repository_opens_only_with_its_key(fixture.backends(), &target).await;
     sealed_state_replaces_live_data(fixture, target).await;
@@ -78,7 +79,13 @@ async fn sealed_state_replaces_live_data(fixture: &dyn BackupFixture, target: Ta
     let (instance, paths) = ("notes".to_owned(), vec!["var/db".to_owned()]);
     let data_dir = DataDir { instance: instance.clone(), path: paths[0].clone() };
     assert_eq!(volumes.create(&data_dir, "marker", None, None, None).await, Ok(()));
-    let label = ItemLabel { home: "home".into(), backup: "monday".into(), item: "app/notes".into() };
+    let label = ItemLabel {
+        home: "home".into(),
+        backup: "monday".into(),
+        item: "app/notes".into(),
+        uid: Some("notes".into()),
+        machine: Some("attic".into()),
+    };
     let source = Source::SealedApp { instance: instance.clone(), live_paths: Vec::new() };
     let upload = Work::Upload { target: target.clone(), label: label.clone(), source };
     let seal = Seal { backup: label.backup.clone(), description: "{}".into() };

@@ -94,7 +94,7 @@ pub(super) fn plan(
     };
     let is_backing_up = backups.iter().any(is_running);
     if !is_backing_up && status.next_backup_at.as_ref().is_some_and(|next| next.0 <= desired.now) {
-        let backup = Backup::new(&name(""), BackupSpec { target: target.clone(), items: Vec::new() });
+        let backup = Backup::new(&name(""), BackupSpec { target: target.clone(), ..BackupSpec::default() });
         return step(TargetStep::Create(Box::new(Object::from_typed(&backup))));
     }
     if !is_backing_up && !restores.iter().any(is_running) && is_test_due(desired, &status) {

@@ -79,6 +79,9 @@ pub struct ItemStatus {
     /// How much the repository grew by it, in bytes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub added_bytes: Option<i64>,
+    /// How its files differ from its last complete backup.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub changes: Option<FileChanges>,
     /// How long the app was stopped, in milliseconds.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub stopped_milliseconds: Option<i64>,
@@ -88,6 +91,17 @@ pub struct ItemStatus {
     /// Directories and files that were left out, with the reason; at most 20.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub left_out: Vec<String>,
+}
+
+/// How many files differ between two backups of an item. A file that was renamed counts as removed and as added.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct FileChanges {
+    /// Files that are new.
+    pub added: i64,
+    /// Files that were changed.
+    pub changed: i64,
+    /// Files that no longer exist.
+    pub removed: i64,
 }
 
 /// How far an item is.

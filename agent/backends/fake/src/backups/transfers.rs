@@ -151,6 +151,10 @@ fn upload(
         bytes,
         files,
         is_incomplete: !unreadable.is_empty(),
+        is_damaged: false,
+        is_held: false,
+        changes: None,
+        utc_offset_seconds: 0,
     };
     state.backups.open(target)?.items.push(StoredItem { saved, description, directories, passwords });
     Ok(Transfer::Done(Report {

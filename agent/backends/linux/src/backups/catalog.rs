@@ -10,7 +10,7 @@ use serde::Deserialize;
 
 use super::diagnosis::Failure;
 use super::restic::{Call, Line, Restic};
-use super::upload::{BACKUP_TAG, HOST_PREFIX, INCOMPLETE_TAG, ITEM_TAG};
+use super::upload::{BACKUP_TAG, HOST_PREFIX, INCOMPLETE_TAG, ITEM_TAG, MACHINE_TAG, UID_TAG};
 
 /// The first call on a machine downloads the index of the repository.
 const READ_TIME: Duration = Duration::from_mins(10);
@@ -74,7 +74,17 @@ pub(super) fn list(restic: &Restic<'_>) -> Result<Vec<SavedItem>, Failure> {
         // Its description is no file of the item.
         let files = snapshot.summary.total_files_processed.saturating_sub(1);
         Some(SavedItem {
-            label: ItemLabel { home, backup: tag(BACKUP_TAG)?, item: tag(ITEM_TAG)? },
+            label: ItemLabel {
+                home,
+                backup: tag(BACKUP_TAG)?,
+                item: tag(ITEM_TAG)?,
+                uid: tag(UID_TAG),
+                machine: tag(MACHINE_TAG),
+            },
+            is_damaged: false,
+            is_held: false,
+            changes: None,
+            utc_offset_seconds: 0,
             is_incomplete: incomplete.contains(&snapshot.id),
             snapshot: snapshot.id,
             time: snapshot.time,

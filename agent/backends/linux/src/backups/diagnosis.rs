@@ -15,6 +15,8 @@ pub(super) enum Failure {
     NoRepository,
     WrongKey,
     Locked,
+    /// Its disk is unplugged, or its server does not answer. The backups may well be there.
+    Away(String),
     Target(String),
     /// It concerns only this item.
     Other(String),
@@ -103,7 +105,10 @@ pub(super) fn is_final(message: &str) -> bool {
 pub(super) fn diagnose(messages: &[String]) -> Failure {
     let known = messages.iter().rev().find_map(|message| Some((find_cause(message)?, message)));
     match known {
-        Some((cause, message)) => Failure::Target(format!("{} ({})", cause.meaning, shorten(message))),
+        Some((cause, message)) => {
+            let text = format!("{} ({})", cause.meaning, shorten(message));
+            if cause.is_final { Failure::Target(text) } else { Failure::Away(text) }
+        }
         None if messages.iter().any(|message| message.contains(NO_BUCKET)) => Failure::NoRepository,
         None => {
             Failure::Other(shorten(messages.last().map_or("restic ended without a message", String::as_str)))
@@ -122,7 +127,7 @@ impl Failure {
     pub(super) fn into_transfer(self) -> Transfer {
         match self {
             Self::Other(_) | Self::Backend(_) => Transfer::Failed(self.into_message()),
-            Self::NoRepository | Self::WrongKey | Self::Locked | Self::Target(_) => {
+            Self::NoRepository | Self::WrongKey | Self::Locked | Self::Away(_) | Self::Target(_) => {
                 Transfer::TargetFailed(self.into_message())
             }
         }
@@ -144,7 +149,7 @@ impl Failure {
                 "Another program has locked the repository; a lock that it has left ends after 30 minutes"
                     .into()
             }
-            Self::Target(message) | Self::Other(message) => message,
+            Self::Away(message) | Self::Target(message) | Self::Other(message) => message,
             Self::Backend(error) => error.message().to_owned(),
         }
     }

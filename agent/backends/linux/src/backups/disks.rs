@@ -22,6 +22,7 @@ impl Machine {
                 bytes: device.size,
                 is_removable: whole.hotplug,
                 mount_point: device.lasting_mount_point(&mounts),
+                hardware: Vec::new(),
             };
             Some((device.path.clone(), disk))
         };

@@ -33,6 +33,8 @@ pub(super) struct Restic<'a> {
     pub(super) options: Vec<String>,
     /// The directories from the top of a local repository's file system down to it, as device and inode.
     pub(super) ancestors: Vec<(u64, u64)>,
+    /// Where a repository on a disk or in a folder is.
+    pub(super) local_path: Option<PathBuf>,
     /// Keeps a local repository mounted.
     pub(super) _view: Option<View<'a>>,
     pub(super) job: &'a Job,

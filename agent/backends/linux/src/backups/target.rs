@@ -3,7 +3,7 @@
 
 use std::ffi::OsString;
 use std::os::unix::fs::MetadataExt as _;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 use std::sync::{Mutex, PoisonError};
 use std::time::Duration;
 
@@ -37,7 +37,7 @@ impl Machine {
         let (files, job) = (TargetFiles::new(&self.state_dir, &target.uid)?, Job::default());
         let known_id = files.load_state()?.id;
         let may_create = target.may_create && known_id.is_none() && entered.is_none();
-        let (mut restic, local_path) = self.reach(target, &files, may_create, &job)?;
+        let mut restic = self.reach(target, &files, may_create, &job)?;
         let keys = match (entered.filter(|_| known_id.is_none()), files.find_key()?) {
             (Some(entered), _) => Vec::from_iter(tidy_key(entered).into_iter().chain([entered.to_owned()])),
             (None, Some(own)) => vec![own],
@@ -48,7 +48,7 @@ impl Machine {
             let id = match read_id(&restic) {
                 Err(Failure::WrongKey) if known_id.is_none() => continue,
                 Err(Failure::NoRepository) if may_create => {
-                    check_empty(local_path.as_deref())?;
+                    check_empty(restic.local_path.as_deref())?;
                     files.save_key(&key)?;
                     restic.output(&Call::new(&["init"]).within(CREATE_TIME))?;
                     read_id(&restic)?
@@ -70,49 +70,48 @@ impl Machine {
 
     /// Opens a repository that was connected before.
     pub(super) fn open<'a>(&'a self, target: &Target, job: &'a Job) -> Result<Restic<'a>, Failure> {
-        self.open_with_path(target, job).map(|(restic, _)| restic)
-    }
-
-    fn open_with_path<'a>(
-        &'a self,
-        target: &Target,
-        job: &'a Job,
-    ) -> Result<(Restic<'a>, Option<PathBuf>), Failure> {
         let files = TargetFiles::new(&self.state_dir, &target.uid)?;
         let key = files.load_proven_key().map_err(|error| Failure::Target(error.message().to_owned()))?;
-        let (mut restic, local_path) = self.reach(target, &files, false, job)?;
+        let mut restic = self.reach(target, &files, false, job)?;
         restic.environment.push(("RESTIC_PASSWORD", key.into()));
-        Ok((restic, local_path))
+        Ok(restic)
     }
 
-    pub(super) fn open_for_writing(&self, target: &Target, job: &Job) -> Result<(), Failure> {
-        let open = || {
-            let (restic, local_path) = self.open_with_path(target, job)?;
-            let verified = || self.verified.lock().unwrap_or_else(PoisonError::into_inner);
-            // Each start of restic derives the key for most of a second.
-            let stamp = local_path.as_deref().and_then(find_stamp);
-            if stamp.is_none() || verified().get(&target.uid) != stamp.as_ref() {
-                let known_id = TargetFiles::new(&self.state_dir, &target.uid)?.load_state()?.id;
-                check_id(&read_id(&restic)?, known_id.as_deref())?;
-                verified().extend(stamp.map(|stamp| (target.uid.clone(), stamp)));
-            }
-            Ok::<(), Failure>(())
-        };
-        open().map_err(|failure| Failure::Target(failure.into_message()))
+    /// The same, after a check that it is still the same repository.
+    pub(super) fn open_verified<'a>(&'a self, target: &Target, job: &'a Job) -> Result<Restic<'a>, Failure> {
+        let restic = self.open(target, job)?;
+        let verified = || self.verified.lock().unwrap_or_else(PoisonError::into_inner);
+        // Each start of restic derives the key for most of a second.
+        let stamp = restic.local_path.as_deref().and_then(find_stamp);
+        if stamp.is_none() || verified().get(&target.uid) != stamp.as_ref() {
+            let known_id = TargetFiles::new(&self.state_dir, &target.uid)?.load_state()?.id;
+            check_id(&read_id(&restic)?, known_id.as_deref())?;
+            verified().extend(stamp.map(|stamp| (target.uid.clone(), stamp)));
+        }
+        Ok(restic)
     }
 
-    /// Also returns the path of a local repository.
     fn reach<'a>(
         &'a self,
         target: &Target,
         files: &TargetFiles,
         may_create: bool,
         job: &'a Job,
-    ) -> Result<(Restic<'a>, Option<PathBuf>), Failure> {
+    ) -> Result<Restic<'a>, Failure> {
         let place = target.location.place().map_err(|problem| BackendError::Rejected(problem.to_string()))?;
         let cache = ("RESTIC_CACHE_DIR", files.directory.join("cache").into());
-        let mut restic =
-            Restic { environment: vec![cache], options: Vec::new(), ancestors: Vec::new(), _view: None, job };
+        // restic counts in KiB per second.
+        let limit = target
+            .upload_limit
+            .map(|kilobits| format!("--limit-upload={}", (u64::from(kilobits) * 125 / 1024).max(1)));
+        let mut restic = Restic {
+            environment: vec![cache],
+            options: Vec::from_iter(limit),
+            ancestors: Vec::new(),
+            local_path: None,
+            _view: None,
+            job,
+        };
         let mut sign_in = |names: [&'static str; 2]| {
             let values =
                 [&target.username, &target.password].map(|value| value.as_deref().map(OsString::from));
@@ -162,12 +161,12 @@ impl Machine {
             }
         };
         restic.environment.push(("RESTIC_REPOSITORY", repository));
-        Ok((restic, local_path))
+        Ok(Restic { local_path, ..restic })
     }
 
     fn mount_disk(&self, DiskLocation { uuid, .. }: &DiskLocation) -> Result<View<'_>, Failure> {
         let found = self.list_disks()?.into_iter().find(|(_, disk)| disk.uuid.eq_ignore_ascii_case(uuid));
-        let absent = || Failure::Target(format!("The disk {uuid} is not attached; plug it in"));
+        let absent = || Failure::Away(format!("The disk {uuid} is not attached; plug it in"));
         let (device, disk) = found.ok_or_else(absent)?;
         let mounted = self.views.of_device(&device, disks::driver(&disk.file_system).unwrap_or_default());
         mounted.map_err(|error| {
@@ -177,14 +176,15 @@ impl Machine {
 }
 
 /// Changes with the ID and with the keys of a local repository.
-pub(super) type RepositoryStamp = [(u64, u64, i64, i64); 2];
+pub(super) type RepositoryStamp = Vec<(u64, u64, i64, i64)>;
 
 fn find_stamp(repository: &Path) -> Option<RepositoryStamp> {
-    let stamp = |name: &str| {
-        let file = repository.join(name).symlink_metadata().ok()?;
+    let keys = repository.join("keys").read_dir().ok()?.map(|key| Some(key.ok()?.path()));
+    let stamp = |path: Option<std::path::PathBuf>| {
+        let file = path?.symlink_metadata().ok()?;
         Some((file.dev(), file.ino(), file.ctime(), file.ctime_nsec()))
     };
-    Some([stamp("config")?, stamp("keys")?])
+    keys.chain([Some(repository.join("config"))]).map(stamp).collect()
 }
 
 fn read_id(restic: &Restic<'_>) -> Result<String, Failure> {

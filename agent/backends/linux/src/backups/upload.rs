@@ -23,6 +23,8 @@ pub(super) const PASSWORDS: &str = "hearth/accounts.json";
 pub(super) const HOST_PREFIX: &str = "hearth-";
 pub(super) const BACKUP_TAG: &str = "backup=";
 pub(super) const ITEM_TAG: &str = "item=";
+pub(super) const UID_TAG: &str = "uid=";
+pub(super) const MACHINE_TAG: &str = "machine=";
 /// With the ID of a snapshot that lacks files, on a small snapshot that exists only to say so.
 pub(super) const INCOMPLETE_TAG: &str = "incomplete=";
 
@@ -64,7 +66,7 @@ impl Machine {
             view.add(format!("data/{path}").trim_end_matches('/'), directory)?;
         }
         let host = format!("--host={HOST_PREFIX}{}", label.home);
-        let tags = format!("--tag={BACKUP_TAG}{},{ITEM_TAG}{}", label.backup, label.item);
+        let tags = format_tags(label)?;
         let call = Call { directory: Some(&top), ..Call::new(&["backup", &host, &tags, "data", "hearth"]) };
         let mut report = Report::default();
         if let Source::Kept { unreadable, .. } = source {
@@ -124,6 +126,17 @@ impl Machine {
             }
         }))
     }
+}
+
+fn format_tags(label: &ItemLabel) -> Result<String, BackendError> {
+    let mut tags = format!("--tag={BACKUP_TAG}{},{ITEM_TAG}{}", label.backup, label.item);
+    for (prefix, value) in [(UID_TAG, &label.uid), (MACHINE_TAG, &label.machine)] {
+        if let Some(value) = value {
+            check_dns_label(value).map_err(BackendError::Rejected)?;
+            tags.push_str(&format!(",{prefix}{value}"));
+        }
+    }
+    Ok(tags)
 }
 
 fn check_item(item: &str) -> Result<(), BackendError> {

@@ -26,6 +26,7 @@ pub(super) fn parse(table: &str) -> Vec<Mount> {
     let describe = |entry: &Entry<'_>| Mount {
         point: entry.point.clone(),
         device: entry.device.to_owned(),
+        hardware: Vec::new(),
         access: match (entry.refuses_writes, entry.is_mounted_for_writing) {
             (true, _) if is_written(entry.device) => MountAccess::Refused,
             (false, true) => MountAccess::Writable,

@@ -129,11 +129,18 @@ fn photos() -> FolderRef {
 
 fn target(location: &Value) -> Target {
     let location = serde_json::from_value(location.clone()).unwrap();
-    Target { uid: "target".into(), location, username: None, password: None, may_create: true }
+    Target {
+        uid: "target".into(),
+        location,
+        username: None,
+        password: None,
+        may_create: true,
+        upload_limit: None,
+    }
 }
 
 fn label(item: &str) -> ItemLabel {
-    ItemLabel { home: "home".into(), backup: "monday".into(), item: item.into() }
+    ItemLabel { home: "home".into(), backup: "monday".into(), item: item.into(), ..ItemLabel::default() }
 }
 
 fn upload_photos(target: &Target) -> Work {

@@ -50,13 +50,25 @@ async fn approve(agent: &Agent, object: &Object) {
 
 fn target(folder: &str) -> Target {
     let location = serde_json::from_value(json!({ "folder": folder })).unwrap();
-    Target { uid: "nas".into(), location, username: None, password: None, may_create: true }
+    Target {
+        uid: "nas".into(),
+        location,
+        username: None,
+        password: None,
+        may_create: true,
+        upload_limit: None,
+    }
 }
 
 fn upload(target: Target, source: Source) -> Work {
     Work::Upload {
         target,
-        label: ItemLabel { home: "a".into(), backup: "b".into(), item: "home".into() },
+        label: ItemLabel {
+            home: "a".into(),
+            backup: "b".into(),
+            item: "home".into(),
+            ..ItemLabel::default()
+        },
         source,
     }
 }

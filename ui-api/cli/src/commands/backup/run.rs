@@ -27,6 +27,9 @@ pub(super) struct Now {
     /// Only these items [default: everything].
     #[arg(value_name = "ITEM", value_parser = parse_item)]
     items: Vec<Item>,
+    /// First remove the damaged parts of the backups, and then send their files again.
+    #[arg(long, conflicts_with = "items")]
+    repair: bool,
     #[command(flatten)]
     target: TargetChoice,
     /// Return at once.
@@ -81,7 +84,11 @@ pub(super) struct Restore {
 
 pub(super) async fn back_up(args: Now, client: &Client, out: &Output) -> Outcome {
     let target = args.target.resolve(client).await?;
-    let spec = BackupSpec { target: target.clone(), items: args.items.iter().map(Item::to_string).collect() };
+    let spec = BackupSpec {
+        target: target.clone(),
+        items: args.items.iter().map(Item::to_string).collect(),
+        repair: args.repair,
+    };
     start(("Backup", &format!("{target}-")), json!(spec), args.no_wait, client, out).await
 }
 

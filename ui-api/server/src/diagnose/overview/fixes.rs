@@ -74,6 +74,7 @@ impl Situation<'_> {
             R::ConflictingWriters | R::ObserveOnly | R::NotManaged | R::DataMissing | R::DiskFull | R::UnsafePath
             | R::AgentUnavailable | R::AgentRefused
             | R::BackupKeyRequired | R::BackupKeyUnconfirmed | R::BackupFailed | R::BackupOverdue | R::RestoreFailed
+            | R::BackupDamaged | R::BackupsVanished | R::FilesChanged
             | R::DiskMissing | R::DiskUnusable | R::DiskLocked | R::DiskKeyUnconfirmed | R::MirrorDegraded | R::MirrorDamaged | R::EraseFailed | R::ImportFailed
             | R::NetworkUnconfirmed | R::NetworkReverted | R::MoveFailed | R::CopyLeftBehind
             // Nothing is wrong, or it only takes time.
