@@ -122,7 +122,7 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
         receivers: Arc::new(hearth_linux::LinuxReceivers::new(config.data_dir.clone())),
         uplink: Arc::new(hearth_linux::LinuxUplink::default()),
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
-        sensors: Arc::new(hearth_linux::LinuxSensors::default()),
+        sensors: Arc::new(hearth_linux::LinuxSensors::new(&config.data_dir)),
         host_config: Arc::new(hearth_linux::LinuxHostConfig),
         // Events and the proxy are the server's concern.
         ..Backends::of(Remote::default())

@@ -145,7 +145,7 @@ fn backends_of_host(
         receivers: Arc::new(hearth_linux::LinuxReceivers::new(config.data_dir.clone())),
         uplink: Arc::new(hearth_linux::LinuxUplink::default()),
         file_systems: Arc::new(hearth_linux::LinuxFileSystems),
-        sensors: Arc::new(hearth_linux::LinuxSensors::default()),
+        sensors: Arc::new(hearth_linux::LinuxSensors::new(&config.data_dir)),
         host_config: Arc::new(hearth_linux::LinuxHostConfig),
         dns: Arc::new(hearth_domain::InternetDns),
         acme: Arc::new(hearth_domain::AcmeClient),

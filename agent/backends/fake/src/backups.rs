@@ -1,6 +1,7 @@
 //! [`Repositories`] of the fake machine. Every location works, except one that contains `unreachable`.
 
 use std::collections::{BTreeMap, BTreeSet};
+use std::path::Path;
 
 use async_trait::async_trait;
 use hearth_backends::repositories::{
@@ -12,6 +13,7 @@ use hearth_kinds::hardware::{Hardware, HardwareClass};
 use hearth_meta::Time;
 use serde::{Deserialize, Serialize};
 
+use crate::disks::Storage;
 use crate::machine::Machine;
 use crate::snapshots::SavedDir;
 use crate::state::{State, fingerprint};
@@ -29,6 +31,8 @@ pub(crate) struct BackupState {
     /// By location. They are outside the machine.
     repositories: BTreeMap<String, Repository>,
     are_targets_away: bool,
+    /// The file systems on the drives of the machine, as they were after the last change of those.
+    pub(crate) disks: Vec<Disk>,
     /// What the machine remembers and the key, by the UID of the target.
     targets: BTreeMap<String, (RepositoryState, String)>,
     /// The sealed copies by instance: the backup, the description and the data.
@@ -62,10 +66,32 @@ struct StoredItem {
 }
 
 impl BackupState {
+    fn list_disks(&self) -> Vec<Disk> {
+        let portable = Disk {
+            uuid: DISK_UUID.into(),
+            label: Some("Backup".into()),
+            model: Some("Portable USB disk".into()),
+            file_system: "ext4".into(),
+            bytes: 2_000_000_000_000,
+            is_removable: true,
+            mount_point: None,
+            hardware: vec![Hardware {
+                class: HardwareClass::External,
+                name: "Portable USB disk".into(),
+                ids: vec![DISK_UUID.into()],
+            }],
+        };
+        [portable].into_iter().chain(self.disks.clone()).filter(|_| !self.are_targets_away).collect()
+    }
+
+    fn find_disk(&self, uuid: &str) -> Option<Disk> {
+        self.list_disks().into_iter().find(|disk| disk.uuid.eq_ignore_ascii_case(uuid))
+    }
+
     fn reach(&self, target: &Target) -> Result<String, BackendError> {
         let place = target.location.place().map_err(|problem| BackendError::Rejected(problem.to_string()))?;
         match place {
-            Place::Disk(disk) if disk.uuid != DISK_UUID || self.are_targets_away => {
+            Place::Disk(disk) if self.find_disk(&disk.uuid).is_none() => {
                 Err(BackendError::Failed(format!("The disk {} is not attached; plug it in", disk.uuid)))
             }
             _ if place.to_string().contains("unreachable") || self.are_targets_away => {
@@ -124,10 +150,29 @@ fn connect(state: &mut State, target: &Target, entered: Option<&str>) -> Result<
         None => return Err(no_repository()),
     };
     let id = state.backups.repositories.get(&location).map(|repository| repository.id.clone());
+    let hardware = find_hardware(state, target).unwrap_or_default();
     let (known, _) =
         state.backups.targets.entry(target.uid.clone()).or_insert((RepositoryState::default(), key));
     (known.id, known.location) = (id, Some(location));
+    known.is_on_data_disk = hardware.iter().any(|it| it.is_same(&Storage::system_drive()));
+    known.hardware = hardware;
     Ok(Connection::Open)
+}
+
+fn find_hardware(state: &State, target: &Target) -> Option<Vec<Hardware>> {
+    match target.location.place().ok()? {
+        Place::Disk(disk) => Some(state.backups.find_disk(&disk.uuid)?.hardware),
+        Place::Folder(path) => {
+            let above = state.list_mounts().into_iter().filter(|it| Path::new(path).starts_with(&it.point));
+            Some(above.max_by_key(|mount| mount.point.len())?.hardware)
+        }
+        place => Some(vec![match place.server()?.split(':').next()? {
+            host @ ("localhost" | "127.0.0.1") => {
+                Hardware::unknown(format!("the server {host}, which is this machine"))
+            }
+            host => Hardware { class: HardwareClass::Server, name: host.into(), ids: vec![host.into()] },
+        }]),
+    }
 }
 
 fn browse(item: &StoredItem, path: &str) -> Vec<SavedFile> {
@@ -155,24 +200,7 @@ fn browse(item: &StoredItem, path: &str) -> Vec<SavedFile> {
 #[async_trait]
 impl Repositories for Machine {
     async fn list_disks(&self) -> Result<Vec<Disk>, BackendError> {
-        let disk = Disk {
-            uuid: DISK_UUID.into(),
-            label: Some("Backup".into()),
-            model: Some("Portable USB disk".into()),
-            file_system: "ext4".into(),
-            bytes: 2_000_000_000_000,
-            is_removable: true,
-            mount_point: None,
-            hardware: vec![Hardware {
-                class: HardwareClass::External,
-                name: "Portable USB disk".into(),
-                ids: vec![DISK_UUID.into()],
-            }],
-        };
-        self.call(Op::ListDisks, "", |state| {
-            Ok(Vec::from_iter((!state.backups.are_targets_away).then_some(disk)))
-        })
-        .await
+        self.call(Op::ListDisks, "", |state| Ok(state.backups.list_disks())).await
     }
 
     async fn inspect(&self, uid: &str) -> Result<RepositoryState, BackendError> {

@@ -21,6 +21,8 @@ use crate::file_systems::DISK_BYTES;
 use crate::machine::Machine;
 use crate::state::{State, fingerprint};
 
+mod hardware;
+
 /// The UUID of the file system on the drive with files.
 pub const FILMS_UUID: &str = "9b2e61d4-30c7-4f58-a1e9-6d04c8b7f253";
 
@@ -229,6 +231,7 @@ impl Machine {
                 found.used_drives.retain(|used| used != serial);
                 found.incomplete_since = Some(state.now.elapsed);
             }
+            state.backups.disks = state.storage.list_backup_disks();
         });
     }
 
@@ -250,7 +253,11 @@ impl Machine {
         change: impl FnOnce(&mut State) -> Result<T, BackendError>,
     ) -> Result<T, BackendError> {
         self.check_reachable(Backend::Disk)?;
-        self.update(change)
+        self.update(|state| {
+            let result = change(state);
+            state.backups.disks = state.storage.list_backup_disks();
+            result
+        })
     }
 
     fn read_storage<T>(&self, read: impl FnOnce(&State) -> T) -> Result<T, BackendError> {

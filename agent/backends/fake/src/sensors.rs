@@ -3,10 +3,14 @@
 use async_trait::async_trait;
 use hearth_backends::sensors::{Counters, Drive, Load, Mount, MountAccess, Vitals};
 use hearth_backends::{Backend, BackendError, Sensors};
+use hearth_kinds::disk::{MOUNT_ROOT, mount_point, split_path};
 use hearth_kinds::hardware::{Hardware, HardwareClass};
 use serde::{Deserialize, Serialize};
 
+use crate::disks::Storage;
 use crate::machine::Machine;
+use crate::state::State;
+use crate::volumes::ROOT;
 
 const MEMORY_BYTES: u64 = 16 << 30;
 const SYSTEM_MEMORY_BYTES: u64 = 1 << 30;
@@ -38,6 +42,30 @@ fn mount(point: &str, access: MountAccess) -> Mount {
     Mount { point: point.into(), device: point.into(), access, hardware: vec![drive] }
 }
 
+impl State {
+    /// A directory can only be full on its own if it has its own file system.
+    pub(crate) fn list_mounts(&self) -> Vec<Mount> {
+        let describe = |point: &str| {
+            let of_disk = split_path(point).and_then(|(disk, _)| self.storage.find_hardware(disk));
+            let is_system = point == "/" || point.starts_with(ROOT);
+            let known = of_disk.or_else(|| is_system.then(|| vec![Storage::system_drive()]));
+            let own = mount(point, MountAccess::Writable);
+            Mount { hardware: known.unwrap_or(own.hardware), ..own }
+        };
+        let in_memory = vec![Hardware::unknown("a file system of the type tmpfs")];
+        let bare = Mount { hardware: in_memory, ..mount(MOUNT_ROOT, MountAccess::ReadOnly) };
+        let moved = self.disk.instances.iter().filter_map(|(instance, found)| {
+            let point = mount_point(found.placement.place.disk()?);
+            let source =
+                if self.disk.shared.disks.contains(&point) { describe(&point) } else { bare.clone() };
+            Some(Mount { point: format!("{ROOT}/{instance}"), ..source })
+        });
+        let points = self.disk.shared.disks.iter().chain(&self.disk.full).map(String::as_str);
+        let mounts = ["/"].into_iter().chain(points).map(describe).chain([bare.clone()]);
+        mounts.chain(moved).chain(self.readings.mounts.clone()).collect()
+    }
+}
+
 impl Machine {
     pub fn change_vitals(&self, change: impl FnOnce(&mut Vitals)) {
         self.update(|state| change(state.readings.vitals.get_or_insert_with(healthy)));
@@ -60,18 +88,9 @@ impl Sensors for Machine {
         Ok(self.read_state(|state| state.readings.vitals.clone()).unwrap_or_else(healthy))
     }
 
-    /// A directory can only be full on its own if it has its own file system.
     async fn mounts(&self) -> Result<Vec<Mount>, BackendError> {
         self.check_reachable(Backend::Disk)?;
-        Ok(self.read_state(|state| {
-            let points = ["/"]
-                .into_iter()
-                .chain(state.disk.shared.disks.iter().chain(&state.disk.full).map(String::as_str));
-            points
-                .map(|point| mount(point, MountAccess::Writable))
-                .chain(state.readings.mounts.clone())
-                .collect()
-        }))
+        Ok(self.read_state(State::list_mounts))
     }
 
     async fn drives(&self) -> Result<Vec<Drive>, BackendError> {

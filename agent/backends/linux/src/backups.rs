@@ -29,6 +29,7 @@ mod catalog;
 mod diagnosis;
 mod disks;
 mod download;
+mod hardware;
 pub(crate) mod keys;
 mod merge;
 pub(crate) mod relay;

@@ -40,6 +40,7 @@ pub mod interfaces;
 pub mod system;
 pub mod folders;
 pub mod handover;
+mod hardware;
 pub mod host;
 pub mod host_config;
 mod installed_caddy;

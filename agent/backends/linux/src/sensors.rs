@@ -2,7 +2,7 @@
 
 use std::fs;
 use std::io;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 use std::sync::Arc;
 use std::time::{Duration, Instant};
 
@@ -10,9 +10,9 @@ use async_trait::async_trait;
 use hearth_backends::sensors::{Drive, Load, Mount, Vitals};
 use hearth_backends::{BackendError, Sensors};
 
+use crate::hardware::Topology;
 use crate::host::read;
 use crate::program;
-use crate::transient::host_mount_table;
 
 mod drives;
 mod load;
@@ -27,11 +27,20 @@ const SYNCHRONIZATION_TIME: Duration = Duration::from_hours(6);
 pub struct LinuxSensors {
     drives: Arc<drives::Drives>,
     started_at: Instant,
+    /// The directories of Hearth that a person may have replaced by links to another disk.
+    own_directories: Vec<PathBuf>,
 }
 
 impl Default for LinuxSensors {
     fn default() -> Self {
-        Self { drives: Arc::default(), started_at: Instant::now() }
+        Self { drives: Arc::default(), started_at: Instant::now(), own_directories: Vec::new() }
+    }
+}
+
+impl LinuxSensors {
+    pub fn new(data_dir: &Path) -> Self {
+        let inner = ["instances", "folders"].map(|name| data_dir.join(name));
+        Self { own_directories: [data_dir.to_owned()].into_iter().chain(inner).collect(), ..Self::default() }
     }
 }
 
@@ -54,8 +63,8 @@ impl Sensors for LinuxSensors {
     }
 
     async fn mounts(&self) -> Result<Vec<Mount>, BackendError> {
-        read("the mounts", || Ok(mounts::parse(&String::from_utf8_lossy(&fs::read(host_mount_table())?))))
-            .await
+        let own = self.own_directories.clone();
+        crate::file_systems::run_blocking(move || Ok(mounts::list(&Topology::load()?, &own))).await
     }
 
     async fn drives(&self) -> Result<Vec<Drive>, BackendError> {

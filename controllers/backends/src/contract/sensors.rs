@@ -8,6 +8,7 @@ pub async fn run_tests(sensors: &dyn Sensors) {
     let mounts = sensors.mounts().await.expect("the mounts are readable");
     assert!(mounts.iter().any(|mount| mount.point == "/"), "{mounts:?}");
     assert!(mounts.iter().all(|mount| !mount.point.starts_with("/proc")), "{mounts:?}");
+    assert!(mounts.iter().all(|mount| !mount.hardware.is_empty()), "{mounts:?}");
     sensors.drives().await.expect("the drives can be listed");
 
     let absent = ["0".repeat(64), "../..".to_owned(), String::new()];

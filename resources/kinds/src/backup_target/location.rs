@@ -122,7 +122,16 @@ impl Location {
     }
 }
 
-impl Place<'_> {
+impl<'a> Place<'a> {
+    /// The name or the address of its server, perhaps with a port.
+    pub fn server(self) -> Option<&'a str> {
+        match self {
+            Self::Disk(_) | Self::Folder(_) => None,
+            Self::Sftp(SftpLocation { host, .. }) => Some(host),
+            Self::S3(S3Location { url, .. }) | Self::Rest(UrlLocation { url, .. }) => url.split('/').nth(2),
+        }
+    }
+
     fn check(self) -> Result<(), Problem> {
         let require = |is_valid: bool, field: &str, message: &str| match is_valid {
             true => Ok(()),

@@ -7,11 +7,20 @@ use super::Machine;
 pub(super) use crate::disks::devices::driver;
 use crate::disks::devices::{Device, Devices};
 use crate::folders::mounts::list_mounts;
+use crate::hardware::{Sysfs, tidy};
 
 impl Machine {
     /// With the path of each device.
     pub(super) fn list_disks(&self) -> Result<Vec<(String, Disk)>, BackendError> {
         let (devices, mounts) = (Devices::list()?, list_mounts()?);
+        // The devices of a btrfs share its UUID, and lsblk shows its mounts for only one of them.
+        let members = |device: &Device| {
+            let is_joined =
+                |other: &Device| device.fstype.as_deref() == Some("btrfs") && other.uuid == device.uuid;
+            Vec::from_iter(devices.iter().filter(|other| other.path == device.path || is_joined(other)))
+        };
+        let (sysfs, data_dir) = (Sysfs::default(), &self.volumes.disk.root);
+        let data_dir = data_dir.canonicalize().unwrap_or_else(|_| data_dir.clone());
         let describe = |device: &Device| {
             let whole = devices.parent(device).unwrap_or(device);
             let disk = Disk {
@@ -22,13 +31,13 @@ impl Machine {
                 bytes: device.size,
                 is_removable: whole.hotplug,
                 mount_point: device.lasting_mount_point(&mounts),
-                hardware: Vec::new(),
+                hardware: tidy(members(device).iter().flat_map(|it| sysfs.of_number(&it.number)).collect()),
             };
             Some((device.path.clone(), disk))
         };
         Ok(devices
             .iter()
-            .filter(|device| !device.is_system(&mounts, &self.volumes.disk.root))
+            .filter(|device| !members(device).iter().any(|it| it.is_system(&mounts, &data_dir)))
             .filter_map(describe)
             .collect())
     }

@@ -36,7 +36,7 @@ pub(super) struct Restic<'a> {
     /// Where a repository on a disk or in a folder is.
     pub(super) local_path: Option<PathBuf>,
     /// Keeps a local repository mounted.
-    pub(super) _view: Option<View<'a>>,
+    pub(super) view: Option<View<'a>>,
     pub(super) job: &'a Job,
 }
 

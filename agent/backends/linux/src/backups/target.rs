@@ -17,7 +17,7 @@ use super::keys::{CERTIFICATE, SSH_KEY, TargetFiles, generate_key};
 use super::restic::{self, Call, Restic};
 use super::view::{Access, View};
 use super::{Machine, disks};
-use crate::folders::mounts::mount_points;
+use crate::hardware::table::MountTable;
 use crate::program;
 use crate::transient::host_path;
 use crate::volumes::directory::{Directory, Lookup};
@@ -57,11 +57,10 @@ impl Machine {
             };
             check_id(&id, known_id.as_deref())?;
             files.save_key(&key)?;
-            let data_device = self.volumes.disk.root.metadata()?.dev();
+            // First, so that no repository is open whose hardware is not recorded.
+            self.record_hardware(target, &restic)?;
             files.update_state(|state| {
-                (state.id, state.location) = (Some(id), Some(target.location.describe()));
-                state.is_on_data_disk =
-                    restic.ancestors.last().is_some_and(|(device, _)| *device == data_device);
+                (state.id, state.location) = (Some(id), Some(target.location.describe()))
             })?;
             return Ok(Connection::Open);
         }
@@ -88,6 +87,10 @@ impl Machine {
             check_id(&read_id(&restic)?, known_id.as_deref())?;
             verified().extend(stamp.map(|stamp| (target.uid.clone(), stamp)));
         }
+        // A full data disk must not keep a repository closed.
+        if let Err(error) = self.record_hardware(target, &restic) {
+            tracing::warn!(%error, "cannot record the hardware of a backup target");
+        }
         Ok(restic)
     }
 
@@ -109,7 +112,7 @@ impl Machine {
             options: Vec::from_iter(limit),
             ancestors: Vec::new(),
             local_path: None,
-            _view: None,
+            view: None,
             job,
         };
         let mut sign_in = |names: [&'static str; 2]| {
@@ -125,13 +128,13 @@ impl Machine {
                 let view = self.mount_disk(disk)?;
                 let path = view.path().join(&disk.path);
                 restic.ancestors = identify(&view.path(), &disk.path);
-                restic._view = Some(view);
+                restic.view = Some(view);
                 local_path.insert(path).clone().into_os_string()
             }
             Place::Folder(path) => {
                 let view = self.views.of_directory(&open_folder(path, may_create)?, Access::Write)?;
                 restic.ancestors = identify(&host_path(Path::new("/")), &path[1..]);
-                local_path.insert(restic._view.insert(view).path()).clone().into_os_string()
+                local_path.insert(restic.view.insert(view).path()).clone().into_os_string()
             }
             Place::Sftp(sftp) => configure_ssh(&mut restic, sftp, target.password.as_deref(), files)?.into(),
             // Without a key, restic would ask a cloud's metadata service for one.
@@ -223,13 +226,7 @@ fn identify(top: &Path, path: &str) -> Vec<(u64, u64)> {
 
 /// Follows no link, and creates only the last directory.
 fn open_folder(path: &str, may_create: bool) -> Result<Directory, Failure> {
-    let fstab = std::fs::read_to_string("/etc/fstab").unwrap_or_default();
-    let entries = fstab.lines().filter(|line| !line.trim_start().starts_with('#'));
-    let expected =
-        entries.filter_map(|line| line.split_whitespace().nth(1)).map(|it| it.replace("\\040", " "));
-    let mounted = mount_points()?;
-    let is_missing = |point: &String| Path::new(path).starts_with(point) && !mounted.contains(&point.into());
-    if let Some(point) = expected.into_iter().find(is_missing) {
+    if let Some(point) = MountTable::load()?.find_unmounted(Path::new(path)) {
         return Err(Failure::Target(format!("Nothing is mounted at {point}; mount it")));
     }
     let root = host_path(Path::new("/"));

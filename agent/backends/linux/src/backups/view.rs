@@ -76,7 +76,12 @@ impl Views {
 impl View<'_> {
     /// It leads into the host's mount namespace, since only there the mount has its options.
     pub(super) fn path(&self) -> PathBuf {
-        host_path(&self.views.mounts.path(&self.name))
+        host_path(&self.mount_point())
+    }
+
+    /// As the host's table of mounts has it.
+    pub(super) fn mount_point(&self) -> PathBuf {
+        self.views.mounts.path(&self.name)
     }
 
     /// Shows a directory at a relative path in the view of an item.

@@ -32,7 +32,7 @@ const FILE_SYSTEMS: [(&str, &str); 8] = [
 const SYSTEM_MOUNT_POINTS: [&str; 8] =
     ["/", "/boot", "/boot/efi", "/boot/firmware", "/efi", "/usr", "/var", "[SWAP]"];
 const COLUMNS: &str =
-    "PATH,KNAME,MAJ:MIN,PKNAME,TYPE,RO,UUID,LABEL,FSTYPE,SIZE,MODEL,SERIAL,HOTPLUG,MOUNTPOINT";
+    "PATH,KNAME,MAJ:MIN,PKNAME,TYPE,RO,UUID,LABEL,FSTYPE,SIZE,MODEL,SERIAL,HOTPLUG,MOUNTPOINTS";
 
 /// A device with several parents is listed once for each.
 #[derive(Deserialize)]
@@ -46,7 +46,7 @@ pub(crate) struct Device {
     /// Such as `/dev/dm-0` for `/dev/mapper/home`.
     kname: String,
     #[serde(rename = "maj:min")]
-    pub(super) number: String,
+    pub(crate) number: String,
     /// The `kname` of its parent.
     pkname: Option<String>,
     r#type: String,
@@ -58,7 +58,8 @@ pub(crate) struct Device {
     pub(crate) model: Option<String>,
     serial: Option<String>,
     pub(crate) hotplug: bool,
-    mountpoint: Option<String>,
+    /// As this process sees them, which in the agent includes the mounts of its sandbox.
+    mountpoints: Vec<Option<PathBuf>>,
 }
 
 /// A device of a Disk.
@@ -228,9 +229,15 @@ impl Device {
     }
 
     pub(super) fn mount_points(&self, mounts: &[Mount]) -> Vec<PathBuf> {
-        let own = mounts.iter().filter(|mount| mount.device == self.number).map(|mount| mount.point.clone());
+        let listed = Vec::from_iter(self.mountpoints.iter().flatten());
         // The mounts of btrfs have a device number of their own.
-        own.chain(self.mountpoint.as_ref().map(PathBuf::from)).collect()
+        let is_btrfs = self.fstype.as_deref() == Some("btrfs");
+        let is_own = |mount: &&Mount| {
+            mount.device == self.number
+                || is_btrfs && mount.device.starts_with("0:") && listed.contains(&&mount.point)
+        };
+        let swap = listed.iter().copied().filter(|point| point.is_relative());
+        mounts.iter().filter(is_own).map(|mount| &mount.point).chain(swap).cloned().collect()
     }
 
     /// Without the mounts that Hearth makes for a backup, an app or a share.

@@ -7,6 +7,8 @@ use hearth_backends::sensors::{Counters, Drive, DriveHealth, MountAccess};
 use serde_json::{Value, json};
 
 use super::{drives, load, mounts, parse_stall, pools};
+use crate::hardware::table::MountTable;
+use crate::hardware::{Sysfs, Topology};
 
 fn create(root: &Path, files: &[(&str, &str)]) {
     for (path, text) in files {
@@ -59,7 +61,9 @@ fn refused_writes_differ_from_read_only_mounts() {
                  25 21 8:49 / /mnt/usb ro - ext4 /dev/sdd1 ro\n\
                  26 21 8:49 /a /run/hearth-folders/a rw - ext4 /dev/sdd1 ro\n\
                  27 21 0:60 / /var/lib/docker/overlay2/a/merged rw - overlay overlay rw";
-    let found = Vec::from_iter(mounts::parse(table).into_iter().map(|mount| (mount.point, mount.access)));
+    let topology = Topology { table: MountTable::parse(table), sysfs: Sysfs::default() };
+    let found =
+        Vec::from_iter(mounts::list(&topology, &[]).into_iter().map(|mount| (mount.point, mount.access)));
     let expected = [
         ("/", MountAccess::Writable),
         ("/mnt/old films", MountAccess::ReadOnly),

@@ -28,8 +28,11 @@ pub(super) enum DataRoot {
     Missing(String),
 }
 
+/// Begins the name of the mount of each data directory.
+pub(crate) const MOUNT_PREFIX: &str = ".app.";
+
 fn mount_prefix(instance: &str) -> String {
-    format!(".app.{instance}.")
+    format!("{MOUNT_PREFIX}{instance}.")
 }
 
 impl Disk {

@@ -127,7 +127,7 @@ fn photos() -> FolderRef {
     FolderRef { namespace: "household".into(), name: "photos".into(), path: None }
 }
 
-fn target(location: &Value) -> Target {
+pub(crate) fn target(location: &Value) -> Target {
     let location = serde_json::from_value(location.clone()).unwrap();
     Target {
         uid: "target".into(),
@@ -143,7 +143,7 @@ fn label(item: &str) -> ItemLabel {
     ItemLabel { home: "home".into(), backup: "monday".into(), item: item.into(), ..ItemLabel::default() }
 }
 
-fn upload_photos(target: &Target) -> Work {
+pub(crate) fn upload_photos(target: &Target) -> Work {
     Work::Upload {
         target: target.clone(),
         label: label("folder/photos"),
@@ -151,7 +151,7 @@ fn upload_photos(target: &Target) -> Work {
     }
 }
 
-fn restore_photos(from: &Saved, paths: &[&str]) -> Work {
+pub(crate) fn restore_photos(from: &Saved, paths: &[&str]) -> Work {
     let selection = if paths.is_empty() {
         Selection::All
     } else {

@@ -13,7 +13,9 @@ use hearth_backends::folders::{FolderRef, FolderState};
 use hearth_backends::remote::Remote;
 use hearth_backends::volumes::DataDir;
 use hearth_kinds::disk::Upkeep;
-use hearth_linux::{LinuxDisks, LinuxFolders, LinuxMoves, LinuxVolumes};
+use hearth_linux::{
+    LinuxBackups, LinuxDisks, LinuxFolders, LinuxMoves, LinuxRelay, LinuxSensors, LinuxVolumes,
+};
 use hearth_meta::{Time, Timestamp};
 use tempfile::TempDir;
 
@@ -21,6 +23,7 @@ use crate::private_host;
 
 mod apps;
 mod encryption;
+mod hardware;
 mod moving;
 
 struct Fixture {
@@ -40,7 +43,13 @@ fn connect(data_dir: &Path) -> Backends {
     let folders = LinuxFolders::new(data_dir.into(), "/run/hearth-folders/test".into());
     let volumes = LinuxVolumes::new(data_dir.join("instances")).unwrap().with_mounts_of(&folders);
     let disks = Arc::new(LinuxDisks::new(data_dir.join("disks"), data_dir.into()));
+    let backups =
+        Arc::new(LinuxBackups::new(data_dir.join("backups"), "test", volumes.clone(), folders.clone()));
     Backends {
+        repositories: backups.clone(),
+        transfers: backups,
+        relay: Arc::new(LinuxRelay::new(folders.clone(), volumes.clone())),
+        sensors: Arc::new(LinuxSensors::new(data_dir)),
         disks: disks.clone(),
         disk_keys: disks,
         moves: Arc::new(LinuxMoves::new(folders.clone(), volumes.clone())),
@@ -84,7 +93,7 @@ impl Fixture {
             "set -- {file}; ({prepare}) >&2
              for attempt in 1 2 3 4 5 6 7 8 9; do
                device=$(losetup --find | cut -d ' ' -f 1); rm -f $device; mknod $device b $(tr : ' ' </sys/block/${{device#/dev/}}/dev)
-               if losetup $device $1; then echo $device; exit; fi; rm $device
+               if losetup --partscan $device $1; then echo $device; exit; fi; rm $device
              done; false"
         ));
         std::fs::rename(file, self.image(&device)).unwrap();
