@@ -1,7 +1,7 @@
 # shellcheck shell=bash
 # The package of the last release, from which a long story upgrades. It is built from the repository's history, once.
 
-LAST_RELEASE=62fcddb
+LAST_RELEASE=80deae0f
 
 ensure_released_package() {
     step "package of the last release"

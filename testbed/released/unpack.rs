@@ -5,7 +5,7 @@ use std::path::Path;
 use serde_json::Value;
 use tempfile::TempDir;
 
-/// What `record` collected from a release: `data/`, `answers/`, `backup.tar`, `token`, `packages/` and `index.json`.
+/// What `record` collected from a release. The README beside this file lists it.
 pub(crate) fn unpack(release: &str) -> TempDir {
     let crate_folder = Path::new(env!("CARGO_MANIFEST_DIR"));
     let path = format!("testbed/released/{release}.tar.gz");
