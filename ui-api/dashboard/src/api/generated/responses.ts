@@ -79,6 +79,11 @@ export interface components {
             bytes: number;
             /** @description Such as `ext4`. */
             fileSystem: string;
+            /**
+             * @description The items whose data is on the same drive, so that a backup here does not protect them from its loss.
+             * @default []
+             */
+            holds: string[];
             isRemovable: boolean;
             label: string | null;
             model: string | null;
@@ -237,6 +242,15 @@ export interface components {
             daysLeft: number | null;
             mountPoint: string;
         };
+        DiskSafety: {
+            /** @description The name of a Disk; `None` for the disk of Hearth's own data on the first machine. */
+            disk: string | null;
+            /** @description The items that would have no target on other hardware if they were on it. */
+            endangers: string[];
+            hardware: components["schemas"]["Hardware"][];
+            /** @description The targets that share hardware with it. */
+            targets: string[];
+        };
         DiskUsage: {
             /**
              * @description The sum of the items of each namespace, and so of each person.
@@ -321,6 +335,24 @@ export interface components {
              * @description The number of links and special files that were not copied.
              */
             skipped: number;
+        };
+        /** @description How many files differ between two backups of an item. A file that was renamed counts as removed and as added. */
+        FileChanges: {
+            /**
+             * Format: int64
+             * @description Files that are new.
+             */
+            added: number;
+            /**
+             * Format: int64
+             * @description Files that were changed.
+             */
+            changed: number;
+            /**
+             * Format: int64
+             * @description Files that no longer exist.
+             */
+            removed: number;
         };
         FileEntry: {
             /**
@@ -471,6 +503,20 @@ export interface components {
             /** @description What it allows, in Hearth's words. */
             sentence: string;
         };
+        /** @description One piece of hardware below a file system or a backup target. */
+        Hardware: {
+            /** @description What it is. */
+            class: components["schemas"]["HardwareClass"];
+            /**
+             * @description The serial number of a drive or else its device; the addresses of a server. Hardware of one machine that shares
+             *     one of these is the same.
+             */
+            ids?: string[];
+            /** @description For people: the model and the device of a drive, the name of a server, or what keeps it from being known. */
+            name: string;
+        };
+        /** @description The sort of a piece of hardware. */
+        HardwareClass: "Internal" | "External" | "Virtual" | "Server" | "Unknown";
         /** @description A version that was installed and did not work. */
         HeldRelease: {
             /** @description Such as `its server did not become ready`. */
@@ -623,7 +669,26 @@ export interface components {
             /** @description That of the app or the Folder. Absent for data of no known app, whose name is that of its directory. */
             namespace: string | null;
         };
+        /** @description What one target has of an item. */
+        ItemBackup: {
+            /** @description The name of the newest backup that is complete, still there and not known to be damaged. */
+            backup: string | null;
+            snapshot: string | null;
+            target: string;
+            time: string | null;
+            verdict: components["schemas"]["Verdict"];
+        };
         ItemKind: ("AppData" | "Snapshots" | "Folder") | "RemovedApp" | "BackupCopy";
+        ItemSafety: {
+            /** @description One for each target, the best first. */
+            backups: components["schemas"]["ItemBackup"][];
+            /** @description What holds its data; empty while that is missing. */
+            hardware: components["schemas"]["Hardware"][];
+            /** @description `home`, or such as `app/immich` or `folder/photos`. */
+            item: string;
+            /** @description The best of its backups. An app is no better than the Folders that its data directories have become. */
+            verdict: components["schemas"]["Verdict"];
+        };
         /** @description What lets one computer join. It is shown only once, and ends every earlier token of that machine. */
         JoinToken: {
             /** @description What to run on that computer. */
@@ -913,6 +978,12 @@ export interface components {
             /** @description Ports of the machine that lead to the app. Its web pages need none. */
             ports?: components["schemas"]["PortGrant"][];
         };
+        /** @description A place that is about to become a target. */
+        PlaceSafety: {
+            hardware: components["schemas"]["Hardware"][];
+            /** @description The items whose data shares hardware with it. */
+            holds: string[];
+        };
         /** @description Addresses of the machine. */
         PortAddress: "All" | "Lan";
         /** @description A port of the machine that leads to a service. */
@@ -1029,7 +1100,7 @@ export interface components {
         /** @description The kind of answer to a question. */
         QuestionType: "Text" | "Password" | "Number" | "Boolean" | "Choice";
         /** @description A stable code for the state of an object. */
-        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "RestoreFailed" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
+        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
         RecoveredItem: {
             /** @description The name of that backup. */
             backup: string | null;
@@ -1161,11 +1232,29 @@ export interface components {
         };
         /** @description How far a Backup or a Restore is. */
         RunPhase: "Pending" | "Running" | "CleaningUp" | "Succeeded" | "Failed";
+        Safety: {
+            /** @description Every item that is not excluded has a backup from this time or later; `None` if one has none. */
+            backedUpAt: string | null;
+            /** @description Where data can be moved to. */
+            disks: components["schemas"]["DiskSafety"][];
+            /** @description The worst first. */
+            items: components["schemas"]["ItemSafety"][];
+            /** @description The same as an English sentence, with the items that it is about. */
+            message: string;
+            targets: components["schemas"]["TargetSafety"][];
+            /** @description The worst of the items that are not excluded. */
+            verdict: components["schemas"]["Verdict"];
+        };
         /** @description An item of `GET /hearth/v1/backup-targets/NAME/backups`, newest first. */
         SavedBackup: {
             /** @description Whether this installation made it, and not an earlier or another one. */
             isOwn: boolean;
             items: components["schemas"]["SavedBackupItem"][];
+            /**
+             * @description The name of the first machine of the home that made it, if the backup has that.
+             * @default null
+             */
+            machine: string | null;
             /** @description For `spec.backup` of a Restore. */
             name: string;
             time: string;
@@ -1173,8 +1262,28 @@ export interface components {
         SavedBackupItem: {
             /** Format: uint64 */
             bytes: number;
+            /**
+             * @description How its files differ from the backup before it; `None` if that is not known.
+             * @default null
+             */
+            changes: components["schemas"]["FileChanges"] | null;
             /** Format: uint64 */
             files: number;
+            /**
+             * @description Whether it has data in a part of the repository that is known to be damaged.
+             * @default false
+             */
+            isDamaged: boolean;
+            /**
+             * @description Whether it is the last one before most files changed or vanished, and no admin has accepted that yet.
+             * @default false
+             */
+            isHeld: boolean;
+            /**
+             * @description Whether it lacks files.
+             * @default false
+             */
+            isIncomplete: boolean;
             /** @description Such as `app/immich`. */
             item: string;
             /** @description The ID for restic. */
@@ -1306,6 +1415,16 @@ export interface components {
         };
         /** @description State of an object in one word. */
         Summary: "Ready" | "Progressing" | "Waiting" | "NeedsYou" | "Degraded" | "Failed" | "Paused" | "Removing";
+        TargetSafety: {
+            hardware: components["schemas"]["Hardware"][];
+            /** @description Whether it is on a disk that is not plugged in. */
+            isUnplugged: boolean;
+            /** @description The items with that verdict, unless it is `Safe`. */
+            items: string[];
+            name: string;
+            /** @description The worst of the items that it does not exclude, as if there were no other target. */
+            verdict: components["schemas"]["Verdict"];
+        };
         TestResult: {
             /** @description Why the message was not delivered; absent if the channel's server has accepted it. */
             failure: string | null;
@@ -1407,6 +1526,8 @@ export interface components {
             spec: unknown;
             toVersion?: string;
         };
+        /** @description The best first. Only `Safe` is green. */
+        Verdict: "Safe" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "SameHardware" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
         /**
          * @description A part of an object's page.
          * @enum {string}
