@@ -34,6 +34,7 @@ pub use home::request_reconcile;
 pub use joined::find_outage;
 pub use lost::{LostItem, list_lost};
 use procedure::ProcedureController;
+pub use target::describe_findings;
 
 /// The server's own files that belong to the home, such as the certificate authority that phones trust.
 pub trait HomeFiles: Send + Sync {
@@ -122,4 +123,9 @@ pub fn find_series(store: &Store, item: &str) -> Option<Series> {
         uid: object.as_ref().map(|object| object.uid().to_owned()),
         since: object.and_then(|object| object.metadata.creation_timestamp.clone()),
     })
+}
+
+/// Everything that a backup can have: the home, each app and each Folder.
+pub fn list_items(store: &Store) -> Vec<String> {
+    backup::all_items(store).iter().map(ToString::to_string).collect()
 }

@@ -59,6 +59,8 @@ pub mod shares;
 pub mod snapshots;
 pub mod receivers;
 pub mod repositories;
+pub mod retention;
+pub mod target_record;
 pub mod transfers;
 pub mod volumes;
 pub mod instance_files;

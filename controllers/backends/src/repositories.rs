@@ -11,6 +11,7 @@ use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 use crate::layer::Observation;
+use crate::target_record::Contents;
 
 /// How many entries of a directory are listed.
 pub const MAX_ENTRIES: usize = 10_000;
@@ -38,7 +39,11 @@ pub trait Repositories: Send + Sync {
     #[write(ConfirmKey, target = uid, remote = ConfirmKey)]
     async fn confirm_key(&self, uid: &str, text: &str, now: &Time) -> Result<bool, BackendError>;
 
-    /// Every item of every backup, oldest first.
+    /// Ends the findings with these IDs in the [`Contents`] of the target. It does not reach the target.
+    #[write(AcceptFindings, target = uid, remote = AcceptFindings)]
+    async fn accept(&self, uid: &str, ids: &[String]) -> Result<(), BackendError>;
+
+    /// Every item of every backup, oldest first. One that was there before and is absent becomes a finding.
     #[read(ListBackups, target = target.uid, needs_declaration, remote = SavedItems)]
     async fn list(&self, target: &Target) -> Result<Vec<SavedItem>, BackendError>;
 
@@ -91,6 +96,9 @@ pub struct RepositoryState {
     pub is_on_data_disk: bool,
     /// What held the repository when it was last opened.
     pub hardware: Vec<Hardware>,
+    /// What is known about its backups. It is stored apart from the rest.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub contents: Option<Contents>,
 }
 
 impl Observation for RepositoryState {}

@@ -6,13 +6,14 @@
 use std::collections::BTreeMap;
 
 use hearth_backend_macros::backend;
+use hearth_kinds::backup::FileChanges;
 use hearth_kinds::backup_target::Retention;
 use hearth_meta::Time;
 use serde::{Deserialize, Serialize};
 
 use crate::BackendError;
 use crate::folders::FolderRef;
-use crate::repositories::{ItemLabel, Target};
+use crate::repositories::{ItemLabel, Series, Target};
 use crate::snapshots::{CopyProgress, SnapshotId};
 use crate::volumes::DataDir;
 
@@ -38,23 +39,31 @@ pub trait Transfers: Send + Sync {
 pub enum Lane {
     Backup,
     Restore,
+    /// Finding a target away does not interrupt the upload to another one.
+    Survey,
 }
 
 /// It may hold secrets, so it cannot be printed.
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub enum Work {
-    /// Checks that the target has its repository.
-    Open { target: Target },
+    /// Checks that the target has its repository, and records what has vanished from it. If anything has, or if it was
+    /// damaged before, it checks the repository. `home` is the lineage of the store, and `backup` the one that asks.
+    Survey { target: Target, home: String, backup: String },
+    /// Removes the parts that are known to be damaged, so that the next upload sends their files again.
+    Repair { target: Target },
+    /// After those uploads, makes the snapshots that still lack data incomplete. It fails if any damage remains.
+    Salvage { target: Target, home: String },
     /// Brings the local copy of an app's State up to date. That is quick if little has changed since the last time.
     Copy { instance: String, paths: Vec<String>, seal: Option<Seal> },
     /// Saves one item in the repository.
     Upload { target: Target, label: ItemLabel, source: Source },
-    /// Removes the old backups of these items of one home.
-    Prune { target: Target, home: String, items: Vec<String>, keep: Retention },
+    /// Removes the old backups of these items. `removes_waste` also frees what failed uploads have left, which they would
+    /// otherwise continue with.
+    Prune { target: Target, series: Vec<Series>, keep: Retention, removes_waste: bool },
     /// Removes the local copies but those of these instances, and of these owners of a [`BackupTree::Kept`].
     RemoveCopies { except: Vec<String> },
-    /// Reads back a share of the repository.
-    Check { target: Target, percent: i32 },
+    /// Reads back the next share of the repository, and all that was damaged before. It fails while there is damage.
+    Check { target: Target, percent: i32, every_days: i32 },
     /// Returns the description of an item.
     Describe { from: Saved },
     /// Returns the description that was read last, without the target. An app must not stay stopped because that is away.
@@ -84,7 +93,9 @@ pub enum Work {
 impl Work {
     pub fn name(&self) -> &'static str {
         match self {
-            Self::Open { .. } => "open",
+            Self::Survey { .. } => "survey",
+            Self::Repair { .. } => "repair",
+            Self::Salvage { .. } => "salvage",
             Self::Copy { seal: None, .. } => "copy",
             Self::Copy { .. } => "seal",
             Self::Upload { .. } => "upload",
@@ -107,7 +118,9 @@ impl Work {
 
     pub fn target(&self) -> Option<&Target> {
         match self {
-            Self::Open { target }
+            Self::Survey { target, .. }
+            | Self::Repair { target }
+            | Self::Salvage { target, .. }
             | Self::Upload { target, .. }
             | Self::Prune { target, .. }
             | Self::Check { target, .. } => Some(target),
@@ -247,4 +260,9 @@ pub struct Report {
     /// How many changed files were kept beside the restored ones.
     pub kept_files: u64,
     pub description: Option<String>,
+    #[serde(default)]
+    pub changes: Option<FileChanges>,
+    /// How many snapshots a repair could not make whole.
+    #[serde(default)]
+    pub lost_snapshots: u64,
 }

@@ -7,6 +7,8 @@
 //!
 //! - **Reads** Apps with their Volumes and Secrets, Folders, and the objects of the home.
 //! - **Triggered by** its own status, by other runs and by the App that it waits for.
+//! - **Surveys** the target before and after, and repairs it if the Backup asks for that; see [`finish`].
+//! - **Waits** for its turn, which [`order`] decides.
 //! - **When an item fails** the others go on, and its older backups are all kept.
 
 use std::collections::BTreeSet;
@@ -15,14 +17,14 @@ use std::sync::Arc;
 use async_trait::async_trait;
 use hearth_backends::folders::FolderState;
 use hearth_backends::repositories::{ItemLabel, Target};
-use hearth_backends::transfers::{Lane, Report, Seal, Source, TARGET_FULL, Transfer, Work};
+use hearth_backends::transfers::{Lane, Report, Seal, Source, Transfer, Work};
 use hearth_engine::controller::{Desired, Wait};
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::app::DataClass;
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, Run, RunPhase};
 use hearth_kinds::{App, Backup, BackupStatus, BackupTarget, Folder, Restore, SYSTEM, Volume};
 use hearth_meta::labels::RESTORE_TEST;
-use hearth_meta::{CommonStatus, Reason};
+use hearth_meta::{CommonStatus, ObjectRef, Reason};
 
 use super::description::Description;
 use super::procedure::{Halt, Phase, Procedure};
@@ -33,6 +35,8 @@ use crate::folder::{find_problem, folder_ref};
 use crate::typed::ResourceExt;
 
 mod app;
+mod finish;
+pub(super) mod order;
 
 use app::AppContents;
 
@@ -75,23 +79,32 @@ impl Procedure for BackupProcedure {
 
     fn wait(&self, desired: &Desired<Backup>, run: &Run) -> Option<Wait> {
         let store = &self.0.store;
+        let waiting_for =
+            |other: ObjectRef| Wait::new(Reason::DependencyNotReady, format!("Waiting for {other} to end"));
         if joined::is_cut_off(store, run) {
             return None;
+        }
+        if let Some(other) = order::find_earlier(store, &desired.object) {
+            return Some(waiting_for(other));
         }
         if run.phase != RunPhase::Pending {
             return wait_for_stop(store, run, &desired.object.reference(), desired.now)
                 .or_else(|| app::wait_for_hook(store, desired, run));
         }
-        let order =
-            |it: &Arc<Object>| (!has_begun(it), it.metadata.creation_timestamp.clone(), it.name().to_owned());
-        let first =
-            unfinished::<Backup>(store).min_by_key(order).filter(|first| first.uid() != desired.uid());
-        // A home that is half restored is not worth a backup.
-        let of_home = || unfinished::<Restore>(store).find(|it| has_begun(it) && it.spec()["item"] == "home");
-        let Some(other) = first.or_else(of_home).map(|other| other.key().reference()) else {
-            return wait_for_target(store, &desired.object.spec.target);
-        };
-        Some(Wait::new(Reason::DependencyNotReady, format!("Waiting for {other} to end")))
+        // A home that is half restored is not worth a backup, and a repair moves data that a restore reads.
+        let is_in_the_way =
+            |it: &Arc<Object>| has_begun(it) && (desired.object.spec.repair || it.spec()["item"] == "home");
+        match unfinished::<Restore>(store).find(is_in_the_way) {
+            Some(restore) => Some(waiting_for(restore.key().reference())),
+            None => wait_for_target(store, &desired.object.spec.target),
+        }
+    }
+
+    /// A new limit also applies to an upload that would otherwise go on for days.
+    fn settings(&self, backup: &Backup) -> String {
+        let limit =
+            find_target(&self.0.store, &backup.spec.target).ok().and_then(|(_, target)| target.upload_limit);
+        limit.map(|limit| limit.to_string()).unwrap_or_default()
     }
 
     async fn advance(&self, backup: &Backup, phase: &mut Phase<'_>) -> Result<(), Halt> {
@@ -99,7 +112,7 @@ impl Procedure for BackupProcedure {
             find_target(&self.0.store, &backup.spec.target).map_err(Halt::TargetFailed)?;
         match phase.run.phase {
             RunPhase::Pending => {
-                phase.complete(Work::Open { target }).await?;
+                finish::begin(backup, &settings, target, phase).await?;
                 (phase.run.items, phase.run.left_out) = self.choose_items(backup, &settings).await?;
                 phase.run.phase = RunPhase::Running;
                 Ok(())
@@ -114,13 +127,15 @@ impl Procedure for BackupProcedure {
                 };
                 self.back_up_item(backup, Upload { target, label }, phase).await
             }
-            _ => self.clean_up(&settings, target, phase).await,
+            _ => finish::clean_up(backup, &settings, target, phase).await,
         }
     }
 
-    async fn abandon(&self, _: &Backup, phase: &mut Phase<'_>) -> Result<(), Halt> {
-        if phase.run.phase != RunPhase::Pending {
-            self.0.backends.transfers.cancel(Lane::Backup).await?;
+    async fn abandon(&self, backup: &Backup, phase: &mut Phase<'_>) -> Result<(), Halt> {
+        // Otherwise the lane belongs to another backup.
+        if order::find_earlier(&self.0.store, backup).is_none() {
+            let lane = if phase.run.phase == RunPhase::Pending { Lane::Survey } else { Lane::Backup };
+            self.0.backends.transfers.cancel(lane).await?;
         }
         Ok(())
     }
@@ -249,53 +264,6 @@ impl BackupProcedure {
             }
         }
     }
-
-    async fn clean_up(
-        &self,
-        settings: &BackupTarget,
-        target: Target,
-        phase: &mut Phase<'_>,
-    ) -> Result<(), Halt> {
-        let store = &self.0.store;
-        let targets = store.list(&Query::of::<BackupTarget>()).items;
-        let is_excluded = |item: &Item, target: &Arc<Object>| {
-            target.spec()["exclude"]
-                .as_array()
-                .into_iter()
-                .flatten()
-                .any(|it| it.as_str().map(str::parse) == Some(Ok(item.clone())))
-        };
-        let mut included = relay::apps_and_folders(store);
-        included.retain(|it| !targets.iter().all(|target| is_excluded(&item_of(it), target)));
-        // A restore on a joined machine may use a copy of an item that is not there yet.
-        let is_restoring = unfinished::<Restore>(store).any(|it| has_begun(&it));
-        if !is_restoring || self.0.list_joined().is_empty() {
-            phase
-                .complete(Work::RemoveCopies {
-                    except: included.iter().map(|it| relay::copy_name(it)).collect(),
-                })
-                .await?;
-        }
-        let on = |node: &str| {
-            included.iter().filter(|it| it.node() == node).map(|it| it.uid().to_owned()).collect()
-        };
-        relay::clean_up(&self.0, Lane::Backup, |node| Work::RemoveCopies { except: on(node) }).await;
-        let is_full = phase.run.failure.as_ref().is_some_and(|failure| failure.starts_with(TARGET_FULL));
-        // A restore takes no lock, so nothing may be removed meanwhile.
-        if !settings.spec.append_only
-            && (is_full || !phase.run.target_failed)
-            && !unfinished::<Restore>(store).any(|it| has_begun(&it))
-        {
-            // The incomplete snapshots of a failing item must not push out its complete ones.
-            let is_due =
-                |item: &&ItemStatus| item.phase == ItemPhase::Succeeded || is_full && item.snapshot.is_none();
-            let due = phase.run.items.iter().filter(is_due);
-            let (home, items) = (store.lineage().to_owned(), due.map(|item| item.item.clone()).collect());
-            phase.complete(Work::Prune { target, home, items, keep: settings.spec.keep }).await?;
-        }
-        phase.run.phase = RunPhase::Succeeded;
-        Ok(())
-    }
 }
 
 /// Does the phases of an app before its upload. Returns what to upload once that is due.
@@ -345,6 +313,7 @@ fn end_phase(phase: &mut Phase<'_>, next: ItemPhase) {
 fn note_upload(phase: &mut Phase<'_>, report: Report) -> Result<(), Halt> {
     end_phase(phase, ItemPhase::Succeeded);
     let item = &mut phase.item;
+    item.changes = report.changes;
     (item.snapshot, item.bytes, item.added_bytes) =
         (report.snapshot, report.bytes.try_into().ok(), report.added_bytes.try_into().ok());
     let Some(first) = report.unreadable.first().cloned() else {

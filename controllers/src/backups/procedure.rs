@@ -46,6 +46,10 @@ pub(super) trait Procedure: Send + Sync + 'static {
     fn describe(run: &Run) -> String;
     /// Why the next phase cannot begin yet.
     fn wait(&self, desired: &Desired<Self::Kind>, run: &Run) -> Option<Wait>;
+    /// The settings whose change makes the work of a phase begin again.
+    fn settings(&self, _object: &Self::Kind) -> String {
+        String::new()
+    }
     /// Does the work of one phase, and notes the next one in the run or in its current item.
     async fn advance(&self, object: &Self::Kind, phase: &mut Phase<'_>) -> Result<(), Halt>;
     /// Removes what a run that was deleted has left.
@@ -63,6 +67,7 @@ pub(super) struct ProcedureController<P> {
 pub(super) struct RunObservation {
     wait: Option<Wait>,
     next: Option<Run>,
+    settings: String,
 }
 
 #[derive(Clone, Debug, PartialEq)]
@@ -224,7 +229,10 @@ impl<P: Procedure> Controller for ProcedureController<P> {
     fn watches(&self) -> Watches {
         let runs = ["Backup", "Restore"].map(|kind| {
             Watch::new(kind, unfinished_runs::<P>).if_changed(|old, new| {
-                old.status()["phase"] != new.status()["phase"] || count_joined(old) != count_joined(new)
+                let item_phase = |run| super::joined::current_item(run).map(|item| item.phase);
+                old.status()["phase"] != new.status()["phase"]
+                    || count_joined(old) != count_joined(new)
+                    || item_phase(old) != item_phase(new)
             })
         });
         let apps = Watch::of::<App>(unfinished_runs::<P>).if_changed(|old, new| {
@@ -257,7 +265,7 @@ impl<P: Procedure> Controller for ProcedureController<P> {
         let results = self.results.lock().unwrap_or_else(PoisonError::into_inner);
         let next =
             results.get(desired.uid()).filter(|(before, _)| *before == run).map(|(_, next)| next.clone());
-        Ok(RunObservation { wait, next })
+        Ok(RunObservation { wait, next, settings: self.procedure.settings(&desired.object) })
     }
 
     fn diff(&self, desired: &Desired<P::Kind>, _: &RunObservation) -> Comparison {
@@ -280,7 +288,10 @@ impl<P: Procedure> Controller for ProcedureController<P> {
             (Some(next), ..) => RunStep::Record(Box::new(next.clone())),
             _ if desired.deleting && !is_replacing => RunStep::Abandon,
             (None, Some(wait), _) => return Plan::wait(wait.clone()),
-            (None, None, _) => RunStep::Advance { description: P::describe(&run), run_hash: spec_hash(&run) },
+            (None, None, _) => RunStep::Advance {
+                description: P::describe(&run),
+                run_hash: spec_hash(&(&run, &observed.settings)),
+            },
         };
         Plan::steps(vec![step])
     }

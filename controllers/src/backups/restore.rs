@@ -115,7 +115,13 @@ impl Procedure for RestoreProcedure {
             return self.choose_items(restore, &target, phase).await;
         }
         if phase.item.item == REPOSITORY {
-            phase.complete(Work::Check { target, percent: settings.spec.restore_test.read_percent }).await?;
+            phase
+                .complete(Work::Check {
+                    target,
+                    percent: settings.spec.restore_test.read_percent,
+                    every_days: settings.spec.restore_test.every_days,
+                })
+                .await?;
             phase.item.phase = ItemPhase::Succeeded;
             return Ok(());
         }

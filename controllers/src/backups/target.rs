@@ -4,14 +4,14 @@
 //!   Restores. It reaches the target itself only to connect it, so a disk can sleep between backups.
 //! - **Owns** the Backups and tests that it creates. It never removes anything from a repository.
 //! - **Triggered by** changes of those objects, and by the periodic listing once something is due.
-//! - **When something is wrong** the status is `NeedsYou`: the last backup or test has failed, a backup is overdue, or the
-//!   key may exist only on this machine.
+//! - **When something is wrong** the status is `NeedsYou`: the backups are damaged or have vanished, most files of an item
+//!   have changed, the last backup or test has failed, a backup is overdue, or the key may exist only on this machine.
 
 use std::sync::Arc;
 
 use async_trait::async_trait;
 use hearth_backends::BackendError;
-use hearth_backends::repositories::{Connection, RepositoryState};
+use hearth_backends::repositories::{Connection, RepositoryState, Series};
 use hearth_backends::transfers::{Lane, Transfer, Work};
 use hearth_engine::controller::{
     Blocked, Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext,
@@ -24,16 +24,19 @@ use hearth_kinds::{Backup, BackupTarget, Restore};
 use hearth_meta::{Reason, Time};
 use k8s_openapi::jiff::tz::TimeZone;
 
-use super::{Home, find_target};
+use super::backup::{all_items, order};
+use super::{Home, find_series, find_target};
 use crate::errors::{step_error, unavailable};
 use crate::ready::ready_condition;
 use crate::typed::TypedObjects;
 
+mod contents;
 mod history;
 mod plan;
 #[cfg(test)]
 mod tests;
 
+pub use contents::describe_findings;
 use plan::TargetStep;
 
 pub(super) struct TargetController {
@@ -49,6 +52,10 @@ pub(super) struct TargetObservation {
     obstacle: Option<Blocked>,
     backups: Vec<Arc<Backup>>,
     restores: Vec<Arc<Restore>>,
+    /// One for each item that exists.
+    series: Vec<Series>,
+    /// Whether a backup to this target would interrupt the upload to another one.
+    would_interrupt: bool,
 }
 
 impl TargetController {
@@ -111,8 +118,9 @@ impl Controller for TargetController {
     const NAME: &'static str = "backuptarget";
 
     fn watches(&self) -> Watches {
-        let of_run = |run: &Object, _: &Store| {
-            Vec::from_iter(run.spec()["target"].as_str().map(|name| Key::of::<BackupTarget>("", name)))
+        // The backup of one target may wait for that of another.
+        let of_run = |_: &Object, store: &Store| {
+            Vec::from_iter(store.list(&Query::of::<BackupTarget>()).items.iter().map(|target| target.key()))
         };
         let has_new_phase = |old: &Object, new: &Object| old.status()["phase"] != new.status()["phase"];
         let of_secret = |secret: &Object, store: &Store| {
@@ -173,6 +181,11 @@ impl Controller for TargetController {
             obstacle,
             backups: self.typed.select(store, is_own)?,
             restores: self.typed.select(store, is_own)?,
+            series: all_items(store)
+                .iter()
+                .filter_map(|item| find_series(store, &item.to_string()))
+                .collect(),
+            would_interrupt: order::would_interrupt(store, &desired.object),
         })
     }
 
@@ -200,6 +213,9 @@ impl Controller for TargetController {
                 let created =
                     self.home.store.create(Object::clone(run), &WriteOptions::controller(Self::NAME)).await;
                 created.map(drop).map_err(|error| StepError::new(Reason::StepFailed, error.to_string()))
+            }
+            TargetStep::Accept(ids) => {
+                self.home.backends.repositories.accept(desired.uid(), ids).await.map_err(step_error)
             }
             TargetStep::Delete(keys) => self.delete(keys).await,
             TargetStep::Remove(keys) => self.remove_copies().await.and(self.delete(keys).await),

@@ -18,6 +18,7 @@ use crate::updates::ledger::{self, Ledger, NEW, OLD, PHOTOS, STATE};
 
 mod disks;
 mod failures;
+mod findings;
 mod hooks;
 mod machines;
 mod new_machine;

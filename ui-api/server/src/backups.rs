@@ -53,7 +53,20 @@ impl OpenTarget {
     /// Newest first.
     pub(crate) async fn list_backups(&self) -> Result<Vec<SavedBackup>, BackendError> {
         let _turn = READERS.acquire().await;
-        Ok(group(self.repositories.list(&self.target).await?, self.store.lineage()))
+        let items = self.repositories.list(&self.target).await?;
+        self.report_missing(&items).await;
+        Ok(group(items, self.store.lineage()))
+    }
+
+    /// The machine has recorded what the list lacks, and the status must not go on counting on it.
+    async fn report_missing(&self, items: &[SavedItem]) {
+        let status = find_target(&self.store, &self.name).ok().and_then(|(target, _)| target.status);
+        let mut expected = status.into_iter().flat_map(|status| status.latest);
+        if expected.any(|latest| items.iter().all(|item| item.snapshot != latest.snapshot))
+            && let Err(error) = request_reconcile(&self.store, &Key::of::<BackupTarget>("", &self.name)).await
+        {
+            tracing::debug!(%error, "the status shows the missing backups after the next resync");
+        }
     }
 
     pub(crate) async fn browse(&self, snapshot: &str, path: &str) -> Result<SavedDirectory, BackendError> {

@@ -49,6 +49,7 @@ pub mod object_diff;
 mod paths;
 pub mod private_file;
 pub mod resource;
+mod safety;
 mod used_disks;
 pub mod validation;
 

@@ -7,6 +7,7 @@ use async_trait::async_trait;
 use hearth_backends::repositories::{
     Connection, Disk, RepositoryState, SavedFile, SavedItem, Target, format_key, proves_key, tidy_key,
 };
+use hearth_backends::target_record::TargetRecord;
 use hearth_backends::{BackendError, Op, Repositories};
 use hearth_kinds::backup_target::Place;
 use hearth_kinds::hardware::{Hardware, HardwareClass};
@@ -19,6 +20,7 @@ use crate::snapshots::SavedDir;
 use crate::state::{State, fingerprint};
 
 pub(crate) mod relay;
+mod findings;
 mod transfers;
 
 const DISK_UUID: &str = "3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13";
@@ -35,6 +37,10 @@ pub(crate) struct BackupState {
     pub(crate) disks: Vec<Disk>,
     /// What the machine remembers and the key, by the UID of the target.
     targets: BTreeMap<String, (RepositoryState, String)>,
+    /// What it knows about the backups, by the UID of the target.
+    records: BTreeMap<String, TargetRecord>,
+    /// The items whose next backup finds most files changed.
+    scrambled: BTreeSet<String>,
     /// The sealed copies by instance: the backup, the description and the data.
     copies: BTreeMap<String, (String, String, Directories)>,
     /// With the UID of the snapshot that it becomes.
@@ -204,7 +210,11 @@ impl Repositories for Machine {
     }
 
     async fn inspect(&self, uid: &str) -> Result<RepositoryState, BackendError> {
-        let inspect = |state: &mut State| Ok(state.backups.targets.get(uid).cloned().unwrap_or_default().0);
+        let inspect = |state: &mut State| {
+            let contents =
+                Some(state.backups.records.get(uid).map(TargetRecord::contents).unwrap_or_default());
+            Ok(RepositoryState { contents, ..state.backups.targets.get(uid).cloned().unwrap_or_default().0 })
+        };
         self.call(Op::InspectRepository, uid, inspect).await
     }
 
@@ -226,11 +236,16 @@ impl Repositories for Machine {
         .await
     }
 
+    async fn accept(&self, uid: &str, ids: &[String]) -> Result<(), BackendError> {
+        self.call(Op::AcceptFindings, uid, |state| {
+            state.backups.records.get_mut(uid).into_iter().for_each(|record| record.accept(ids));
+            Ok(())
+        })
+        .await
+    }
+
     async fn list(&self, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
-        let list = |state: &mut State| {
-            Ok(state.backups.open(target)?.items.iter().map(|item| item.saved.clone()).collect())
-        };
-        self.call(Op::ListBackups, &target.uid, list).await
+        self.call(Op::ListBackups, &target.uid, |state| findings::list(state, target)).await
     }
 
     async fn browse(
@@ -256,6 +271,16 @@ impl Machine {
     /// Damages the data in every repository, which only reading it back notices.
     pub fn damage_backups(&self) {
         self.update(|state| state.backups.repositories.values_mut().for_each(|it| it.is_damaged = true));
+    }
+
+    /// Deletes every snapshot in every repository, as a person might by mistake.
+    pub fn delete_backups(&self) {
+        self.update(|state| state.backups.repositories.values_mut().for_each(|it| it.items.clear()));
+    }
+
+    /// Makes the next backup of an item, such as `folder/photos`, find most of its files changed.
+    pub fn scramble(&self, item: &str) {
+        self.update(|state| state.backups.scrambled.extend([item.to_owned()]));
     }
 
     /// Makes the live files of this name unreadable when this machine sends them for a backup.

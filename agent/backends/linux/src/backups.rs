@@ -7,6 +7,8 @@
 //! - `restic` runs the program, and `diagnosis` names the cause of its failures.
 //! - `keys` is what the machine remembers of a target, `target` reaches it, and `disks` finds disks.
 //! - `catalog` reads a repository, `upload` adds to it, and `download` and `merge` restore from it.
+//! - `record` is what the machine knows about the backups. `survey` keeps it current with an `inventory`, and prunes.
+//! - `changes` compares an upload with the one before. `damage` checks the `samples`, and `repair` heals what it finds.
 //! - `relay` holds the data of joined machines on its way.
 
 use std::collections::BTreeMap;
@@ -26,20 +28,29 @@ use crate::volumes::snapshots::job::Job;
 use crate::{LinuxFolders, LinuxVolumes};
 
 mod catalog;
+mod changes;
+mod damage;
 mod diagnosis;
 mod disks;
 mod download;
 mod hardware;
+mod inventory;
 pub(crate) mod keys;
 mod merge;
+mod record;
 pub(crate) mod relay;
+mod repair;
 mod restic;
+mod samples;
+mod survey;
 mod target;
 mod upload;
 mod view;
 
 use diagnosis::Failure;
 use keys::TargetFiles;
+use record::RecordFile;
+use restic::Restic;
 use view::Views;
 
 #[derive(Clone)]
@@ -82,8 +93,16 @@ impl Repositories for LinuxBackups {
     }
 
     async fn inspect(&self, uid: &str) -> Result<RepositoryState, BackendError> {
-        let files = TargetFiles::new(&self.machine.state_dir, uid)?;
-        run_blocking(move || files.load_state()).await
+        let file = RecordFile::new(&self.machine.state_dir, uid)?;
+        run_blocking(move || {
+            Ok(RepositoryState { contents: Some(file.load_contents()?), ..file.0.load_state()? })
+        })
+        .await
+    }
+
+    async fn accept(&self, uid: &str, ids: &[String]) -> Result<(), BackendError> {
+        let (file, ids) = (RecordFile::new(&self.machine.state_dir, uid)?, ids.to_vec());
+        run_blocking(move || file.update(|record| record.known.accept(&ids)).map(drop)).await
     }
 
     async fn connect(&self, target: &Target, key: Option<&str>) -> Result<Connection, BackendError> {
@@ -104,7 +123,8 @@ impl Repositories for LinuxBackups {
 
     async fn list(&self, target: &Target) -> Result<Vec<SavedItem>, BackendError> {
         let target = target.clone();
-        self.call(move |machine| catalog::list(&machine.open(&target, &Job::default())?)).await
+        let file = RecordFile::new(&self.machine.state_dir, &target.uid)?;
+        self.call(move |machine| survey::list(&machine.open(&target, &Job::default())?, &file)).await
     }
 
     async fn browse(
@@ -139,63 +159,84 @@ impl Transfers for LinuxBackups {
 
 impl Machine {
     fn execute(&self, work: &Work, job: &Job) -> Result<Transfer, Failure> {
+        let Some(target) = work.target() else { return self.execute_locally(work, job) };
+        let (restic, file) = match work {
+            Work::Survey { .. } | Work::Check { .. } => self.open_recorded(target, job)?,
+            _ => (self.open(target, job)?, RecordFile::new(&self.state_dir, &target.uid)?),
+        };
+        let done = |()| Transfer::Done(Report::default());
+        match work {
+            Work::Survey { home, backup, .. } => survey::survey(&restic, &file, home, backup).map(done),
+            Work::Upload { label, source, .. } => self.upload((&restic, &file), label, source),
+            Work::Prune { series, keep, removes_waste, .. } => {
+                survey::prune(&restic, &file, (series, keep), *removes_waste).map(done)
+            }
+            Work::Check { percent, every_days, .. } => {
+                damage::test(&restic, &file, *percent, *every_days).map(done)
+            }
+            Work::Repair { .. } => repair::remove_damage(&restic, &file).map(done),
+            Work::Salvage { home, .. } => repair::salvage(&restic, &file, home).map(Transfer::Done),
+            _ => {
+                let restored = self.restore(&restic, work);
+                // What a restore has stumbled over is known damage from then on.
+                if restic.has_suspects()
+                    && !matches!(restored, Err(Failure::Away(_)))
+                    && let Err(failure) = damage::check(&restic, &file, None)
+                {
+                    tracing::warn!(
+                        error = failure.into_message(),
+                        "cannot check the repository after a restore"
+                    );
+                }
+                restored.map(Transfer::Done)
+            }
+        }
+    }
+
+    fn restore(&self, restic: &Restic<'_>, work: &Work) -> Result<Report, Failure> {
+        let mut report = Report::default();
+        match work {
+            Work::Describe { from } => report.description = Some(self.describe(restic, &from.snapshot)?),
+            Work::Download { from, id, paths } => self.download(restic, &from.snapshot, id, paths)?,
+            Work::RestoreFiles { from, into, selection, keep_changed_as } => {
+                report =
+                    self.restore_files(restic, &from.snapshot, into, selection, keep_changed_as.as_deref())?;
+            }
+            Work::Fetch { from, paths } => {
+                self.replace_fetched(|tree| self.fetch_whole(restic, &from.snapshot, paths, tree))?
+            }
+            Work::FetchFiles { from, owner, path, selection } => {
+                report = self.fetch_files(restic, &from.snapshot, (owner, path), selection)?
+            }
+            Work::RestorePasswords { from, .. } => self.restore_passwords(restic, &from.snapshot)?,
+            _ => return Err(Failure::Other(format!("{} restores nothing", work.name()))),
+        }
+        Ok(report)
+    }
+
+    /// The work that needs no target.
+    fn execute_locally(&self, work: &Work, job: &Job) -> Result<Transfer, Failure> {
         let disk = &self.volumes.disk;
         let mut report = Report::default();
         match work {
-            Work::Open { target } => {
-                self.open_verified(target, job).map_err(|failure| Failure::Target(failure.into_message()))?;
-            }
             Work::Copy { instance, paths, seal } => {
                 if disk.update_backup_copy(instance, paths, seal.as_ref(), job)? == CopyResult::NoRoom {
                     return Ok(Transfer::NoRoom);
                 }
             }
-            Work::Upload { target, label, source } => {
-                return self.upload(&self.open(target, job)?, label, source);
-            }
-            Work::Prune { target, home, items, keep } => {
-                upload::prune(&self.open(target, job)?, home, items, keep)?
-            }
             Work::RemoveCopies { except } => disk.remove_copies(except).and(self.remove_kept(except))?,
-            Work::Check { target, percent } => catalog::check(&self.open(target, job)?, *percent)?,
-            Work::Describe { from } => {
-                let restic = self.open(&from.target, job)?;
-                report.description = Some(self.describe(&restic, &from.snapshot)?);
-            }
             Work::DescribeAgain { snapshot } => report.description = Some(self.describe_again(snapshot)?),
-            Work::Download { from, id, paths } => {
-                self.download(&self.open(&from.target, job)?, &from.snapshot, id, paths)?
-            }
             Work::Exchange { id, markers, taken_at } => disk.exchange_download(id, markers, taken_at)?,
             Work::RemoveDownload => disk
                 .remove_download()
                 .and(self.remove_staging())
                 .and(self.remove_description())
                 .and(self.remove_relayed())?,
-            Work::RestoreFiles { from, into, selection, keep_changed_as } => {
-                let restic = self.open(&from.target, job)?;
-                report =
-                    self.restore_files(&restic, &from.snapshot, into, selection, keep_changed_as.as_deref())?;
-            }
-            Work::Fetch { from, paths } => {
-                let restic = self.open(&from.target, job)?;
-                self.replace_fetched(|tree| self.fetch_whole(&restic, &from.snapshot, paths, tree))?
-            }
-            Work::FetchFiles { from, owner, path, selection } => {
-                report = self.fetch_files(
-                    &self.open(&from.target, job)?,
-                    &from.snapshot,
-                    (owner, path),
-                    selection,
-                )?
-            }
             Work::AcceptDownload { id, paths } => self.accept_download(id, paths, job)?,
             Work::AcceptFiles { into, keep_changed_as } => {
                 report = self.accept_files(into, keep_changed_as.as_deref(), job)?
             }
-            Work::RestorePasswords { from, .. } => {
-                self.restore_passwords(&self.open(&from.target, job)?, &from.snapshot)?
-            }
+            _ => return Err(Failure::Other(format!("{} needs a target", work.name()))),
         }
         Ok(Transfer::Done(report))
     }

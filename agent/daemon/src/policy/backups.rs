@@ -33,6 +33,7 @@ pub(super) async fn check_repositories(
         }
         // Only the last quarter of a key can be guessed on its own, which leaves 120 bits.
         RepositoriesRequest::ConfirmKey { .. }
+        | RepositoriesRequest::AcceptFindings { .. }
         | RepositoriesRequest::Disks
         | RepositoriesRequest::Repository { .. } => Ok(()),
     }
@@ -60,7 +61,9 @@ pub(super) async fn check_transfers(agent: &Agent, request: &TransfersRequest) -
                 .filter(|it| it.is::<Restore>() && it.typed().is_ok_and(is_its_restore));
             agent.approvals.check(&*object.ok_or_else(|| undeclared("restore of the home"))?)
         }
-        Work::Open { .. }
+        Work::Survey { .. }
+        | Work::Repair { .. }
+        | Work::Salvage { .. }
         | Work::Copy { .. }
         | Work::Upload { .. }
         | Work::Prune { .. }

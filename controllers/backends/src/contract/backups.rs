@@ -50,7 +50,8 @@ pub async fn run_tests(fixture: &dyn BackupFixture) {
         upload_limit: None,
     };
     repository_opens_only_with_its_key(fixture.backends(), &target).await;
-    sealed_state_replaces_live_data(fixture, target).await;
+    sealed_state_replaces_live_data(fixture, target.clone()).await;
+    survey_records_the_newest_backup(fixture.backends(), target).await;
 }
 
 async fn repository_opens_only_with_its_key(Backends { repositories, .. }: &Backends, target: &Target) {
@@ -72,6 +73,27 @@ async fn repository_opens_only_with_its_key(Backends { repositories, .. }: &Back
         Ok(Connection::Open)
     );
     assert_eq!(repositories.inspect(&second.uid).await.map(|state| state.id), Ok(first.id));
+}
+
+async fn survey_records_the_newest_backup(
+    Backends { repositories, transfers, .. }: &Backends,
+    target: Target,
+) {
+    let contents = async || {
+        repositories.inspect(&target.uid).await.ok().and_then(|state| state.contents).unwrap_or_default()
+    };
+    assert!(!contents().await.is_surveyed);
+    complete(
+        &**transfers,
+        &Work::Survey { target: target.clone(), home: "home".into(), backup: "monday".into() },
+    )
+    .await;
+    assert_eq!(repositories.accept(&target.uid, &["unknown".into()]).await, Ok(()));
+    let (found, listed) = (contents().await, repositories.list(&target).await);
+    assert_eq!(
+        (found.is_surveyed, Ok(found.newest), found.damage, found.vanished),
+        (true, listed, None, None)
+    );
 }
 
 async fn sealed_state_replaces_live_data(fixture: &dyn BackupFixture, target: Target) {

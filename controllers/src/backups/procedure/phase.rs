@@ -97,8 +97,17 @@ impl Phase<'_> {
     }
 
     pub(in crate::backups) async fn run_on(&self, backends: &Backends, work: Work) -> Result<Transfer, Halt> {
+        self.run_in(self.lane, backends, work).await
+    }
+
+    pub(in crate::backups) async fn run_in(
+        &self,
+        lane: Lane,
+        backends: &Backends,
+        work: Work,
+    ) -> Result<Transfer, Halt> {
         loop {
-            match backends.transfers.run(self.lane, &work).await? {
+            match backends.transfers.run(lane, &work).await? {
                 Transfer::Running(copied) => self.report(copied),
                 Transfer::Failed(message) => return Err(Halt::Failed(message)),
                 Transfer::TargetFailed(message) => return Err(Halt::TargetFailed(message)),

@@ -40,6 +40,7 @@ pub(super) fn read(
         ssh_public_key: repository.ssh_public_key,
         on_data_disk: repository.is_on_data_disk,
         key_confirmed_at: repository.key_confirmed_at,
+        hardware: repository.hardware,
         last_attempt: newest(before.last_attempt.into_iter().chain(records()).collect()),
         bytes: of_success
             .and_then(|it| it.status.as_ref())
@@ -50,6 +51,7 @@ pub(super) fn read(
         last_restore_test: tests.filter(|it| is_past(&it.time)).max_by_key(|it| it.time.0),
         ..BackupTargetStatus::default()
     };
+    super::contents::add_to_status(&mut status, desired, observed, zone);
     let is_scheduled = !target.spec.suspend && status.repository_id.is_some();
     status.next_backup_at = is_scheduled.then(|| next_backup(target, &status, zone)).flatten().map(Time);
     status
@@ -67,6 +69,10 @@ fn test_record(restore: &Restore) -> Option<TestRecord> {
         .as_ref()
         .filter(|it| restore.spec.test && it.run.is_finished() && !restore.is_terminating())?
         .run;
+    // A disk may be unplugged between backups, so the test follows the next one instead.
+    if run.target_failed {
+        return None;
+    }
     let app = run.items.get(1);
     let result = match app.map(|app| app.phase) {
         _ if run.phase == RunPhase::Failed => TestResult::Failed,

@@ -6,12 +6,13 @@ use std::time::Duration;
 use hearth_engine::controller::{Blocked, Desired, Plan, Step, Wait, spec_hash};
 use hearth_engine::{Key, Object};
 use hearth_kinds::backup::{ItemPhase, Run, RunPhase};
-use hearth_kinds::backup_target::TestResult;
+use hearth_kinds::backup_target::{BackupRecord, TestResult};
 use hearth_kinds::{Backup, BackupSpec, BackupTarget, BackupTargetStatus, Restore, RestoreSpec};
-use hearth_meta::{Reason, Resource, SignedDuration, Timestamp};
+use hearth_meta::{Reason, Resource, SignedDuration, Time, Timestamp};
 use k8s_openapi::jiff::tz::TimeZone;
 
 use super::TargetObservation;
+use super::contents::{describe_findings, find_accepted};
 use super::history::{self, later, next_scheduled};
 use crate::folder::wait_for_machine;
 use crate::naming::dns_label;
@@ -21,6 +22,8 @@ const DAY: SignedDuration = SignedDuration::from_hours(24);
 const KEY_CONFIRMATION_INTERVAL: SignedDuration = SignedDuration::from_hours(183 * 24);
 /// The first test follows the first backup soon, but not while a person is still watching that.
 const FIRST_TEST_DELAY: SignedDuration = SignedDuration::from_hours(1);
+/// A target at home that is backed up every hour must leave an off-site upload the time to make progress.
+const LEAST_TIME_BETWEEN_INTERRUPTIONS: SignedDuration = SignedDuration::from_hours(6);
 /// How many finished Backups, and how many finished Restores, are kept as objects.
 const MAX_FINISHED_RUNS: usize = 10;
 
@@ -30,6 +33,8 @@ pub(in crate::backups) enum TargetStep {
     Connect { spec_hash: String },
     /// Creates a Backup or a restore test.
     Create(Box<Object>),
+    /// Ends the findings with these IDs.
+    Accept(Vec<String>),
     /// Deletes Backups and Restores.
     Delete(Vec<Key>),
     /// Deletes the last of them, and the local copies of apps if no other target needs those.
@@ -80,6 +85,10 @@ pub(super) fn plan(
     if !is_connected(&desired.object, observed) {
         return step(TargetStep::Connect { spec_hash: spec_hash(&desired.object.spec) });
     }
+    let accepted = find_accepted(&desired.object, observed);
+    if !accepted.is_empty() {
+        return step(TargetStep::Accept(accepted));
+    }
     let is_running = |it: &RunObject| !it.run.is_finished();
     let is_person_waiting = restores.iter().any(|it| is_running(it) && !it.is_routine);
     let interrupted = restores.iter().filter(|it| is_person_waiting && is_running(it) && it.is_routine);
@@ -88,16 +97,24 @@ pub(super) fn plan(
     if !obsolete.is_empty() {
         return step(TargetStep::Delete(obsolete));
     }
-    let (status, target) = (history::read(desired, observed, zone), desired.name().to_owned());
+    let (mut status, target) = (history::read(desired, observed, zone), desired.name().to_owned());
     let name = |purpose: &str| {
         format!("{}-{purpose}{}", dns_label(&target, 40), desired.now.strftime("%Y%m%d-%H%M%S"))
     };
     let is_backing_up = backups.iter().any(is_running);
-    if !is_backing_up && status.next_backup_at.as_ref().is_some_and(|next| next.0 <= desired.now) {
+    let is_recent = |last: &BackupRecord| desired.now < later(last.time.0, LEAST_TIME_BETWEEN_INTERRUPTIONS);
+    let is_put_off = observed.would_interrupt && status.last_success.as_ref().is_some_and(is_recent);
+    if !is_backing_up
+        && !is_put_off
+        && status.next_backup_at.as_ref().is_some_and(|next| next.0 <= desired.now)
+    {
         let backup = Backup::new(&name(""), BackupSpec { target: target.clone(), ..BackupSpec::default() });
         return step(TargetStep::Create(Box::new(Object::from_typed(&backup))));
     }
-    if !is_backing_up && !restores.iter().any(is_running) && is_test_due(desired, &status) {
+    status
+        .last_restore_test
+        .take_if(|test| test.result == TestResult::Failed && is_repaired_since(observed, &test.time));
+    if !is_backing_up && !restores.iter().any(is_running) && is_test_due(desired, &status, &restores) {
         let spec = RestoreSpec {
             target: target.clone(),
             item: next_tested_item(&backups, &status),
@@ -136,14 +153,31 @@ fn outdated(runs: &[RunObject]) -> impl Iterator<Item = &RunObject> {
     replaced.chain(finished().filter(|it| it.run.phase == RunPhase::Succeeded).skip(MAX_FINISHED_RUNS))
 }
 
-fn is_test_due(desired: &Desired<BackupTarget>, status: &BackupTargetStatus) -> bool {
+/// A test that has failed before a repair says nothing about the repository any more, so another one follows at once.
+fn is_repaired_since(observed: &TargetObservation, time: &Time) -> bool {
+    let repairs =
+        observed.backups.iter().filter(|backup| backup.spec.repair).filter_map(|it| it.status.as_ref());
+    repairs
+        .map(|it| &it.run)
+        .any(|run| run.phase == RunPhase::Succeeded && run.started_at.as_ref() >= Some(time))
+}
+
+fn is_test_due(desired: &Desired<BackupTarget>, status: &BackupTargetStatus, restores: &[RunObject]) -> bool {
     let (spec, days) = (&desired.object.spec, desired.object.spec.restore_test.every_days);
     let due = match (&status.last_restore_test, &desired.object.metadata.creation_timestamp) {
         (Some(test), _) => later(test.time.0, DAY * if test.result == TestResult::Failed { 1 } else { days }),
         (None, created) => later(created.as_ref().map_or(Timestamp::MIN, |time| time.0), FIRST_TEST_DELAY),
     };
-    // A target that is away is reported already.
-    let is_reachable = status.last_attempt.as_ref().is_some_and(|attempt| !attempt.target_failed);
+    // Once a backup or a test has found the target away, the test waits for a backup that reaches it.
+    let has_missed_it = |since: &Time| {
+        restores
+            .iter()
+            .any(|it| it.is_routine && it.run.target_failed && it.run.started_at.as_ref() >= Some(since))
+    };
+    let is_reachable = status
+        .last_attempt
+        .as_ref()
+        .is_some_and(|attempt| !attempt.target_failed && !has_missed_it(&attempt.time));
     days > 0 && !spec.suspend && is_reachable && due <= desired.now
 }
 
@@ -181,8 +215,12 @@ fn find_problem(
         .key_confirmed_at
         .as_ref()
         .is_some_and(|time| desired.now < later(time.0, KEY_CONFIRMATION_INTERVAL));
+    let finding = describe_findings(status).into_iter().next();
     Some(match (failure, failed_test) {
         (Some((true, failure)), _) => (Reason::BackupTargetUnavailable, failure.clone()),
+        _ if status.unusable.is_some() => (Reason::BackupTargetUnavailable, status.unusable.clone()?),
+        // The overview shows the other findings as issues of their own, so they must not hide a failure.
+        _ if status.damage.is_some() => finding?,
         (Some((false, failure)), _) => {
             (Reason::BackupFailed, format!("The last backup is incomplete: {failure}"))
         }
@@ -193,6 +231,7 @@ fn find_problem(
             Reason::BackupFailed,
             format!("The restore test failed: {}", test.message.as_deref().unwrap_or_default()),
         ),
+        _ if finding.is_some() => finding?,
         _ if is_key_confirmed => return None,
         _ => (
             Reason::BackupKeyUnconfirmed,
@@ -206,6 +245,7 @@ impl Step for TargetStep {
     fn description(&self) -> String {
         match self {
             Self::Connect { .. } => "Open the repository".into(),
+            Self::Accept(_) => "End the findings that were accepted".into(),
             Self::Create(run) => format!("Start {}", run.key()),
             Self::Delete(_) | Self::Remove(_) => "Delete the objects of earlier backups and restores".into(),
         }
@@ -214,6 +254,7 @@ impl Step for TargetStep {
     fn event(&self) -> (&'static str, String) {
         match self {
             Self::Connect { .. } => ("Connected", "Opened the repository".into()),
+            Self::Accept(ids) => ("Accepted", format!("Accepted {}", ids.join(", "))),
             Self::Create(run) => (
                 "Started",
                 format!("Started a {}", if run.is::<Backup>() { "backup" } else { "restore test" }),

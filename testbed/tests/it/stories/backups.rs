@@ -7,6 +7,8 @@ use crate::test_server::{TestServer, app, on_real};
 
 mod hooks;
 mod kills;
+mod order;
+mod promise;
 
 #[test]
 fn real_database_returns_from_backup() {

@@ -95,6 +95,9 @@ why_tests! {
     why_reports_backup_key_unconfirmed: BackupKeyUnconfirmed by target_is_added;
     why_reports_backup_failed: BackupFailed by backup_lacks_data;
     why_reports_backup_overdue: BackupOverdue by backup_hangs_for_days;
+    why_reports_backup_damaged: BackupDamaged by backups_are_damaged;
+    why_reports_backups_vanished: BackupsVanished by backups_are_deleted;
+    why_reports_files_changed: FilesChanged by files_are_scrambled;
     why_reports_restore_failed: RestoreFailed by restore_finds_no_backup;
     why_reports_delivery_failed: DeliveryFailed by heartbeat_is_refused;
     why_reports_ejected: Ejected by disk_is_ejected;
@@ -588,6 +591,28 @@ async fn target_has_backups(server: &TestServer) -> RootCause {
 async fn backup_lacks_data(server: &TestServer) -> RootCause {
     data_is_deleted(server).await;
     target_is_added(server).await
+}
+
+/// Makes a backup, lets something happen, and runs a command.
+async fn disturb_backups(server: &TestServer, disturb: impl FnOnce(), command: &[&str]) -> RootCause {
+    let target = target_is_added(server).await;
+    server.cli(&["backup", "now"]).await;
+    disturb();
+    server.try_cli(command).await;
+    target
+}
+
+async fn backups_are_damaged(server: &TestServer) -> RootCause {
+    disturb_backups(server, || machine(server).damage_backups(), &["backup", "restore", "home", "--test"])
+        .await
+}
+
+async fn backups_are_deleted(server: &TestServer) -> RootCause {
+    disturb_backups(server, || machine(server).delete_backups(), &["backup", "show"]).await
+}
+
+async fn files_are_scrambled(server: &TestServer) -> RootCause {
+    disturb_backups(server, || machine(server).scramble("home"), &["backup", "now"]).await
 }
 
 async fn backup_hangs_for_days(server: &TestServer) -> RootCause {

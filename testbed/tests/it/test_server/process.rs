@@ -49,11 +49,12 @@ fn helper_process_runs_server_until_killed() {
 pub(crate) struct Process(Child);
 
 impl Process {
-    fn start(config: &Config, settings: &str) -> Self {
+    fn start(config: &Config, settings: &str, path: &str) -> Self {
         let log = OpenOptions::new().create(true).append(true).open(log_path(config)).unwrap();
         let child = Command::new(std::env::current_exe().unwrap())
             .args(["--exact", "test_server::process::helper_process_runs_server_until_killed", "--nocapture"])
             .env(SERVER_SETTINGS, settings)
+            .env("PATH", path)
             .stdin(Stdio::piped())
             .stdout(Stdio::null())
             .stderr(log)
@@ -87,6 +88,11 @@ fn log_path(config: &Config) -> std::path::PathBuf {
 impl TestServer {
     /// Starts a server process on the data of this server, which must be stopped.
     pub(crate) fn spawn_process(&self) -> Process {
+        self.spawn_process_with_path(&std::env::var("PATH").unwrap())
+    }
+
+    /// The same with other directories of programs.
+    pub(crate) fn spawn_process_with_path(&self, path: &str) -> Process {
         let empty = self.write_file("hearth.toml", "");
         let config = &self.config;
         let settings = json!({
@@ -97,7 +103,7 @@ impl TestServer {
             "pool": config.network_pool.to_string(), "prefix": config.name_prefix,
             "fake": self.machine.real().is_none(), "manifests": config.manifests,
         });
-        Process::start(config, &settings.to_string())
+        Process::start(config, &settings.to_string(), path)
     }
 
     /// Waits until a server process accepts connections.

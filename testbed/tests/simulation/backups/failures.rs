@@ -51,7 +51,7 @@ fn damaged_backup_leaves_live_data_and_fails_the_test() {
     assert!(simulation.writes().into_iter().filter(|(write, _)| write.starts_with("stop")).eq(stops));
     complete(&mut simulation, &restore("test", json!({ "item": "app/ledger", "test": true })));
     wait_until(&mut simulation, "the report", |it| {
-        status(it, "BackupTarget", "/nas")["reason"] == "BackupFailed"
+        status(it, "BackupTarget", "/nas")["reason"] == "BackupDamaged"
     });
 }
 

@@ -5,6 +5,7 @@
 
 mod agent;
 mod backends;
+mod backups;
 mod disk_space;
 mod disks;
 mod updates;

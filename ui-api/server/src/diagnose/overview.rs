@@ -25,6 +25,7 @@ pub(crate) use self::live::read;
 use crate::apps::shared_apps::DISPLAY_NAME;
 use crate::resource::Target;
 
+mod backups;
 pub mod causes;
 mod diagnosis;
 mod fixes;
@@ -100,6 +101,7 @@ pub fn summarize(objects: &Objects, server: &ServerConditions, caller: &Caller) 
     }
     issues.extend(objects.iter().filter_map(|object| updates::find_issue(object, objects, caller)));
     issues.extend(objects.iter().filter_map(|object| reach::find_issue(object, objects, caller)));
+    backups::add_findings(&mut issues, objects, caller);
     let mut issues = merge_consequences(issues);
     issues.iter_mut().for_each(|issue| issue.title = title::of(issue));
     records::join(&mut issues, &server.open_issues, objects, caller);

@@ -125,8 +125,11 @@ fn severity_of(issue: &Issue) -> Severity {
             Severity::Info
         }
         (Diagnosis::Status(R::DiskFull), overview::Severity::Degraded) => Severity::Warning,
-        (Diagnosis::Status(R::DiskFull | R::MirrorDegraded | R::MirrorDamaged), _) => Severity::Critical,
+        (Diagnosis::Status(R::DiskFull | R::MirrorDegraded | R::MirrorDamaged | R::FilesChanged), _) => {
+            Severity::Critical
+        }
         (Diagnosis::Status(R::BackupFailed | R::BackupOverdue | R::BackupTargetUnavailable), _)
+        | (Diagnosis::Status(R::BackupDamaged | R::BackupsVanished), _)
         | (Diagnosis::Status(R::DataMissing | R::FolderMissing | R::ObserveOnly), _)
         | (Diagnosis::Status(R::DiskMissing | R::DiskLocked | R::DiskUnusable), _)
         | (Diagnosis::Status(R::DnsRecordWrong | R::CertificateFailed | R::DomainUnreachable), _)
@@ -215,6 +218,12 @@ fn finding_of_check(check: &Check) -> Option<Finding> {
         ("drive", Failure) => (Critical, "A drive is about to fail", &[]),
         ("drive", Warning) => (Severity::Warning, "A drive shows signs of damage", &[]),
         ("pool", Failure) => (Critical, "A pool has lost a disk", &[]),
+        ("backup-drive", Warning) => (Error, "Data is on the same drive as its only backup", &[]),
+        ("backup-missing", Warning) => (Error, "The drive with the backups is missing", &[]),
+        ("backup-overdue", Warning) => (Severity::Warning, "The last backup is too old", &[]),
+        ("backup-hardware", Warning) => {
+            (Info, "It is not known whether the backups are on another drive", &[])
+        }
         ("memory", Warning) => (Severity::Warning, "The machine is short of memory", &[]),
         ("time", Failure) => (Error, "The clock is wrong", &[]),
         ("time-server", Warning) => (Severity::Warning, "The clock is not set automatically", &[]),

@@ -7,6 +7,7 @@ use axum::http::StatusCode;
 use axum::response::Response;
 use hearth_api::List;
 use hearth_api::backups::{BackupDisk, BackupKey, KeyRequest, SavedBackup, SavedDirectory};
+use hearth_api::safety::{PlaceSafety, Safety};
 use hearth_backends::BackendError;
 use hearth_wire::ApiError;
 use serde::Deserialize;
@@ -14,6 +15,7 @@ use serde::Deserialize;
 use super::state::{Authorized, ServerAccess};
 use crate::auth::sign_in::{invalid, uncached};
 use crate::backups::{self, OpenTarget, api_error};
+use crate::safety::{Place, Situation};
 
 pub(super) fn open(access: &ServerAccess, name: &str) -> Result<OpenTarget, ApiError> {
     let machine = access.state().machine.as_ref().ok_or_else(ApiError::path_not_found)?;
@@ -30,7 +32,41 @@ fn read_key(body: &Bytes) -> Result<String, ApiError> {
 /// `GET /hearth/v1/disks`
 pub(super) async fn list_disks(Authorized(access): Authorized) -> Result<Json<List<BackupDisk>>, ApiError> {
     let machine = access.state().machine.as_ref().ok_or_else(ApiError::path_not_found)?;
-    backups::list_disks(&*machine.backends.repositories).await.map(Json)
+    let mut disks = backups::list_disks(&*machine.backends.repositories).await?;
+    let situation = read_situation(&access).await?;
+    for disk in &mut disks.items {
+        disk.holds = situation.assess_place(&Place::Disk(disk.uuid.clone())).holds;
+    }
+    Ok(Json(disks))
+}
+
+async fn read_situation(access: &ServerAccess) -> Result<Situation, ApiError> {
+    let machine = access.state().machine.as_ref().ok_or_else(ApiError::path_not_found)?;
+    Situation::read(access.store(), machine).await.map_err(api_error)
+}
+
+/// `GET /hearth/v1/safety`
+pub(super) async fn assess(Authorized(access): Authorized) -> Result<Json<Safety>, ApiError> {
+    Ok(Json(read_situation(&access).await?.assess()))
+}
+
+#[derive(Deserialize)]
+pub(super) struct PlaceQuery {
+    disk: Option<String>,
+    folder: Option<String>,
+}
+
+/// `GET /hearth/v1/safety/place`
+pub(super) async fn assess_place(
+    Authorized(access): Authorized,
+    Query(query): Query<PlaceQuery>,
+) -> Result<Json<PlaceSafety>, ApiError> {
+    let place = match (query.disk, query.folder) {
+        (Some(uuid), None) => Place::Disk(uuid),
+        (None, Some(path)) if path.starts_with('/') => Place::Folder(path),
+        _ => return Err(ApiError::bad_request("add either disk=UUID or folder=PATH, with an absolute path")),
+    };
+    Ok(Json(read_situation(&access).await?.assess_place(&place)))
 }
 
 /// `GET /hearth/v1/backup-targets/{name}/backups`

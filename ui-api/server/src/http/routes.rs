@@ -183,6 +183,8 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/backup", get(backup::download))
         .route("/hearth/v1/copies", get(backup::list_copies))
         // Disks and backups are read from the machine and the target on request, and a key is in no object.
+        .route("/hearth/v1/safety", get(backup_targets::assess))
+        .route("/hearth/v1/safety/place", get(backup_targets::assess_place))
         .route("/hearth/v1/disks", get(backup_targets::list_disks))
         .route("/hearth/v1/backup-targets/{name}/backups", get(backup_targets::list_backups))
         .route("/hearth/v1/backup-targets/{name}/files", get(backup_targets::list_files))

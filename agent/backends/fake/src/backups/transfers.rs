@@ -1,5 +1,4 @@
-//! [`Transfers`] of the fake machine. Its folders have no files, and it keeps the newest backups instead of those of
-//! certain days.
+//! [`Transfers`] of the fake machine. Its folders have no files.
 
 use async_trait::async_trait;
 use hearth_backends::repositories::{ItemLabel, SavedItem, Target};
@@ -7,7 +6,7 @@ use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::transfers::{Destination, Lane, Report, Saved, Selection, Source, Transfer, Work};
 use hearth_backends::{BackendError, Op, Transfers};
 
-use super::{Directories, StoredItem, relay};
+use super::{Directories, StoredItem, findings, relay};
 use crate::machine::Machine;
 use crate::snapshots::DIRECTORY_BYTES;
 use crate::state::State;
@@ -18,7 +17,12 @@ impl Transfers for Machine {
     async fn run(&self, _lane: Lane, work: &Work) -> Result<Transfer, BackendError> {
         self.call(Op::RunTransfer, work.name(), |state| {
             Ok(match work.target().map(|target| state.backups.open(target).map(drop)) {
-                Some(Err(error)) => Transfer::TargetFailed(error.message().into()),
+                Some(Err(error)) => {
+                    work.target()
+                        .into_iter()
+                        .for_each(|target| findings::note_unusable(state, target, &error));
+                    Transfer::TargetFailed(error.message().into())
+                }
                 _ => execute(state, work).unwrap_or_else(|error| Transfer::Failed(error.message().into())),
             })
         })
@@ -33,7 +37,9 @@ impl Transfers for Machine {
 fn execute(state: &mut State, work: &Work) -> Result<Transfer, BackendError> {
     let mut report = Report::default();
     match work {
-        Work::Open { .. } => {}
+        Work::Survey { target, home, .. } => findings::survey(state, target, home)?,
+        Work::Repair { target } => state.backups.open(target)?.is_damaged = false,
+        Work::Salvage { target, .. } => findings::check(state, target)?,
         Work::Copy { instance, paths, seal } => {
             let directories = state.disk.copy_all(instance, paths)?;
             state.backups.copies.remove(instance);
@@ -45,21 +51,12 @@ fn execute(state: &mut State, work: &Work) -> Result<Transfer, BackendError> {
             state.backups.copies.extend(sealed);
         }
         Work::Upload { target, label, source } => return upload(state, target, label, source),
-        Work::Prune { target, home, items, keep } => {
-            let all = &mut state.backups.open(target)?.items;
-            for item in items {
-                let is_of_item =
-                    |it: &StoredItem| it.saved.label.home == *home && it.saved.label.item == *item;
-                let kept = usize::try_from(keep.daily + keep.weekly + keep.monthly).unwrap_or(1);
-                let surplus = all.iter().filter(|it| is_of_item(it)).count().saturating_sub(kept);
-                all.extract_if(.., |it| is_of_item(it)).take(surplus).for_each(drop);
-            }
-        }
+        Work::Prune { target, series, keep, .. } => findings::prune(state, target, series, keep)?,
         Work::RemoveCopies { except } => {
             state.backups.copies.retain(|instance, _| except.contains(instance));
             state.backups.kept.retain(|owner, _| except.contains(owner));
         }
-        Work::Check { target, .. } => check(state, target)?,
+        Work::Check { target, .. } => findings::check(state, target)?,
         Work::Describe { from } => {
             report.description =
                 Some(state.backups.open(&from.target)?.find(&from.snapshot)?.description.clone());
@@ -156,25 +153,21 @@ fn upload(
         changes: None,
         utc_offset_seconds: 0,
     };
+    let saved = findings::finish_upload(state, target, saved, &directories)?;
+    let changes = saved.changes;
     state.backups.open(target)?.items.push(StoredItem { saved, description, directories, passwords });
     Ok(Transfer::Done(Report {
         snapshot: Some(snapshot),
         bytes,
         added_bytes: bytes / 100,
         unreadable,
+        changes,
         ..Report::default()
     }))
 }
 
-fn check(state: &mut State, target: &Target) -> Result<(), BackendError> {
-    match state.backups.open(target)?.is_damaged {
-        true => Err(BackendError::Failed("The backup is damaged; restore an earlier one".into())),
-        false => Ok(()),
-    }
-}
-
 fn read(state: &mut State, from: &Saved, paths: &[String]) -> Result<Directories, BackendError> {
-    check(state, &from.target)?;
+    findings::check(state, &from.target)?;
     let saved = &state.backups.open(&from.target)?.find(&from.snapshot)?.directories;
     let absent = |path: &String| BackendError::NotFound(format!("the backup has no data directory {path:?}"));
     paths

@@ -1,36 +1,48 @@
-//! Reads what a repository holds. It takes no lock, so it also works on a full or read-only target.
+//! Reads what a repository holds. That takes no lock, so it also works on a full or read-only target.
 
-use std::collections::BTreeSet;
+use std::collections::BTreeMap;
 use std::time::Duration;
 
 use hearth_backends::BackendError;
 use hearth_backends::repositories::{ItemLabel, MAX_ENTRIES, SavedFile, SavedItem};
+use hearth_kinds::backup::FileChanges;
 use hearth_meta::Time;
 use serde::Deserialize;
 
 use super::diagnosis::Failure;
-use super::restic::{Call, Line, Restic};
+use super::keys::TargetFiles;
+use super::restic::{Call, Line, Restic, Summary};
 use super::upload::{BACKUP_TAG, HOST_PREFIX, INCOMPLETE_TAG, ITEM_TAG, MACHINE_TAG, UID_TAG};
 
 /// The first call on a machine downloads the index of the repository.
 const READ_TIME: Duration = Duration::from_mins(10);
+/// restic gives it to what a repair has left of a snapshot.
+const REPAIRED_TAG: &str = "repaired";
+const MARKER_FILE: &str = "incomplete";
 
 #[derive(Deserialize)]
 struct Snapshot {
     id: String,
-    time: Time,
+    /// With the offset of the machine's clock.
+    time: String,
     #[serde(default)]
     hostname: String,
     tags: Option<Vec<String>>,
+    parent: Option<String>,
+    /// The snapshot that it is a changed copy of.
+    original: Option<String>,
     #[serde(default)]
     summary: Summary,
 }
 
-#[derive(Default, Deserialize)]
-#[serde(default)]
-struct Summary {
-    total_bytes_processed: u64,
-    total_files_processed: u64,
+/// The snapshots of Hearth in a repository.
+pub(super) struct Listing {
+    /// Oldest first.
+    pub(super) items: Vec<SavedItem>,
+    /// The ID and the home of each marker, by the ID of the incomplete snapshot.
+    markers: BTreeMap<String, (String, String)>,
+    /// The copies that a repair has made, by the IDs of their originals.
+    pub(super) repaired: BTreeMap<String, String>,
 }
 
 #[derive(Deserialize)]
@@ -58,43 +70,109 @@ pub(super) fn data_of(snapshot: &str, path: &str) -> Result<String, BackendError
     }
 }
 
+impl Snapshot {
+    fn find_tag(&self, prefix: &str) -> Option<String> {
+        self.tags.iter().flatten().find_map(|tag| tag.strip_prefix(prefix)).map(str::to_owned)
+    }
+
+    fn find_home(&self) -> Option<String> {
+        self.hostname.strip_prefix(HOST_PREFIX).map(str::to_owned)
+    }
+
+    fn is_repaired(&self) -> bool {
+        self.tags.iter().flatten().any(|tag| tag == REPAIRED_TAG)
+    }
+
+    fn find_label(&self) -> Option<ItemLabel> {
+        Some(ItemLabel {
+            home: self.find_home()?,
+            backup: self.find_tag(BACKUP_TAG)?,
+            item: self.find_tag(ITEM_TAG)?,
+            uid: self.find_tag(UID_TAG),
+            machine: self.find_tag(MACHINE_TAG),
+        })
+    }
+}
+
+impl Listing {
+    pub(super) fn stale_markers(&self, home: &str) -> Vec<String> {
+        let is_absent = |id: &String| self.items.iter().all(|item| item.snapshot != *id);
+        let stale = self.markers.iter().filter(|(id, (_, owner))| owner == home && is_absent(id));
+        stale.map(|(_, (marker, _))| marker.clone()).collect()
+    }
+}
+
 /// Leaves out the snapshots of other programs.
-pub(super) fn list(restic: &Restic<'_>) -> Result<Vec<SavedItem>, Failure> {
+pub(super) fn list(restic: &Restic<'_>) -> Result<Listing, Failure> {
     let output = restic.output(&Call::new(&["snapshots", "--no-lock"]).within(READ_TIME))?;
     let snapshots: Vec<Snapshot> = serde_json::from_slice(&output)
         .map_err(|error| Failure::Other(format!("cannot read the list of backups: {error}")))?;
-    let tags = snapshots.iter().flat_map(|snapshot| snapshot.tags.iter().flatten());
-    let incomplete =
-        BTreeSet::from_iter(tags.filter_map(|tag| tag.strip_prefix(INCOMPLETE_TAG)).map(str::to_owned));
-    let item = |snapshot: Snapshot| {
-        let tag = |prefix| {
-            snapshot.tags.iter().flatten().find_map(|tag| tag.strip_prefix(prefix)).map(str::to_owned)
-        };
-        let home = snapshot.hostname.strip_prefix(HOST_PREFIX)?.to_owned();
-        // Its description is no file of the item.
-        let files = snapshot.summary.total_files_processed.saturating_sub(1);
+    let marker = |it: &Snapshot| Some((it.find_tag(INCOMPLETE_TAG)?, (it.id.clone(), it.find_home()?)));
+    let markers = BTreeMap::from_iter(snapshots.iter().filter_map(marker));
+    let sizes = BTreeMap::from_iter(snapshots.iter().map(|it| (&it.id, it.summary.total_files_processed)));
+    let item = |snapshot: &Snapshot| {
+        let files_before = snapshot.parent.as_ref().map_or(Some(0), |parent| sizes.get(parent).copied());
+        let item = describe(snapshot.find_label()?, &snapshot.id, &snapshot.time, &snapshot.summary)?;
         Some(SavedItem {
-            label: ItemLabel {
-                home,
-                backup: tag(BACKUP_TAG)?,
-                item: tag(ITEM_TAG)?,
-                uid: tag(UID_TAG),
-                machine: tag(MACHINE_TAG),
-            },
-            is_damaged: false,
-            is_held: false,
-            changes: None,
-            utc_offset_seconds: 0,
-            is_incomplete: incomplete.contains(&snapshot.id),
-            snapshot: snapshot.id,
-            time: snapshot.time,
-            bytes: if files == 0 { 0 } else { snapshot.summary.total_bytes_processed },
-            files,
+            is_incomplete: markers.contains_key(&snapshot.id) || snapshot.is_repaired(),
+            changes: files_before.map(|count| count_changes(&item, &snapshot.summary, count)),
+            ..item
         })
     };
-    let mut items = Vec::from_iter(snapshots.into_iter().filter_map(item));
+    let mut items = Vec::from_iter(snapshots.iter().filter_map(item));
     items.sort_by_key(|item| item.time.0);
-    Ok(items)
+    let copies = snapshots.iter().filter(|snapshot| snapshot.is_repaired());
+    let repaired = copies.filter_map(|copy| Some((copy.original.clone()?, copy.id.clone()))).collect();
+    Ok(Listing { items, markers, repaired })
+}
+
+/// `time` is written as restic does, such as `2026-03-01T03:30:00+01:00`.
+pub(super) fn describe(label: ItemLabel, id: &str, time: &str, summary: &Summary) -> Option<SavedItem> {
+    let instant: hearth_meta::Timestamp = time.parse().ok()?;
+    let local: hearth_meta::Timestamp = format!("{}Z", time.get(..19)?).parse().ok()?;
+    // Its description is no file of the item.
+    let files = summary.total_files_processed.saturating_sub(1);
+    Some(SavedItem {
+        label,
+        snapshot: id.to_owned(),
+        time: Time(instant),
+        bytes: if files == 0 { 0 } else { summary.total_bytes_processed },
+        files,
+        is_incomplete: false,
+        is_damaged: false,
+        is_held: false,
+        changes: None,
+        utc_offset_seconds: (local.as_second() - instant.as_second()).try_into().ok()?,
+    })
+}
+
+/// By restic's count, in which a new owner or another disk is a change too. `files_before` includes Hearth's own files.
+pub(super) fn count_changes(item: &SavedItem, summary: &Summary, files_before: u64) -> FileChanges {
+    if item.label.item == "home" {
+        return FileChanges::default();
+    }
+    let count = |files: u64| files.try_into().unwrap_or(i64::MAX);
+    let is_first = summary.files_changed + summary.files_unmodified == 0;
+    FileChanges {
+        added: count(summary.files_new.saturating_sub(is_first.into())),
+        changed: count(summary.files_changed.saturating_sub(1)),
+        removed: count(files_before.saturating_sub(summary.files_changed + summary.files_unmodified)),
+    }
+}
+
+/// Saves a small snapshot that names an incomplete one, since no tag can be added on a target that refuses deletions.
+pub(super) fn mark_incomplete(
+    restic: &Restic<'_>,
+    files: &TargetFiles,
+    item: &SavedItem,
+) -> Result<(), Failure> {
+    files.save(MARKER_FILE, "The snapshot that the tag names lacks files.\n", 0o600)?;
+    let (host, tag) = (
+        format!("--host={HOST_PREFIX}{}", item.label.home),
+        format!("--tag={INCOMPLETE_TAG}{}", item.snapshot),
+    );
+    let call = Call { directory: Some(&files.directory), ..Call::new(&["backup", &host, &tag, MARKER_FILE]) };
+    restic.run(&call.within(READ_TIME), |_| Ok(())).map(drop)
 }
 
 pub(super) fn browse(restic: &Restic<'_>, snapshot: &str, path: &str) -> Result<Vec<SavedFile>, Failure> {
@@ -127,15 +205,4 @@ pub(super) fn read(restic: &Restic<'_>, snapshot: &str, file: &str) -> Result<St
     let output =
         restic.output(&Call::new(&["dump", "--no-lock", snapshot, &format!("/{file}")]).within(READ_TIME))?;
     String::from_utf8(output).map_err(|_| Failure::Other(format!("{file} in the backup is damaged")))
-}
-
-pub(super) fn check(restic: &Restic<'_>, percent: i32) -> Result<(), Failure> {
-    let share = format!("--read-data-subset={}%", percent.clamp(1, 100));
-    // Its own temporary cache would be in `/tmp`, which may be in memory.
-    match restic.output(&Call::new(&["check", "--no-lock", "--no-cache", &share])) {
-        Err(Failure::Other(message)) => Err(Failure::Other(format!(
-            "The backups are damaged ({message}); add another target, or repair them with restic"
-        ))),
-        result => result.map(drop),
-    }
 }

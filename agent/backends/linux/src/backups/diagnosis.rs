@@ -101,6 +101,11 @@ pub(super) fn is_final(message: &str) -> bool {
     message.contains(NO_BUCKET) || find_cause(message).is_some_and(|cause| cause.is_final)
 }
 
+/// Whether it is a fault of the network, which says nothing about the data.
+pub(super) fn is_passing(message: &str) -> bool {
+    !message.is_empty() && find_cause(message).is_some_and(|cause| !cause.is_final)
+}
+
 /// `messages` are restic's last words, oldest first. An earlier one often has the cause, such as that of ssh.
 pub(super) fn diagnose(messages: &[String]) -> Failure {
     let known = messages.iter().rev().find_map(|message| Some((find_cause(message)?, message)));

@@ -1,13 +1,14 @@
 //! Runs restic on one repository, and ends it where it would retry for a quarter of an hour.
 
+use std::cell::RefCell;
+use std::collections::BTreeSet;
 use std::ffi::OsString;
 use std::io::{BufRead as _, BufReader, Read};
 use std::path::{Path, PathBuf};
 use std::process::{Child, Command, Stdio};
 use std::sync::mpsc::{RecvTimeoutError, SyncSender, sync_channel};
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
-use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::transfers::MAX_DESCRIPTION_BYTES;
 use serde::Deserialize;
 
@@ -16,11 +17,16 @@ use super::view::View;
 use crate::program::new_command;
 use crate::volumes::snapshots::job::Job;
 
-/// How long restic may retry without any progress.
-const RETRY_TIME: Duration = Duration::from_secs(15);
+mod watch;
+
+use watch::Watch;
+
 const UNLOCK_TIME: Duration = Duration::from_secs(60);
 const CANCEL_CHECK_INTERVAL: Duration = Duration::from_millis(200);
-const MAX_MESSAGES: usize = 10;
+
+const MAX_SUSPECTS: usize = 1000;
+/// How many digits of an ID restic prints in a message.
+const SHORT_ID_LENGTH: usize = 10;
 
 const INCOMPLETE: i32 = 3;
 const NO_REPOSITORY: i32 = 10;
@@ -35,6 +41,8 @@ pub(super) struct Restic<'a> {
     pub(super) ancestors: Vec<(u64, u64)>,
     /// Where a repository on a disk or in a folder is.
     pub(super) local_path: Option<PathBuf>,
+    /// The beginnings of the IDs of the packs that restic has failed to read.
+    pub(super) suspects: RefCell<BTreeSet<String>>,
     /// Keeps a local repository mounted.
     pub(super) view: Option<View<'a>>,
     pub(super) job: &'a Job,
@@ -46,6 +54,8 @@ pub(super) struct Call<'a> {
     pub(super) directory: Option<&'a Path>,
     /// How long it may go without progress.
     pub(super) patience: Option<Duration>,
+    /// Its output is the contents of a file, which is passed on in pieces of at most this size.
+    pub(super) raw_piece_bytes: Option<usize>,
 }
 
 impl Call<'_> {
@@ -75,8 +85,27 @@ pub(super) struct Message {
     #[serde(alias = "bytes_restored")]
     bytes_done: u64,
     pub(super) snapshot_id: Option<String>,
-    pub(super) total_bytes_processed: u64,
     pub(super) data_added_packed: u64,
+    pub(super) backup_start: String,
+    #[serde(flatten)]
+    pub(super) summary: Summary,
+    /// The part of a backup in which an error has happened.
+    pub(super) during: String,
+    pub(super) num_errors: u64,
+    /// A file that differs between two snapshots, and how.
+    pub(super) path: String,
+    pub(super) modifier: String,
+}
+
+/// What a backup has saved. The counts compare it with the snapshot before.
+#[derive(Clone, Copy, Default, Deserialize)]
+#[serde(default)]
+pub(super) struct Summary {
+    pub(super) total_bytes_processed: u64,
+    pub(super) total_files_processed: u64,
+    pub(super) files_new: u64,
+    pub(super) files_changed: u64,
+    pub(super) files_unmodified: u64,
 }
 
 #[derive(Default, Deserialize)]
@@ -99,6 +128,24 @@ pub(super) enum Line<'a> {
 }
 
 impl Restic<'_> {
+    pub(super) fn has_suspects(&self) -> bool {
+        !self.suspects.borrow().is_empty()
+    }
+
+    pub(super) fn take_suspects(&self) -> BTreeSet<String> {
+        self.suspects.take()
+    }
+
+    fn note_suspect(&self, error: &str) {
+        let named =
+            ["from pack ", "Load(<data/", "ReadFull(<data/"].iter().find_map(|it| error.split_once(it));
+        let id = named.and_then(|(_, rest)| rest.get(..SHORT_ID_LENGTH));
+        let mut suspects = self.suspects.borrow_mut();
+        if suspects.len() < MAX_SUSPECTS && !diagnosis::is_passing(error) {
+            suspects.extend(id.map(str::to_owned));
+        }
+    }
+
     /// Returns the standard output.
     pub(super) fn output(&self, call: &Call<'_>) -> Result<Vec<u8>, Failure> {
         let mut output = Vec::new();
@@ -141,15 +188,11 @@ impl Restic<'_> {
         let mut process = Process(Some(self.command(call)?.spawn()?));
         let (sender, lines) = sync_channel(64);
         if let Some(child) = &mut process.0 {
-            forward(child.stdout.take(), false, sender.clone());
-            forward(child.stderr.take(), true, sender);
+            let piece_bytes = call.raw_piece_bytes.unwrap_or(MAX_DESCRIPTION_BYTES + 1);
+            forward(child.stdout.take(), (false, piece_bytes), sender.clone());
+            forward(child.stderr.take(), (true, MAX_DESCRIPTION_BYTES + 1), sender);
         }
-        let mut watch = Watch {
-            messages: Vec::new(),
-            retrying_since: None,
-            progress: Default::default(),
-            advanced_at: Instant::now(),
-        };
+        let mut watch = Watch::new(process.0.as_ref().map(Child::id), call.patience);
         loop {
             self.job.advance(0)?;
             let (line, is_error) = match lines.recv_timeout(CANCEL_CHECK_INTERVAL) {
@@ -158,16 +201,22 @@ impl Restic<'_> {
                 Err(RecvTimeoutError::Disconnected) => break,
             };
             // Other JSON is the output that was asked for.
-            let is_message = line.starts_with(b"{\"message_type\"");
+            let is_message =
+                (is_error || call.raw_piece_bytes.is_none()) && line.starts_with(b"{\"message_type\"");
             match is_message.then(|| serde_json::from_slice::<Message>(&line).ok()).flatten() {
                 Some(message) => {
                     watch.note_message(&message, self.job);
+                    self.note_suspect(&message.error.message);
                     read(Line::Message(&message))?;
                 }
-                None if is_error => watch.note_text(String::from_utf8_lossy(&line).trim())?,
+                None if is_error => {
+                    let text = String::from_utf8_lossy(&line);
+                    self.note_suspect(&text);
+                    watch.note_text(text.trim())?;
+                }
                 None => read(Line::Text(&line))?,
             }
-            watch.check(call.patience)?;
+            watch.check()?;
         }
         let status = process.0.take().map(|mut child| child.wait()).transpose()?;
         let has_item_errors =
@@ -234,76 +283,19 @@ impl Drop for Process {
     }
 }
 
-fn forward(stream: Option<impl Read + Send + 'static>, is_error: bool, lines: SyncSender<(Vec<u8>, bool)>) {
+fn forward(
+    stream: Option<impl Read + Send + 'static>,
+    (is_error, max_bytes): (bool, usize),
+    lines: SyncSender<(Vec<u8>, bool)>,
+) {
     let Some(mut stream) = stream.map(BufReader::new) else { return };
     std::thread::spawn(move || {
         loop {
             let mut line = Vec::new();
-            let read = (&mut stream).take(MAX_DESCRIPTION_BYTES as u64 + 1).read_until(b'\n', &mut line);
+            let read = (&mut stream).take(max_bytes as u64).read_until(b'\n', &mut line);
             if !read.is_ok_and(|count| count > 0) || lines.send((line, is_error)).is_err() {
                 return;
             }
         }
     });
-}
-
-/// What restic has said so far.
-struct Watch {
-    messages: Vec<String>,
-    retrying_since: Option<Instant>,
-    progress: [u64; 3],
-    advanced_at: Instant,
-}
-
-impl Watch {
-    fn note_message(&mut self, message: &Message, job: &Job) {
-        let progress = [message.total_files, message.files_done, message.bytes_done];
-        match message.message_type.as_str() {
-            "status" if progress != self.progress => {
-                // The search for files goes on while the target is away.
-                self.retrying_since = self.retrying_since.filter(|_| progress[1..] == self.progress[1..]);
-                (self.progress, self.advanced_at) = (progress, Instant::now());
-                job.set_progress(CopyProgress {
-                    done_bytes: message.bytes_done,
-                    total_bytes: message.total_bytes,
-                });
-            }
-            "exit_error" => self.remember(&message.message),
-            _ => {}
-        }
-    }
-
-    fn note_text(&mut self, text: &str) -> Result<(), Failure> {
-        if text.contains("operation successful after") {
-            self.retrying_since = None;
-            self.messages.clear();
-        } else if !text.is_empty() {
-            self.remember(text);
-        }
-        if text.contains(", retrying after ") {
-            self.retrying_since.get_or_insert_with(Instant::now);
-            if diagnosis::is_final(text) {
-                return Err(diagnosis::diagnose(&self.messages));
-            }
-        }
-        Ok(())
-    }
-
-    fn remember(&mut self, text: &str) {
-        self.messages.drain(..self.messages.len().saturating_sub(MAX_MESSAGES));
-        self.messages.push(text.to_owned());
-    }
-
-    fn check(&self, patience: Option<Duration>) -> Result<(), Failure> {
-        if self.retrying_since.is_some_and(|since| since.elapsed() > RETRY_TIME) {
-            return Err(Failure::Target(diagnosis::diagnose(&self.messages).into_message()));
-        }
-        match patience.filter(|patience| self.advanced_at.elapsed() > *patience) {
-            Some(patience) => Err(Failure::Target(format!(
-                "The target has not answered for {} seconds; check that it runs, its address and the network",
-                patience.as_secs()
-            ))),
-            None => Ok(()),
-        }
-    }
 }

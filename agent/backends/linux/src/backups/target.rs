@@ -112,6 +112,7 @@ impl Machine {
             options: Vec::from_iter(limit),
             ancestors: Vec::new(),
             local_path: None,
+            suspects: Default::default(),
             view: None,
             job,
         };

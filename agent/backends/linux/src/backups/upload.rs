@@ -1,19 +1,23 @@
-//! Saves items in a repository, and removes old ones. Each item is one snapshot of restic.
+//! Saves items in a repository. Each item is one snapshot of restic.
 
 use std::fs;
+use std::path::Path;
 use std::time::Duration;
 
 use hearth_backends::BackendError;
 use hearth_backends::relay::MAX_UNREADABLE;
-use hearth_backends::repositories::ItemLabel;
+use hearth_backends::repositories::{ItemLabel, SavedItem};
+use hearth_backends::target_record::describe_mass_change;
 use hearth_backends::transfers::{MAX_DESCRIPTION_BYTES, Report, Source, Transfer};
 use hearth_kinds::backup::Item;
-use hearth_kinds::backup_target::Retention;
+use hearth_kinds::backup_target::MassChange;
 use hearth_meta::name::{check_dns_label, check_dns_subdomain};
 
-use super::Machine;
+use super::changes::{Comparison, Loss};
 use super::diagnosis::{Failure, shorten};
-use super::restic::{Call, Ending, Line, Message, Restic};
+use super::record::{Record, RecordFile, name_uploader};
+use super::restic::{Call, Ending, Line, Message, Restic, Summary};
+use super::{Machine, catalog};
 use crate::accounts::hashes;
 use crate::folders::mounts::mount_points;
 use crate::volumes::directory::Directory;
@@ -30,6 +34,12 @@ pub(super) const INCOMPLETE_TAG: &str = "incomplete=";
 
 /// A disk or a network that hangs must not keep an app stopped.
 const UPLOAD_PATIENCE: Duration = Duration::from_mins(10);
+/// With fewer files changed, the snapshots are compared only if those are most.
+const FEW_FILES: u64 = 5;
+/// restic reports these as errors, although no file is missing from the snapshot. A file that was deleted meanwhile is not
+/// there to be saved, and after a repair restic reads the files again whose data was lost.
+const HARMLESS_ERRORS: [&str; 3] =
+    ["no such file or directory", "storing the file again", "the repository could be damaged"];
 
 /// With their paths in the item.
 type Directories = Vec<(Directory, String)>;
@@ -37,7 +47,7 @@ type Directories = Vec<(Directory, String)>;
 impl Machine {
     pub(super) fn upload(
         &self,
-        restic: &Restic<'_>,
+        (restic, file): (&Restic<'_>, &RecordFile),
         label: &ItemLabel,
         source: &Source,
     ) -> Result<Transfer, Failure> {
@@ -65,37 +75,35 @@ impl Machine {
             check_source(directory, restic)?;
             view.add(format!("data/{path}").trim_end_matches('/'), directory)?;
         }
-        let host = format!("--host={HOST_PREFIX}{}", label.home);
-        let tags = format_tags(label)?;
-        let call = Call { directory: Some(&top), ..Call::new(&["backup", &host, &tags, "data", "hearth"]) };
-        let mut report = Report::default();
-        if let Source::Kept { unreadable, .. } = source {
-            report.unreadable.clone_from(unreadable);
-        }
-        let ending = restic.run(&call.within(UPLOAD_PATIENCE), |line| {
-            match line {
-                Line::Message(summary) if summary.message_type == "summary" => {
-                    report.snapshot.clone_from(&summary.snapshot_id);
-                    (report.bytes, report.added_bytes) = (
-                        summary.total_bytes_processed.saturating_sub(description.len() as u64),
-                        summary.data_added_packed,
-                    );
-                }
-                Line::Message(error) if error.message_type == "error" => note_unreadable(&mut report, error),
-                _ => {}
-            }
-            Ok(())
+        let (tags, uploader) = (format_tags(label)?, Some(name_uploader(&label.backup)));
+        let before = file.load()?;
+        file.update(|record| {
+            record.known.begin_upload(label);
+            record.is_unverified |= record.uploader.is_some() && record.uploader != uploader;
+            record.uploader = uploader;
         })?;
-        match (&report.snapshot, ending) {
-            (Some(_), Ending::Complete) if report.unreadable.is_empty() => Ok(Transfer::Done(report)),
-            (Some(id), _) if !report.unreadable.is_empty() => {
-                // A tag cannot be added to a snapshot on a target that refuses deletions.
-                let mark = Call::new(&["backup", &host, &format!("--tag={INCOMPLETE_TAG}{id}"), DESCRIPTION]);
-                restic.run(&Call { directory: Some(&top), ..mark }.within(UPLOAD_PATIENCE), |_| Ok(()))?;
-                Ok(Transfer::Done(report))
-            }
-            _ => Err(Failure::Other("restic saved no complete snapshot".into())),
+        let (mut item, summary, mut report) = save(restic, label, &tags, &top)?;
+        if let Source::Kept { unreadable, .. } = source {
+            report.unreadable.extend_from_slice(unreadable);
         }
+        report.bytes = summary.total_bytes_processed.saturating_sub(description.len() as u64);
+        item.is_incomplete = !report.unreadable.is_empty();
+        let paths = Vec::from_iter(directories.into_iter().map(|(_, path)| path));
+        let upload = Upload { restic, live: &top.join("data"), paths: &paths, summary: &summary };
+        let (change, is_undone) = upload.compare(&mut item, &before)?;
+        file.update(|record| {
+            if is_undone {
+                record.before_change.remove(&label.item);
+            }
+            if let Some(change) = &change {
+                record.before_change.insert(change.item.clone(), change.kept_snapshot.clone());
+            }
+            record.known.finish_upload(item.clone(), change);
+        })?;
+        if item.is_incomplete {
+            catalog::mark_incomplete(restic, &file.0, &item)?;
+        }
+        Ok(Transfer::Done(Report { changes: item.changes, ..report }))
     }
 
     /// The description and the directories. `None` if the sealed copy is lost.
@@ -125,6 +133,110 @@ impl Machine {
                 (copy.description, copy.directories)
             }
         }))
+    }
+}
+
+/// Runs restic on the view of an item.
+fn save(
+    restic: &Restic<'_>,
+    label: &ItemLabel,
+    tags: &str,
+    top: &Path,
+) -> Result<(SavedItem, Summary, Report), Failure> {
+    let host = format!("--host={HOST_PREFIX}{}", label.home);
+    let call = Call { directory: Some(top), ..Call::new(&["backup", &host, tags, "data", "hearth"]) };
+    let (mut report, mut saved, mut has_harmless_errors) = (Report::default(), None, false);
+    let ending = restic.run(&call.within(UPLOAD_PATIENCE), |line| {
+        match line {
+            Line::Message(last) if last.message_type == "summary" => {
+                (report.snapshot, report.added_bytes) = (last.snapshot_id.clone(), last.data_added_packed);
+                let describe =
+                    |id: &str| catalog::describe(label.clone(), id, &last.backup_start, &last.summary);
+                saved = last.snapshot_id.as_deref().and_then(describe).zip(Some(last.summary));
+            }
+            // The estimate of the size reads the directories on its own.
+            Line::Message(error) if error.message_type != "error" || error.during == "scan" => {}
+            Line::Message(error) if HARMLESS_ERRORS.iter().any(|it| error.error.message.contains(it)) => {
+                has_harmless_errors = true
+            }
+            Line::Message(error) => note_unreadable(&mut report, error),
+            Line::Text(_) => {}
+        }
+        Ok(())
+    })?;
+    let is_explained = ending == Ending::Complete || has_harmless_errors || !report.unreadable.is_empty();
+    let (item, summary) = saved
+        .filter(|_| is_explained)
+        .ok_or_else(|| Failure::Other("restic saved no complete snapshot".into()))?;
+    Ok((item, summary, report))
+}
+
+/// An item that was just saved, while its files can still be read.
+struct Upload<'a> {
+    restic: &'a Restic<'a>,
+    live: &'a Path,
+    paths: &'a [String],
+    summary: &'a Summary,
+}
+
+impl Upload<'_> {
+    /// Notes in the item how it differs from its last good backup, and returns the finding if most files are lost. The
+    /// second result says that this is no finding because it undoes the one before.
+    fn compare(&self, item: &mut SavedItem, before: &Record) -> Result<(Option<MassChange>, bool), Failure> {
+        let baseline = before.known.find_baseline(&item.label);
+        let files_before = baseline.as_ref().map_or(0, |baseline| baseline.files);
+        item.changes =
+            Some(catalog::count_changes(item, self.summary, files_before + u64::from(baseline.is_some())));
+        // Files that could not be read would look deleted.
+        let Some(baseline) = baseline.filter(|_| !item.is_incomplete && !self.paths.is_empty()) else {
+            return Ok((None, false));
+        };
+        // restic has counted against the newest snapshot, whether or not that is good.
+        let is_of_item =
+            |it: &SavedItem| (&it.label.home, &it.label.item) == (&item.label.home, &item.label.item);
+        let is_parent = !before.known.has_unfinished_uploads()
+            && before.known.list().into_iter().rfind(is_of_item).as_ref() == Some(&baseline);
+        let touched = files_before.saturating_sub(self.summary.files_unmodified);
+        if is_parent && touched < FEW_FILES && touched * 2 <= files_before {
+            return Ok((None, false));
+        }
+        let (name, after) = (item.label.item.clone(), item.snapshot.clone());
+        let compare_with = |before: &str| {
+            Comparison {
+                restic: self.restic,
+                live: self.live,
+                directories: self.paths,
+                item: &name,
+                before,
+                after: &after,
+            }
+            .run()
+        };
+        let loss = match compare_with(&baseline.snapshot) {
+            Ok(outcome) => {
+                item.changes = Some(outcome.changes);
+                outcome.loss
+            }
+            // Keeping a backup too many is the smaller harm.
+            Err(Failure::Other(_)) => {
+                self.restic.job.advance(0)?;
+                (touched * 2 > files_before).then_some(Loss { directory: None, files: touched, files_before })
+            }
+            Err(failure) => return Err(failure),
+        };
+        // A restore of the files from before a change replaces as many as the change did.
+        let is_undone = |earlier: &String| {
+            item.files * 3 >= files_before
+                && compare_with(earlier).is_ok_and(|outcome| outcome.loss.is_none())
+        };
+        let Some(Loss { directory, files, files_before }) = loss else { return Ok((None, false)) };
+        if before.before_change.get(&name).is_some_and(is_undone) {
+            return Ok((None, true));
+        }
+        Ok((
+            Some(MassChange { directory, ..describe_mass_change(&baseline, item, files, files_before) }),
+            false,
+        ))
     }
 }
 
@@ -167,34 +279,5 @@ pub(super) fn note_unreadable(report: &mut Report, error: &Message) {
         let name = error.item.split_once("/data/").map_or(error.item.as_str(), |(_, name)| name);
         let cause = error.error.message.rsplit(": ").next().unwrap_or_default();
         report.unreadable.push(shorten(&format!("{}: {cause}", name.trim_start_matches('/'))));
-    }
-}
-
-/// restic counts only the periods in which an item has a snapshot, so a long failure removes nothing.
-pub(super) fn prune(
-    restic: &Restic<'_>,
-    home: &str,
-    items: &[String],
-    keep: &Retention,
-) -> Result<(), Failure> {
-    check_dns_label(home).map_err(BackendError::Rejected)?;
-    items.iter().try_for_each(|item| check_item(item))?;
-    if items.is_empty() {
-        return Ok(());
-    }
-    // Otherwise a backup after a mistake would replace the good one of the same day.
-    let mut call = Call::new(&["forget", "--prune", "--quiet", "--keep-within=2d"]);
-    call.arguments.extend([
-        format!("--host={HOST_PREFIX}{home}"),
-        format!("--keep-daily={}", keep.daily.max(1)),
-        format!("--keep-weekly={}", keep.weekly.max(0)),
-        format!("--keep-monthly={}", keep.monthly.max(0)),
-    ]);
-    call.arguments.extend(items.iter().map(|item| format!("--tag={ITEM_TAG}{item}")));
-    match restic.run(&call, |_| Ok(()))? {
-        Ending::Complete => Ok(()),
-        Ending::Incomplete => {
-            Err(Failure::Other("The target refuses deletions; if it should, set spec.appendOnly".into()))
-        }
     }
 }

@@ -12,16 +12,21 @@ use hearth_backends::Backends;
 use hearth_backends::contract::backups::{self, BackupFixture, complete, finish};
 use hearth_backends::folders::FolderRef;
 use hearth_backends::remote::Remote;
-use hearth_backends::repositories::{Connection, ItemLabel, Target};
+use hearth_backends::repositories::{Connection, ItemLabel, Series, Target};
+use hearth_backends::target_record::Contents;
 use hearth_backends::transfers::{Destination, Report, Saved, Selection, Source, Transfer, Work};
 use hearth_backends::volumes::DataDir;
-use hearth_kinds::backup_target::Location;
+use hearth_kinds::backup_target::{Location, Retention};
 use hearth_linux::{LinuxBackups, LinuxFolders, LinuxRelay, LinuxVolumes};
 use serde_json::Value;
 use tempfile::TempDir;
 
+mod changes;
+mod damage;
 mod files;
 mod joined;
+mod network;
+mod pruning;
 mod state;
 mod targets;
 
@@ -87,6 +92,37 @@ impl Fixture {
         self.open(Target { location: self.location(), ..target(&serde_json::json!({})) }).await
     }
 
+    /// Opens a copy of the repository whose key takes no time to derive.
+    async fn open_quick(&self, target: Target, directory: &str) -> Target {
+        self.shell(&format!("mkdir -p {directory}; cp -r {QUICK_REPOSITORY}/. {directory}"));
+        assert_eq!(self.backends.repositories.connect(&target, Some(QUICK_KEY)).await, Ok(Connection::Open));
+        target
+    }
+
+    async fn open_quick_folder(&self) -> Target {
+        self.open_quick(Target { location: self.location(), ..target(&serde_json::json!({})) }, "repository")
+            .await
+    }
+
+    /// All that a Backup of the photos asks for, without the pruning.
+    async fn back_up(&self, target: &Target) -> Report {
+        self.complete(survey(target)).await;
+        let report = self.complete(upload_photos(target)).await;
+        self.complete(survey(target)).await;
+        report
+    }
+
+    async fn contents(&self, target: &Target) -> Contents {
+        self.backends.repositories.inspect(&target.uid).await.unwrap().contents.unwrap()
+    }
+
+    /// Runs a script in which `restic` uses the repository in this directory.
+    fn with_restic(&self, repository: &str, script: &str) -> String {
+        self.shell(&format!(
+            "export RESTIC_PASSWORD_FILE=$PWD/state/target/key RESTIC_REPOSITORY=$PWD/{repository} RESTIC_CACHE_DIR=$PWD/cache\n{script}"
+        ))
+    }
+
     async fn complete(&self, work: Work) -> Report {
         complete(&*self.backends.transfers, &work).await
     }
@@ -121,6 +157,8 @@ impl Drop for Fixture {
     }
 }
 
+const QUICK_REPOSITORY: &str = concat!(env!("CARGO_MANIFEST_DIR"), "/../../../testbed/machine/repository");
+const QUICK_KEY: &str = "0000-1111-2222-3333-4444-5555-6666-7777";
 const PHOTOS: &str = "folders/household/photos";
 
 fn photos() -> FolderRef {
@@ -143,7 +181,20 @@ fn label(item: &str) -> ItemLabel {
     ItemLabel { home: "home".into(), backup: "monday".into(), item: item.into(), ..ItemLabel::default() }
 }
 
-pub(crate) fn upload_photos(target: &Target) -> Work {
+pub(crate) fn survey(target: &Target) -> Work {
+    Work::Survey { target: target.clone(), home: "home".into(), backup: "monday".into() }
+}
+
+fn check(target: &Target, percent: i32) -> Work {
+    Work::Check { target: target.clone(), percent, every_days: 7 }
+}
+
+fn prune(target: &Target, keep: Retention) -> Work {
+    let series = vec![Series { home: "home".into(), item: "folder/photos".into(), uid: None, since: None }];
+    Work::Prune { target: target.clone(), series, keep, removes_waste: true }
+}
+
+fn upload_photos(target: &Target) -> Work {
     Work::Upload {
         target: target.clone(),
         label: label("folder/photos"),

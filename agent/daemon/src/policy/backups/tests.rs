@@ -102,6 +102,10 @@ async fn hashes_go_only_to_an_approved_place() {
             )
             .await,
             ask(&agent, RepositoriesRequest::SavedItems(target(folder))).await,
+            transfer(&agent, Work::Survey { target: target(folder), home: "a".into(), backup: "b".into() })
+                .await,
+            transfer(&agent, Work::Repair { target: target(folder) }).await,
+            transfer(&agent, Work::Salvage { target: target(folder), home: "a".into() }).await,
         ];
         assert!(answers.iter().all(|answer| *answer == answers[0]), "{answers:?}");
         answers[0]

@@ -61,6 +61,9 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
         );
         checks.extend([disks, drives, vitals, updates].concat());
     }
+    if let Some(machine) = machine {
+        checks.extend(super::backups::check_backups(store, machine).await);
+    }
     checks.extend(objects::check_admins(store));
     checks.push(clock::check_server_clock(store, &parts.started));
     checks.extend(store::check_running_store(store, parts.started.age(clock)));

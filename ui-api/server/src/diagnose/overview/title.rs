@@ -61,6 +61,12 @@ pub(super) fn of(issue: &Issue) -> String {
         D::Status(Reason::Drifted) => "NAME was changed outside Hearth",
         D::ApprovalOnMachine | D::Status(Reason::ApprovalRequired) => "NAME waits for an approval",
         D::Status(Reason::BackupFailed) => "The backup to NAME has failed",
+        D::Status(Reason::BackupDamaged) => "The backups on NAME are damaged",
+        D::Status(Reason::BackupsVanished) => "Backups have disappeared from NAME",
+        D::Status(Reason::FilesChanged) => {
+            let item = issue.params.get("item").map_or("an app or a folder", String::as_str);
+            return format!("Most files of {item} have changed or vanished");
+        }
         D::Status(Reason::BackupOverdue) => "The backup to NAME is overdue",
         D::Status(Reason::BackupTargetUnavailable) => "Backups cannot reach NAME",
         D::Status(Reason::BackupKeyUnconfirmed) => "The key of the backups on NAME must be kept elsewhere",

@@ -87,7 +87,7 @@ async fn long_damage_costs_only_the_damaged_file() {
         "cp -a {PHOTOS} expected; for name in a b c; do echo live > {PHOTOS}/$name; done
          pack=$(ls -S repository/data/*/* | head -1); printf damage | dd of=$pack bs=1 seek=1000 conv=notrunc status=none"
     ));
-    assert!(fixture.fail(Work::Check { target, percent: 100 }).await.contains("are damaged"));
+    assert!(fixture.fail(super::check(&target, 100)).await.contains("are damaged"));
     let report = fixture.complete(restore_photos(&from, &[])).await;
     let damaged = report.unreadable[0].split(':').next().unwrap();
     let restored = fixture.shell(&format!(

@@ -10,13 +10,13 @@ use hearth_backends::transfers::Work;
 use hearth_kinds::backup_target::Retention;
 use serde_json::json;
 
-use super::{Fixture, PHOTOS, restore_photos, target, upload_photos};
+use super::{Fixture, PHOTOS, restore_photos, survey, target, upload_photos};
 
-struct Server(Child);
+pub(super) struct Server(Child);
 
 impl Server {
     /// Runs a script with a free port in `$PORT`, and returns that too.
-    fn start(fixture: &Fixture, script: &str) -> (Self, u16) {
+    pub(super) fn start(fixture: &Fixture, script: &str) -> (Self, u16) {
         let port = TcpListener::bind("127.0.0.1:0").unwrap().local_addr().unwrap().port();
         let mut shell = Command::new("bash");
         shell
@@ -82,8 +82,7 @@ async fn assert_failure(fixture: &Fixture, work: Work, cause: &str) {
 }
 
 fn prune(target: &Target) -> Work {
-    let keep = Retention { daily: 1, weekly: 0, monthly: 0 };
-    Work::Prune { target: target.clone(), home: "home".into(), items: vec!["folder/photos".into()], keep }
+    super::prune(target, Retention { daily: 1, weekly: 0, monthly: 0 })
 }
 
 /// Saves one more snapshot of the photos with restic alone, as the manual does.
@@ -128,16 +127,16 @@ async fn long_bare_mount_point_stays_empty() {
     round_trip(&fixture, &target).await;
     fixture.shell("umount nas");
     assert_refused(&fixture, &target, "not at their place").await;
-    for work in [Work::Open { target: target.clone() }, upload_photos(&target)] {
+    for work in [survey(&target), upload_photos(&target)] {
         assert_failure(&fixture, work, "target: The backups are not at their place").await;
     }
     assert_eq!(fixture.shell("ls -A nas"), "");
     fixture.shell("RESTIC_PASSWORD_FILE=state/target/key restic -q -r nas init");
-    assert_failure(&fixture, Work::Open { target }, "is at this place instead of").await;
+    assert_failure(&fixture, survey(&target), "is at this place instead of").await;
 }
 
 #[tokio::test]
-async fn long_prune_follows_a_crash_and_a_long_failure() {
+async fn long_prune_removes_the_lock_of_a_crash() {
     let Some(fixture) = Fixture::new() else { return };
     let target = target(&json!({ "folder": fixture.path("repository") }));
     round_trip(&fixture, &target).await;
@@ -149,14 +148,9 @@ async fn long_prune_follows_a_crash_and_a_long_failure() {
         r#"RESTIC_PASSWORD_FILE=state/target/key restic -r repository --no-cache check --read-data --limit-download 1 >/dev/null & pid=$!
            until [ -n "$(ls repository/locks | grep -v tmp)" ]; do sleep 0.02; done; kill -9 $pid; wait $pid || true"#,
     );
+    fixture.complete(survey(&target)).await;
     fixture.complete(prune(&target)).await;
-    // restic keeps apart what was saved from another directory, so the newest old one stands for a long failure.
-    let listed = fixture.backends.repositories.list(&target).await.unwrap();
-    assert_eq!(
-        Vec::from_iter(listed.iter().map(|it| it.time.0.to_string()[..7].to_owned()))[..2],
-        ["2020-02", "2020-02"]
-    );
-    assert_eq!(listed.len(), 3);
+    assert_eq!(fixture.backends.repositories.list(&target).await.unwrap().len(), 1);
 }
 
 #[tokio::test]
@@ -172,10 +166,11 @@ async fn long_append_only_rest_server_keeps_everything() {
     );
     assert_refused(&fixture, &signed_in(target.clone(), "anna", "wrong"), "refuses the credentials").await;
     round_trip(&fixture, &target).await;
-    fixture.complete(Work::Open { target: target.clone() }).await;
+    fixture.complete(survey(&target)).await;
     for time in ["2020-01-01", "2020-02-01"] {
         backdate(&fixture, "rest/family", time);
     }
+    fixture.complete(survey(&target)).await;
     assert_failure(&fixture, prune(&target), "appendOnly").await;
     fixture.shell(&format!("head -c 60000000 /dev/urandom > {PHOTOS}/film"));
     assert_failure(&fixture, upload_photos(&target), "target: The target is full").await;
@@ -222,7 +217,7 @@ async fn long_sftp_server_takes_a_key_or_a_password() {
     assert_refused(&fixture, &signed_in(second.clone(), "", "wrong"), "refuses the credentials").await;
     fixture.open(signed_in(second, "", "it is $HOME")).await;
     fixture.shell("sed -i \"s|ssh-ed25519 .*|$(cut -d' ' -f1,2 authorized)|\" state/target/known_hosts");
-    assert_failure(&fixture, Work::Open { target }, "another host key").await;
+    assert_failure(&fixture, survey(&target), "another host key").await;
 }
 
 #[tokio::test]

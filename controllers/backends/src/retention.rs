@@ -1,0 +1,94 @@
+//! Which backups of an item are no longer kept.
+//!
+//! The rules are those of `restic forget`, which cannot be used itself: it would count incomplete snapshots, and those of
+//! an earlier app or person with the same name.
+
+use std::collections::BTreeSet;
+
+use hearth_kinds::backup_target::Retention;
+use hearth_meta::{SignedDuration, Timestamp};
+
+use crate::repositories::{SavedItem, Series};
+
+/// Otherwise a backup after a mistake would replace the good one of the same day.
+const KEPT_WITHIN: SignedDuration = SignedDuration::from_hours(48);
+
+/// Returns the IDs of the snapshots to remove. Periods without a good backup do not count, so a long failure removes none.
+pub fn find_expired(saved: &[SavedItem], series: &Series, keep: &Retention, now: Timestamp) -> Vec<String> {
+    let mut all = Vec::from_iter(saved.iter().filter(|item| series.contains(item)));
+    all.sort_by_key(|item| std::cmp::Reverse(item.time.0));
+    // A clock that was ahead must not use up the periods.
+    all.retain(|item| item.time.0 <= now);
+    let good = Vec::from_iter(all.iter().copied().filter(|item| item.is_good()));
+    // An incomplete snapshot may have the only copy of a file, so those get their own turn.
+    let kept = &select_kept(&good, keep) | &select_kept(&all, keep);
+    let expired = all.iter().filter(|item| !item.is_held && !kept.contains(item.snapshot.as_str()));
+    expired.map(|item| item.snapshot.clone()).collect()
+}
+
+/// `items` begins with the newest.
+fn select_kept<'a>(items: &[&'a SavedItem], keep: &Retention) -> BTreeSet<&'a str> {
+    let Some(newest) = items.first() else { return BTreeSet::new() };
+    let recent = items.iter().filter(|item| newest.time.0.duration_since(item.time.0) < KEPT_WITHIN);
+    let mut kept = BTreeSet::from_iter(recent.map(|item| item.snapshot.as_str()));
+    for (count, period) in [(keep.daily.max(1), "%F"), (keep.weekly, "%G-%V"), (keep.monthly, "%Y-%m")] {
+        let periods = items.chunk_by(|one, other| format_local(one, period) == format_local(other, period));
+        // The oldest one stays while there are periods left, which makes the history as long as it can be.
+        let candidates = periods.map(|items| items[0]).chain(items.last().copied());
+        kept.extend(candidates.take(count.try_into().unwrap_or(0)).map(|item| item.snapshot.as_str()));
+    }
+    kept
+}
+
+fn format_local(item: &SavedItem, format: &str) -> String {
+    let local = item.time.0.checked_add(SignedDuration::from_secs(item.utc_offset_seconds.into()));
+    local.unwrap_or(item.time.0).strftime(format).to_string()
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_kinds::backup_target::Retention;
+    use hearth_meta::Time;
+
+    use super::find_expired;
+    use crate::repositories::{ItemLabel, SavedItem, Series};
+
+    /// Each letter is the backup of one day of March: good, incomplete, held, of an earlier app, or without a UID.
+    fn expired_days(days: &str, created_on: usize) -> Vec<usize> {
+        let time = |day: usize| Time(format!("2026-03-{day:02}T03:30:00Z").parse().unwrap());
+        let item = |(index, letter): (usize, char)| SavedItem {
+            label: ItemLabel {
+                item: "app/notes".into(),
+                uid: (letter != 'n').then(|| if letter == 'e' { "earlier" } else { "own" }.into()),
+                ..ItemLabel::default()
+            },
+            snapshot: (index + 1).to_string(),
+            time: time(index + 1),
+            bytes: 0,
+            files: 0,
+            is_incomplete: letter == 'i',
+            is_damaged: false,
+            is_held: letter == 'h',
+            changes: None,
+            utc_offset_seconds: 0,
+        };
+        let saved = Vec::from_iter(days.chars().enumerate().map(item));
+        let (uid, since) = (Some("own".into()), Some(time(created_on)));
+        let series = Series { home: String::new(), item: "app/notes".into(), uid, since };
+        let expired =
+            find_expired(&saved, &series, &Retention { daily: 3, weekly: 0, monthly: 0 }, time(9).0);
+        expired.iter().rev().map(|day| day.parse().unwrap()).collect()
+    }
+
+    #[test]
+    fn counts_only_good_backups_of_the_same_object() {
+        assert_eq!(expired_days("ggggg", 1), [1, 2]);
+        assert_eq!(expired_days("gggiiiiig", 1), [1, 4, 5, 6]);
+        assert_eq!(expired_days("ghgggg", 1), [1, 3]);
+        assert_eq!(expired_days("eeegggg", 4), [4]);
+        // Snapshots without a UID belong to the app that existed at their time.
+        assert_eq!(expired_days("nnnnggg", 3), [3, 4]);
+        // The last three are dated after today.
+        assert_eq!(expired_days("eeeeeegggggg", 7), [0; 0]);
+    }
+}

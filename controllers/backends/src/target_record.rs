@@ -1,0 +1,232 @@
+//! What a machine knows about the backups on one target. The real backend and the fake one keep it by the same rules.
+//!
+//! A snapshot counts as complete only once its upload has said so, and a finding ends only when it is disproved or an admin
+//! accepts it.
+
+use std::collections::{BTreeMap, BTreeSet};
+
+use hearth_kinds::backup_target::{Damage, MassChange, Vanished};
+use hearth_meta::{SignedDuration, Time};
+use serde::{Deserialize, Serialize};
+
+use crate::repositories::{ItemLabel, SavedItem};
+
+const MAX_NAMED_FILES: usize = 20;
+/// Each one keeps a backup. The oldest matter most, since they have the data from before the first change.
+const MAX_CHANGES_OF_ITEM: usize = 5;
+const ID_LENGTH: usize = 12;
+
+#[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct TargetRecord {
+    /// The lineage of the store that has surveyed it.
+    home: String,
+    surveyed_at: Option<Time>,
+    /// Oldest first.
+    saved: Vec<SavedItem>,
+    /// The uploads that have not ended. A snapshot that one of them has left may lack files.
+    begun: Vec<ItemLabel>,
+    /// Why the repository could not be opened although its place was reached.
+    pub unusable: Option<String>,
+    damage: Option<Damage>,
+    /// While there is damage: the snapshots that are shown to be free of it. A newer one may use the same bytes.
+    sound: BTreeSet<String>,
+    vanished: Option<Vanished>,
+    mass_changes: Vec<MassChange>,
+}
+
+/// The part of a [`TargetRecord`] that the status of the target shows.
+#[derive(Clone, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct Contents {
+    /// Before the first survey, nothing is known about the snapshots.
+    pub is_surveyed: bool,
+    /// The newest good snapshot of each app, each Folder and the home of this installation.
+    pub newest: Vec<SavedItem>,
+    pub unusable: Option<String>,
+    pub damage: Option<Damage>,
+    pub vanished: Option<Vanished>,
+    pub mass_changes: Vec<MassChange>,
+}
+
+/// The paths of the files with damaged data, by the IDs of their snapshots.
+pub type DamagedFiles = BTreeMap<String, BTreeSet<String>>;
+
+impl TargetRecord {
+    pub fn contents(&self) -> Contents {
+        let good = self.list().into_iter().filter(|item| item.label.home == self.home && item.is_good());
+        let newest = BTreeMap::from_iter(good.map(|it| ((it.label.item.clone(), it.label.uid.clone()), it)));
+        Contents {
+            is_surveyed: self.surveyed_at.is_some(),
+            newest: newest.into_values().collect(),
+            unusable: self.unusable.clone(),
+            damage: self.damage.clone(),
+            vanished: self.vanished.clone(),
+            mass_changes: self.mass_changes.clone(),
+        }
+    }
+
+    /// Oldest first.
+    pub fn list(&self) -> Vec<SavedItem> {
+        self.saved.iter().map(|item| self.add_findings(item.clone())).collect()
+    }
+
+    pub fn snapshots(&self) -> BTreeSet<String> {
+        self.saved.iter().map(|item| item.snapshot.clone()).collect()
+    }
+
+    pub fn is_damaged(&self) -> bool {
+        self.damage.is_some()
+    }
+
+    pub fn has_unfinished_uploads(&self) -> bool {
+        !self.begun.is_empty()
+    }
+
+    /// Adds what the repository does not say about a listed snapshot.
+    pub fn complete(&self, mut item: SavedItem) -> SavedItem {
+        match self.saved.iter().find(|known| known.snapshot == item.snapshot) {
+            Some(known) => {
+                item.is_incomplete |= known.is_incomplete;
+                item.changes = known.changes.or(item.changes);
+            }
+            None => item.is_incomplete |= self.begun.contains(&item.label),
+        }
+        self.add_findings(item)
+    }
+
+    fn add_findings(&self, item: SavedItem) -> SavedItem {
+        SavedItem {
+            is_damaged: self.damage.is_some() && !self.sound.contains(&item.snapshot),
+            is_held: self.mass_changes.iter().any(|change| change.kept_snapshot == item.snapshot),
+            ..item
+        }
+    }
+
+    /// The good snapshot that the next one with this label is compared with.
+    pub fn find_baseline(&self, label: &ItemLabel) -> Option<SavedItem> {
+        self.list().into_iter().rfind(|item| {
+            let known = &item.label;
+            (&known.home, &known.item) == (&label.home, &label.item)
+                && (known.uid.is_none() || known.uid == label.uid)
+                && item.is_good()
+        })
+    }
+
+    pub fn begin_upload(&mut self, label: &ItemLabel) {
+        self.begun.push(label.clone());
+    }
+
+    pub fn finish_upload(&mut self, item: SavedItem, change: Option<MassChange>) {
+        if let Some(index) = self.begun.iter().position(|label| *label == item.label) {
+            self.begun.remove(index);
+        }
+        let earlier = self.mass_changes.iter().filter(|change| change.item == item.label.item).count();
+        self.mass_changes.extend(change.filter(|_| earlier < MAX_CHANGES_OF_ITEM));
+        self.saved.push(item);
+    }
+
+    /// Takes over the list of a repository in which no upload runs.
+    pub fn survey(&mut self, home: &str, listed: Vec<SavedItem>, now: &Time) {
+        home.clone_into(&mut self.home);
+        self.note_missing(&self.snapshots(), &listed, now);
+        self.saved = listed.into_iter().map(|item| self.complete(item)).collect();
+        self.begun.clear();
+        self.surveyed_at = Some(now.clone());
+    }
+
+    /// `expected` are the snapshots that were known before the repository was listed.
+    pub fn note_missing(&mut self, expected: &BTreeSet<String>, listed: &[SavedItem], now: &Time) {
+        let present = BTreeSet::from_iter(listed.iter().map(|item| &item.snapshot));
+        let is_missing =
+            |it: &mut SavedItem| expected.contains(&it.snapshot) && !present.contains(&it.snapshot);
+        let mut missing = Vec::from_iter(self.saved.extract_if(.., is_missing));
+        // Another installation that makes backups here also removes its old ones.
+        let is_recent = |item: &&SavedItem| {
+            let age = |then: &Time| then.0.duration_since(item.time.0);
+            self.surveyed_at.as_ref().is_some_and(|then| age(then) < SignedDuration::from_hours(24))
+        };
+        let active = BTreeSet::from_iter(listed.iter().filter(is_recent).map(|item| &item.label.home));
+        missing.retain(|item| item.label.home == self.home || !active.contains(&item.label.home));
+        let Some(first) = missing.first() else { return };
+        let (since, earlier, items) = match self.vanished.take() {
+            Some(Vanished { since, snapshots, items, .. }) => (since, snapshots, items),
+            None => (now.clone(), 0, Vec::new()),
+        };
+        let items = items.into_iter().chain(missing.iter().map(|item| item.label.item.clone()));
+        self.vanished = Some(Vanished {
+            id: finding_id("vanished", &first.snapshot),
+            since,
+            snapshots: earlier.saturating_add(missing.len().try_into().unwrap_or(i64::MAX)),
+            items: BTreeSet::from_iter(items).into_iter().collect(),
+        });
+    }
+
+    /// Call it before the snapshots are removed, so that they are not missed after a crash.
+    pub fn forget(&mut self, snapshots: &[String]) {
+        self.saved.retain(|item| !snapshots.contains(&item.snapshot));
+    }
+
+    /// A repair has saved what is left of a snapshot under a new ID.
+    pub fn replace(&mut self, original: &str, repaired: &str) {
+        for change in self.mass_changes.iter_mut().filter(|change| change.kept_snapshot == original) {
+            repaired.clone_into(&mut change.kept_snapshot);
+        }
+        self.saved.retain(|item| item.snapshot != original);
+    }
+
+    /// `examined` are the snapshots that were searched for the damaged data. All others count as damaged.
+    pub fn note_damage(
+        &mut self,
+        cause: &str,
+        examined: &BTreeSet<String>,
+        files: &DamagedFiles,
+        now: &Time,
+    ) {
+        self.sound = examined.iter().filter(|id| !files.contains_key(*id)).cloned().collect();
+        let damaged = || self.saved.iter().filter(|item| !self.sound.contains(&item.snapshot));
+        let named = BTreeSet::from_iter(damaged().flat_map(|item| {
+            files.get(&item.snapshot).into_iter().flatten().map(|path| format!("{}/{path}", item.label.item))
+        }));
+        self.damage = Some(Damage {
+            since: self.damage.as_ref().map_or(now, |known| &known.since).clone(),
+            cause: cause.to_owned(),
+            items: BTreeSet::from_iter(damaged().map(|item| item.label.item.clone())).into_iter().collect(),
+            file_count: named.len().try_into().unwrap_or(i64::MAX),
+            files: named.into_iter().take(MAX_NAMED_FILES).collect(),
+        });
+    }
+
+    pub fn clear_damage(&mut self) {
+        (self.damage, self.sound) = (None, BTreeSet::new());
+    }
+
+    /// Ends the findings with these IDs. Damage cannot be accepted.
+    pub fn accept(&mut self, ids: &[String]) {
+        self.vanished.take_if(|vanished| ids.contains(&vanished.id));
+        self.mass_changes.retain(|change| !ids.contains(&change.id));
+    }
+}
+
+/// Compares the snapshot `found` with the one before it.
+pub fn describe_mass_change(
+    kept: &SavedItem,
+    found: &SavedItem,
+    files: u64,
+    files_before: u64,
+) -> MassChange {
+    MassChange {
+        id: finding_id("changed", &found.snapshot),
+        item: found.label.item.clone(),
+        directory: None,
+        since: found.time.clone(),
+        files: files.try_into().unwrap_or(i64::MAX),
+        files_before: files_before.try_into().unwrap_or(i64::MAX),
+        kept_backup: kept.label.backup.clone(),
+        kept_snapshot: kept.snapshot.clone(),
+    }
+}
+
+fn finding_id(sort: &str, snapshot: &str) -> String {
+    format!("{sort}-{}", &snapshot[snapshot.len().saturating_sub(ID_LENGTH)..])
+}

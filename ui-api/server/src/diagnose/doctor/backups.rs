@@ -1,0 +1,68 @@
+//! Reports the answer of [`crate::safety`]. What a target's own status reports already becomes no second issue.
+
+use hearth_api::doctor::Check;
+use hearth_api::safety::{ItemSafety, Verdict};
+use hearth_engine::Store;
+use hearth_kinds::backup::Item;
+use hearth_meta::ObjectRef;
+
+use super::backends::with_timeout;
+use crate::machine::MachineAccess;
+use crate::safety::{Situation, describe};
+
+const CHECKS: [(&str, Verdict, &str); 4] = [
+    (
+        "backup-drive",
+        Verdict::SameHardware,
+        "add a target on another drive with `hearth backup add`, or move the data",
+    ),
+    ("backup-missing", Verdict::Missing, "plug it in, or add another target with `hearth backup add`"),
+    ("backup-overdue", Verdict::Overdue, "run `hearth backup now`"),
+    (
+        "backup-hardware",
+        Verdict::UnknownHardware,
+        "see the drives with `hearth backup status`, and add a target elsewhere if in doubt",
+    ),
+];
+
+pub(super) async fn check_backups(store: &Store, machine: &MachineAccess) -> Vec<Check> {
+    let situation = match with_timeout(Situation::read(store, machine)).await {
+        Ok(situation) => situation,
+        Err(error) => return vec![super::vitals::unreadable("backups", &error)],
+    };
+    let safety = situation.assess();
+    let check = |&(name, verdict, next): &(&str, Verdict, &str)| {
+        let is_reported = |item: &ItemSafety| {
+            matches!(verdict, Verdict::Missing | Verdict::Overdue)
+                && item
+                    .backups
+                    .iter()
+                    .any(|backup| backup.verdict == verdict && situation.reports_fault(&backup.target))
+        };
+        let items =
+            Vec::from_iter(safety.items.iter().filter(|item| item.verdict == verdict && !is_reported(item)));
+        let affects = items.iter().filter_map(|item| find_reference(&item.item)).collect();
+        let names = Vec::from_iter(items.iter().map(|item| item.item.as_str()));
+        (!items.is_empty())
+            .then(|| Check { affects, ..Check::warning(name, describe(verdict, &names), next) })
+    };
+    let mut checks = Vec::from_iter(CHECKS.iter().filter_map(check));
+    if checks.iter().all(|check| check.message != safety.message) {
+        checks.push(match safety.verdict {
+            Verdict::Safe => Check::ok("backups", safety.message),
+            _ if safety.targets.is_empty() => {
+                Check::warning("backups", safety.message, "add a target with `hearth backup add`")
+            }
+            _ => Check::warning("backups", safety.message, "see `hearth backup status`"),
+        });
+    }
+    checks
+}
+
+fn find_reference(item: &str) -> Option<ObjectRef> {
+    match item.parse().ok()? {
+        Item::Home => None,
+        Item::Folder { namespace, name } => Some(ObjectRef::namespaced("Folder", &namespace, &name)),
+        Item::App { namespace, name } => Some(ObjectRef::namespaced("App", &namespace, &name)),
+    }
+}

@@ -1,0 +1,273 @@
+//! The one answer to "is this safe?", which every screen, command and notification shows.
+//!
+//! [`Situation::assess`] is a pure function. `read` collects its input from the store and the machines, anew for each
+//! request, so that a moved folder or a pulled drive changes the answer at once. It wakes no disk.
+
+use std::collections::BTreeMap;
+
+use hearth_api::safety::{DiskSafety, ItemBackup, ItemSafety, PlaceSafety, Safety, TargetSafety, Verdict};
+use hearth_backends::repositories;
+use hearth_backends::sensors::Mount;
+use hearth_kinds::backup::Item;
+use hearth_kinds::backup_target::LatestBackup;
+use hearth_kinds::hardware::Hardware;
+use hearth_kinds::{BackupTarget, BackupTargetStatus};
+use hearth_meta::node::MAIN;
+use hearth_meta::{SignedDuration, Timestamp};
+
+mod read;
+mod site;
+#[cfg(test)]
+mod tests;
+
+use site::{Presence, Separation, Site};
+
+const MAX_NAMED: usize = 5;
+/// How late the first backup of an item may be.
+const GRACE: SignedDuration = SignedDuration::from_hours(24);
+
+pub(crate) struct Situation {
+    now: Timestamp,
+    items: Vec<Data>,
+    targets: Vec<BackupTarget>,
+    /// The Disks by name, and without a name the disk of Hearth's own data.
+    disks: Vec<(Option<String>, Site)>,
+    /// Those of the first machine.
+    mounts: Vec<Mount>,
+    /// The file systems on the first machine that could hold a repository.
+    attached: Vec<repositories::Disk>,
+}
+
+/// An app, a Folder or the home.
+struct Data {
+    item: String,
+    uid: Option<String>,
+    created_at: Option<Timestamp>,
+    site: Site,
+    /// The items of the Folders that an app's data directories have become.
+    folders: Vec<String>,
+}
+
+pub(crate) enum Place {
+    /// The UUID of a file system.
+    Disk(String),
+    Folder(String),
+}
+
+/// A target, and where it is now.
+struct Located<'a> {
+    name: &'a str,
+    target: &'a BackupTarget,
+    status: BackupTargetStatus,
+    site: Site,
+    presence: Presence,
+}
+
+impl Situation {
+    pub(crate) fn assess(&self) -> Safety {
+        let targets = Vec::from_iter(self.targets.iter().map(|target| self.locate(target)));
+        let mut items = Vec::from_iter(self.items.iter().map(|data| self.assess_item(data, &targets)));
+        let own = BTreeMap::from_iter(items.iter().map(|item| (item.item.clone(), item.verdict)));
+        for (item, data) in items.iter_mut().zip(&self.items) {
+            let of_folders = data.folders.iter().filter_map(|folder| own.get(folder).copied());
+            item.verdict = of_folders.fold(item.verdict, Verdict::max);
+        }
+        items.sort_by_key(|item| (item.verdict == Verdict::Excluded, std::cmp::Reverse(item.verdict)));
+        let (verdict, names) = find_worst(items.iter().map(|item| (item.item.as_str(), item.verdict)));
+        let included = items.iter().filter(|item| item.verdict != Verdict::Excluded);
+        let times = included.map(|item| item.backups.first()?.time.as_deref()?.parse::<Timestamp>().ok());
+        let excluded = Vec::from_iter(
+            items.iter().filter(|it| it.verdict == Verdict::Excluded).map(|it| it.item.as_str()),
+        );
+        Safety {
+            verdict,
+            message: match verdict {
+                _ if targets.is_empty() => "nothing is backed up".into(),
+                Verdict::Safe => describe(verdict, &excluded),
+                _ => describe(verdict, &names),
+            },
+            backed_up_at: times.min().flatten().map(|time| time.to_string()),
+            targets: targets.iter().map(|target| assess_target(target, &items)).collect(),
+            disks: self
+                .disks
+                .iter()
+                .map(|(disk, site)| self.assess_disk(disk.clone(), site, &targets))
+                .collect(),
+            items,
+        }
+    }
+
+    pub(crate) fn assess_place(&self, place: &Place) -> PlaceSafety {
+        let hardware = match place {
+            Place::Disk(uuid) => site::find_attached(&self.attached, uuid),
+            Place::Folder(path) => Some(site::find_below(&self.mounts, path)),
+        };
+        let site = Site::on(
+            MAIN,
+            hardware.unwrap_or_else(|| vec![Hardware::unknown("a disk that is not plugged in")]),
+        );
+        let shared = self.items.iter().filter(|data| data.site.separation(&site) == Separation::Shared);
+        PlaceSafety { holds: shared.map(|data| data.item.clone()).collect(), hardware: site.hardware }
+    }
+
+    /// Whether the status of this target is an issue already.
+    pub(crate) fn reports_fault(&self, target: &str) -> bool {
+        let target = self.targets.iter().find(|it| it.metadata.name.as_deref() == Some(target));
+        let status = target.and_then(|target| target.status.as_ref());
+        let reason = status.and_then(|status| status.common.reason);
+        use hearth_meta::Reason as R;
+        matches!(
+            reason,
+            Some(
+                R::BackupTargetUnavailable
+                    | R::BackupFailed
+                    | R::BackupOverdue
+                    | R::BackupsVanished
+                    | R::BackupDamaged
+            )
+        )
+    }
+
+    fn locate<'a>(&self, target: &'a BackupTarget) -> Located<'a> {
+        let status = target.status.clone().unwrap_or_default();
+        let (hardware, mut presence) =
+            site::find_target(&target.spec.location, &status.hardware, &self.mounts, &self.attached);
+        // Whatever has taken the data may have taken the backups too.
+        if presence == Presence::Unplugged
+            && self.items.iter().any(|data| data.site.is_missing && data.site.node == MAIN)
+        {
+            presence = Presence::Missing;
+        }
+        let name = target.metadata.name.as_deref().unwrap_or_default();
+        Located { name, target, status, site: Site::on(MAIN, hardware), presence }
+    }
+
+    fn assess_item(&self, data: &Data, targets: &[Located<'_>]) -> ItemSafety {
+        let mut backups = Vec::from_iter(targets.iter().map(|target| self.assess_backup(data, target)));
+        backups.sort_by_key(|backup| (backup.verdict, std::cmp::Reverse(backup.time.clone())));
+        let best = backups.first().map_or(Verdict::NoBackup, |backup| backup.verdict);
+        // A target that has not seen the change yet must not hide it.
+        let has_changed = targets.iter().any(|target| target.has_mass_change(&data.item));
+        ItemSafety {
+            item: data.item.clone(),
+            verdict: if has_changed { best.max(Verdict::Changed) } else { best },
+            hardware: data.site.hardware.clone(),
+            backups,
+        }
+    }
+
+    fn assess_backup(&self, data: &Data, target: &Located<'_>) -> ItemBackup {
+        let status = &target.status;
+        let is_there = target.presence != Presence::Missing && status.unusable.is_none();
+        let latest = status.latest.iter().find(|latest| latest.item == data.item && latest.uid == data.uid);
+        let separation = data.site.separation(&target.site);
+        let verdict = match latest {
+            _ if target.excludes(&data.item) => Verdict::Excluded,
+            Some(_) if !is_there => Verdict::Missing,
+            Some(_) if separation == Separation::Shared => Verdict::SameHardware,
+            Some(_) if target.has_mass_change(&data.item) => Verdict::Changed,
+            Some(latest) if latest.overdue_at.0 <= self.now => Verdict::Overdue,
+            Some(_) if separation == Separation::Unknown => Verdict::UnknownHardware,
+            Some(_) => Verdict::Safe,
+            None if status.damage.as_ref().is_some_and(|damage| damage.items.contains(&data.item)) => {
+                Verdict::Damaged
+            }
+            None if status.vanished.as_ref().is_some_and(|gone| gone.items.contains(&data.item)) => {
+                Verdict::Missing
+            }
+            None if is_there
+                && separation != Separation::Shared
+                && self.is_first_backup_ahead(data, status) =>
+            {
+                Verdict::Pending
+            }
+            None => Verdict::NoBackup,
+        };
+        let latest = latest.filter(|_| is_there);
+        let field = |read: fn(&LatestBackup) -> String| latest.map(read);
+        ItemBackup {
+            target: target.name.to_owned(),
+            verdict,
+            backup: field(|it| it.backup.clone()),
+            snapshot: field(|it| it.snapshot.clone()),
+            time: field(|it| it.time.0.to_string()),
+        }
+    }
+
+    fn is_first_backup_ahead(&self, data: &Data, status: &BackupTargetStatus) -> bool {
+        let is_untried = status.last_attempt.as_ref().is_none_or(|attempt| {
+            // Creation times have whole seconds.
+            data.created_at.is_some_and(|created_at| attempt.time.0.as_second() <= created_at.as_second())
+        });
+        is_untried
+            && status.next_backup_at.as_ref().is_some_and(|next| self.now.duration_since(next.0) < GRACE)
+    }
+
+    fn assess_disk(&self, disk: Option<String>, site: &Site, targets: &[Located<'_>]) -> DiskSafety {
+        let shares = |target: &&Located<'_>| site.separation(&target.site) == Separation::Shared;
+        let is_endangered = |data: &&Data| {
+            let including = Vec::from_iter(targets.iter().filter(|target| !target.excludes(&data.item)));
+            data.uid.is_some() && !including.is_empty() && including.iter().all(shares)
+        };
+        DiskSafety {
+            disk,
+            hardware: site.hardware.clone(),
+            targets: targets.iter().filter(shares).map(|target| target.name.to_owned()).collect(),
+            endangers: self.items.iter().filter(is_endangered).map(|data| data.item.clone()).collect(),
+        }
+    }
+}
+
+impl Located<'_> {
+    fn excludes(&self, item: &str) -> bool {
+        self.target.spec.exclude.iter().any(|excluded| excluded.parse::<Item>() == item.parse())
+    }
+
+    fn has_mass_change(&self, item: &str) -> bool {
+        self.status.mass_changes.iter().any(|change| change.item == item)
+    }
+}
+
+fn assess_target(target: &Located<'_>, items: &[ItemSafety]) -> TargetSafety {
+    let own = |item: &'_ ItemSafety| {
+        item.backups.iter().find(|backup| backup.target == target.name).map(|it| it.verdict)
+    };
+    let (verdict, names) = find_worst(items.iter().filter_map(|item| Some((item.item.as_str(), own(item)?))));
+    TargetSafety {
+        name: target.name.to_owned(),
+        verdict,
+        items: names.into_iter().filter(|_| verdict != Verdict::Safe).map(str::to_owned).collect(),
+        hardware: target.site.hardware.clone(),
+        is_unplugged: target.presence != Presence::There,
+    }
+}
+
+/// The worst verdict of the items that are not excluded, and the items that have it.
+fn find_worst<'a>(items: impl Iterator<Item = (&'a str, Verdict)> + Clone) -> (Verdict, Vec<&'a str>) {
+    let verdicts = items.clone().map(|(_, verdict)| verdict).filter(|verdict| *verdict != Verdict::Excluded);
+    let worst = verdicts.max().unwrap_or(Verdict::Excluded);
+    (worst, items.filter(|(_, verdict)| *verdict == worst).map(|(item, _)| item).collect())
+}
+
+/// A sentence about some items, which for `Safe` are the excluded ones.
+pub(crate) fn describe(verdict: Verdict, items: &[&str]) -> String {
+    let mut names = items[..items.len().min(MAX_NAMED)].join(", ");
+    if items.len() > MAX_NAMED {
+        names = format!("{names} and {} more", items.len() - MAX_NAMED);
+    }
+    match verdict {
+        Verdict::Safe if items.is_empty() => "everything is backed up on other hardware".into(),
+        Verdict::Safe => format!("everything is backed up on other hardware, except {names}, by your choice"),
+        Verdict::UnknownHardware => {
+            format!("it cannot be told whether the backup of {names} is on other hardware")
+        }
+        Verdict::Overdue => format!("the last backup of {names} is too old"),
+        Verdict::Changed => format!("most files of {names} have changed or vanished"),
+        Verdict::Pending => format!("the first backup of {names} is still to come"),
+        Verdict::SameHardware => format!("the only backup of {names} is on the same drive as the data"),
+        Verdict::Missing => format!("the backups of {names} are missing"),
+        Verdict::Damaged => format!("the backups of {names} are damaged"),
+        Verdict::NoBackup => format!("there is no complete backup of {names}"),
+        Verdict::Excluded => "everything is excluded from the backups".into(),
+    }
+}

@@ -1,0 +1,125 @@
+//! Where data or a repository is, and whether two of them would be lost together.
+
+use std::path::Path;
+
+use hearth_backends::repositories;
+use hearth_backends::sensors::Mount;
+use hearth_kinds::backup_target::Location;
+use hearth_kinds::hardware::{Hardware, HardwareClass};
+
+#[derive(Clone)]
+pub(super) struct Site {
+    pub(super) node: String,
+    /// The address of a joined machine, which may also be the server of a target.
+    pub(super) address: Option<String>,
+    pub(super) hardware: Vec<Hardware>,
+    /// Whether its drive is not attached, which then is not the drive of anything that is.
+    pub(super) is_missing: bool,
+}
+
+/// The best first.
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord)]
+pub(super) enum Separation {
+    Apart,
+    Unknown,
+    Shared,
+}
+
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Presence {
+    /// A server counts as being there until a backup finds otherwise.
+    There,
+    /// It is on a drive that is made to be taken away.
+    Unplugged,
+    /// A drive that is built in has disappeared, or the drive no longer has its file system.
+    Missing,
+}
+
+impl Site {
+    pub(super) fn on(node: &str, hardware: Vec<Hardware>) -> Self {
+        Self { node: node.to_owned(), address: None, hardware, is_missing: false }
+    }
+
+    pub(super) fn separation(&self, target: &Self) -> Separation {
+        let is_own_server =
+            |it: &Hardware| self.address.as_ref().is_some_and(|address| it.ids.contains(address));
+        if target.hardware.iter().any(is_own_server) {
+            return Separation::Shared;
+        }
+        let pairs =
+            self.hardware.iter().flat_map(|one| target.hardware.iter().map(move |other| (one, other)));
+        let separations = pairs.map(|(one, other)| compare(one, other, self.node == target.node));
+        separations.max().unwrap_or(if self.is_missing { Separation::Apart } else { Separation::Unknown })
+    }
+}
+
+fn compare(data: &Hardware, target: &Hardware, is_same_machine: bool) -> Separation {
+    use HardwareClass::{Server, Unknown, Virtual};
+    match (data.class, target.class) {
+        (Server, Server) if data.is_same(target) => Separation::Shared,
+        (_, Server) => Separation::Apart,
+        _ if is_same_machine && data.is_same(target) => Separation::Shared,
+        // The drives of two virtual machines may be files on one as well.
+        (Virtual, Virtual) => Separation::Unknown,
+        (Unknown, _) | (_, Unknown) if is_same_machine => Separation::Unknown,
+        _ => Separation::Apart,
+    }
+}
+
+/// The hardware below a path. A later mount hides an earlier one at the same place.
+pub(super) fn find_below(mounts: &[Mount], path: &str) -> Vec<Hardware> {
+    let above = mounts.iter().filter(|mount| Path::new(path).starts_with(&mount.point));
+    or_unknown(
+        above.max_by_key(|mount| mount.point.len()).map(|mount| mount.hardware.clone()).unwrap_or_default(),
+    )
+}
+
+pub(super) fn find_attached(attached: &[repositories::Disk], uuid: &str) -> Option<Vec<Hardware>> {
+    let disk = attached.iter().find(|disk| disk.uuid.eq_ignore_ascii_case(uuid))?;
+    Some(or_unknown(disk.hardware.clone()))
+}
+
+fn or_unknown(hardware: Vec<Hardware>) -> Vec<Hardware> {
+    if hardware.is_empty() {
+        vec![Hardware::unknown("hardware that the machine does not report")]
+    } else {
+        hardware
+    }
+}
+
+/// `recorded` held the repository when it was last opened, and is empty if an earlier release did that.
+pub(super) fn find_target(
+    location: &Location,
+    recorded: &[Hardware],
+    mounts: &[Mount],
+    attached: &[repositories::Disk],
+) -> (Vec<Hardware>, Presence) {
+    let has_recorded =
+        |hardware: &[Hardware]| hardware.iter().any(|it| recorded.iter().any(|known| known.is_same(it)));
+    let is_drive = |it: &Hardware| ![HardwareClass::Server, HardwareClass::Unknown].contains(&it.class);
+    let found = match (&location.disk, &location.folder) {
+        (Some(disk), _) => find_attached(attached, &disk.uuid),
+        // A bare mount point is on the system's drive.
+        (_, Some(path)) => {
+            Some(find_below(mounts, path)).filter(|it| has_recorded(it) || !recorded.iter().any(is_drive))
+        }
+        _ => None,
+    };
+    let is_local = location.disk.is_some() || location.folder.is_some();
+    let is_erased = location.disk.is_some() && attached.iter().any(|disk| has_recorded(&disk.hardware));
+    let presence = match &found {
+        _ if !is_local => Presence::There,
+        // The mount of a server may be made on demand.
+        Some(_)
+            if location.folder.is_some() && recorded.iter().any(|it| it.class == HardwareClass::Server) =>
+        {
+            return (recorded.to_vec(), Presence::There);
+        }
+        Some(_) => Presence::There,
+        None if !is_erased && recorded.iter().all(|it| it.class == HardwareClass::External) => {
+            Presence::Unplugged
+        }
+        None => Presence::Missing,
+    };
+    (found.unwrap_or_else(|| or_unknown(recorded.to_vec())), presence)
+}

@@ -1,0 +1,149 @@
+use hearth_api::safety::Verdict::{self, *};
+use hearth_backends::repositories;
+use hearth_backends::sensors::{Mount, MountAccess};
+use hearth_kinds::hardware::{Hardware, HardwareClass};
+use serde_json::{Value, json};
+
+use super::site::Site;
+use super::{Data, Place, Situation};
+
+fn drive(class: HardwareClass, id: &str) -> Hardware {
+    Hardware { class, name: id.into(), ids: vec![id.into()] }
+}
+
+fn usb() -> Hardware {
+    drive(HardwareClass::External, "usb")
+}
+
+fn attach(uuid: &str, hardware: Hardware) -> repositories::Disk {
+    let disk = json!({ "uuid": uuid, "file_system": "ext4", "bytes": 1, "is_removable": true, "hardware": [hardware] });
+    serde_json::from_value(disk).unwrap()
+}
+
+/// Photos on the system's drive, backed up to a USB disk this morning.
+fn home(change: impl FnOnce(&mut Value)) -> Situation {
+    let mut target = json!({
+        "apiVersion": "hearth.dev/v1", "kind": "BackupTarget", "metadata": { "name": "usb" },
+        "spec": { "disk": { "uuid": "1" } },
+        "status": {
+            "hardware": [usb()],
+            "lastAttempt": { "backup": "usb-1", "time": "2026-03-02T03:30:00Z" },
+            "nextBackupAt": "2026-03-03T03:30:00Z",
+            "latest": [{
+                "item": "folder/photos", "uid": "photos", "backup": "usb-1", "snapshot": "a",
+                "time": "2026-03-02T03:30:00Z", "overdueAt": "2026-03-04T03:30:00Z",
+            }],
+        },
+    });
+    change(&mut target);
+    let system = vec![drive(HardwareClass::Internal, "system")];
+    let photos = Data {
+        item: "folder/photos".into(),
+        uid: Some("photos".into()),
+        created_at: "2026-01-01T00:00:00Z".parse().ok(),
+        site: Site::on("main", system.clone()),
+        folders: Vec::new(),
+    };
+    Situation {
+        now: "2026-03-02T12:00:00Z".parse().unwrap(),
+        items: vec![photos],
+        targets: vec![serde_json::from_value(target).unwrap()],
+        disks: vec![(Some("safe".into()), Site::on("main", vec![usb()]))],
+        mounts: vec![Mount {
+            point: "/".into(),
+            device: "1".into(),
+            access: MountAccess::Writable,
+            hardware: system,
+        }],
+        attached: vec![attach("1", usb())],
+    }
+}
+
+fn verdict(mut home: Situation, change: impl FnOnce(&mut Situation)) -> Verdict {
+    change(&mut home);
+    home.assess().verdict
+}
+
+#[test]
+fn green_needs_a_good_backup_that_is_not_overdue() {
+    let finding = json!({ "id": "1", "since": "2026-03-02T04:00:00Z", "cause": "", "snapshots": 1, "items": ["folder/photos"] });
+    let change = json!([{
+        "id": "1", "item": "folder/photos", "since": "2026-03-02T04:00:00Z", "files": 9, "filesBefore": 9,
+        "keptBackup": "usb-0", "keptSnapshot": "0",
+    }]);
+    for (status, expected) in [
+        (json!({}), Safe),
+        (json!({ "latest": [] }), NoBackup),
+        (json!({ "latest": [], "lastAttempt": null }), Pending),
+        (json!({ "latest": [], "damage": finding }), Damaged),
+        (json!({ "latest": [], "vanished": finding }), Missing),
+        (json!({ "unusable": "The key does not open it" }), Missing),
+        (json!({ "massChanges": change }), Changed),
+    ] {
+        let home = home(|target| json_patch::merge(&mut target["status"], &status));
+        assert_eq!(home.assess().verdict, expected, "{status}");
+    }
+    assert_eq!(verdict(home(|_| {}), |it| it.now = "2026-03-04T03:30:00Z".parse().unwrap()), Overdue);
+    assert_eq!(verdict(home(|_| {}), |it| it.items[0].uid = Some("its successor".into())), NoBackup);
+    assert_eq!(verdict(home(|_| {}), |it| it.targets.clear()), NoBackup);
+    assert_eq!(
+        home(|it| it["spec"]["exclude"] = json!(["folder/household/photos"])).assess().verdict,
+        Excluded
+    );
+}
+
+#[test]
+fn green_needs_other_hardware() {
+    use HardwareClass::{Internal, Server, Virtual};
+    let (unknown, nas) = (Hardware::unknown("overlay"), drive(Server, "192.0.2.7"));
+    for (node, data, target, expected) in [
+        ("main", vec![usb()], usb(), SameHardware),
+        ("main", vec![drive(Internal, "a"), usb()], usb(), SameHardware),
+        ("main", vec![unknown.clone()], usb(), UnknownHardware),
+        ("main", vec![drive(Internal, "a")], unknown.clone(), UnknownHardware),
+        ("main", vec![drive(Virtual, "a")], drive(Virtual, "b"), UnknownHardware),
+        ("main", vec![drive(Virtual, "a")], usb(), Safe),
+        ("main", vec![unknown], nas.clone(), Safe),
+        ("main", vec![nas.clone()], nas.clone(), SameHardware),
+        ("attic", vec![usb()], usb(), Safe),
+        ("attic", vec![drive(Internal, "a")], nas, SameHardware),
+    ] {
+        let found = verdict(home(|_| {}), |it| {
+            let address = (node == "attic").then(|| "192.0.2.7".to_owned());
+            it.items[0].site = Site { address, ..Site::on(node, data.clone()) };
+            it.attached = vec![attach("1", target.clone())];
+        });
+        assert_eq!(found, expected, "{node} {data:?} {target:?}");
+    }
+}
+
+#[test]
+fn only_a_disk_with_nothing_but_backups_may_be_away() {
+    let unplug = |it: &mut Situation| it.attached.clear();
+    assert_eq!(verdict(home(|_| {}), unplug), Safe);
+    let built_in = home(|it| it["status"]["hardware"] = json!([drive(HardwareClass::Internal, "second")]));
+    assert_eq!(verdict(built_in, unplug), Missing);
+    let lose_photos =
+        |it: &mut Situation| it.items[0].site = Site { is_missing: true, ..Site::on("main", Vec::new()) };
+    assert_eq!(verdict(home(|_| {}), lose_photos), Safe);
+    assert_eq!(
+        verdict(home(|_| {}), |it| [unplug, lose_photos].iter().for_each(|change| change(it))),
+        Missing
+    );
+    // The same drive has another file system.
+    assert_eq!(verdict(home(|_| {}), |it| it.attached = vec![attach("2", usb())]), Missing);
+    let in_folder = home(|it| it["spec"] = json!({ "folder": "/mnt/usb/backups" }));
+    assert_eq!(
+        in_folder.assess().targets.iter().map(|it| (it.verdict, it.is_unplugged)).next(),
+        Some((Safe, true))
+    );
+}
+
+#[test]
+fn names_what_a_move_or_a_new_target_would_endanger() {
+    let home = home(|_| {});
+    let disk = home.assess().disks.remove(0);
+    assert_eq!((disk.targets, disk.endangers), (vec!["usb".into()], vec!["folder/photos".into()]));
+    assert_eq!(home.assess_place(&Place::Folder("/srv/backups".into())).holds, ["folder/photos"]);
+    assert!(home.assess_place(&Place::Disk("1".into())).holds.is_empty());
+}
