@@ -14,21 +14,26 @@ export interface Machines<Name extends string> extends Boxes {
 /** The boxes that `withMachines` has to remove. */
 const added: Box[] = [];
 
-/** Installs the server, and joins a box for each name. `flags` are those of `testbed/box up`, for all of them. */
+/**
+ * Installs the server, and joins a box for each name. `flags` are those of `testbed/box up`, for all of them.
+ * `firstDeb` is installed instead of the package under test.
+ */
 export function withMachines<Name extends string>(
   options: LaunchOptions,
   names: Name[],
   use: (home: Machines<Name>) => Promise<void>,
   flags: string[] = [],
+  firstDeb?: string,
 ): Promise<void> {
   return withBoxes(options, flags, async (boxes) => {
+    const deb = firstDeb ?? boxes.deb;
     try {
       await docker('pull', `${WEB_IMAGE}:1`);
-      const setupCode = (await boxes.server.install(boxes.deb)).match(/(?<=setup code )\S+/)?.[0] ?? '';
+      const setupCode = (await boxes.server.install(deb)).match(/(?<=setup code )\S+/)?.[0] ?? '';
       await boxes.server.load(`${WEB_IMAGE}:1`);
       const machines = {} as Record<Name, Box>;
       for (const name of names) {
-        machines[name] = await addBox(boxes, name, flags);
+        machines[name] = await addBox({ ...boxes, deb }, name, flags);
         await timed(`${name} joins`, () => join(boxes.server, machines[name], name));
       }
       await use({ ...boxes, setupCode, machines });

@@ -1,11 +1,13 @@
-/** The package of the last release, with people, shares and an app's rows, is upgraded to this one. */
+/** The package of the last release, with people, shares, an app's rows, a backup and a joined machine, is upgraded to this one. */
 import { readFileSync, writeFileSync } from 'node:fs';
 import { join } from 'node:path';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, smbclient } from '../../ui-api/dashboard/e2e/household';
 import { BINARY } from '../../ui-api/dashboard/e2e/server';
+import { setUpBackups, withBackupDisk } from './backups';
 import { type Box, buildPackage } from './box';
-import { containersOf, type Home, heals, installHome, openTabWithoutServer, withBoxes } from './home';
+import { containersOf, expectStatus, type Home, heals, installHome, openTabWithoutServer } from './home';
+import { applyAppOn, expectConnection, withMachines } from './machines';
 import { provideImage } from './real-apps/home';
 
 const { HEARTH_TEST_RELEASED_DEB, HEARTH_TEST_REAL_APPS } = process.env;
@@ -24,10 +26,11 @@ test(
   'the last release survives a failed upgrade, and is upgraded',
   { tag: ['@real', '@box', '@long'] },
   ({ launchOptions }) =>
-    withBoxes(launchOptions, [], async (boxes) => {
+    withBackupDisk(launchOptions, 'debian-12', async (boxes) => {
       const home = await installHome({ ...boxes, deb: HEARTH_TEST_RELEASED_DEB ?? '' });
       const { server, laptop, anna } = home;
       await installLedger(server);
+      await setUpBackups(server);
 
       const shares = await server.run(SHARES);
       await heals(home, 'an upgrade whose server fails', async () => {
@@ -44,11 +47,9 @@ test(
       const before = await startTimes();
       await heals(home, 'upgrade from the release', async () => {
         expect(await server.install(boxes.deb)).toContain('is running');
-        await eventually(() => server.run(`${SHARES} | grep recycle:`));
       });
       await expectAllReady(server);
       expect(await startTimes(), 'no app was restarted').toBe(before);
-      // Only the proxy route of this version has that notice.
       await openTabWithoutServer(anna, server);
 
       await heals(home, 'reboot after the upgrade', server.reboot);
@@ -57,7 +58,33 @@ test(
       expect(await server.run('find /var/lib/hearth/folders/household/photos -name letter.txt')).toMatch(/recycle/i);
       await anna.goto(DASHBOARD);
       await expect(anna.getByRole('navigation', { name: 'Main' }), 'her session has lasted').toBeVisible();
+
+      const backups = () => server.run('hearth backup show -o json').then((text) => JSON.parse(text).items);
+      const [released] = await backups();
+      await sql(server, 'delete from entries');
+      await server.run('hearth backup now');
+      await server.run(`hearth backup restore app/ledger --backup ${released.name} --yes`);
+      await expectLedger(server);
     }),
+);
+
+test('a machine of the last release stays linked to this server', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>
+  withMachines(
+    launchOptions,
+    ['attic'],
+    async ({ server, machines, deb }) => {
+      await applyAppOn(server, 'before', 'attic');
+      await expectStatus(server, 'app/before', 'Ready');
+      for (const [name, box] of Object.entries({ server, attic: machines.attic })) {
+        expect(await box.install(deb)).toMatch(/running/);
+        await expectConnection(server, 'attic', 'Connected');
+        await applyAppOn(server, `after-${name}`, 'attic');
+        for (const app of ['before', `after-${name}`]) await expectStatus(server, `app/${app}`, 'Ready');
+      }
+    },
+    [],
+    HEARTH_TEST_RELEASED_DEB,
+  ),
 );
 
 const sql = (server: Box, query: string) =>

@@ -122,7 +122,31 @@ pub(super) fn portable(object: &Object) -> Object {
 
 #[cfg(test)]
 mod tests {
-    use super::Description;
+    use super::{App, DataClass, Description};
+
+    fn read_released(item: &str) -> Description {
+        let archive = concat!(env!("CARGO_MANIFEST_DIR"), "/../testbed/released/80deae0f.tar.gz");
+        #[expect(clippy::disallowed_methods, reason = "the record of a release is an archive")]
+        let mut tar = std::process::Command::new("tar");
+        let output = tar.args(["-xOf", archive, &format!("./descriptions/{item}")]).output().unwrap();
+        Description::parse(&String::from_utf8(output.stdout).unwrap()).unwrap()
+    }
+
+    #[test]
+    fn descriptions_of_earlier_releases_open() {
+        let album = read_released("app+album");
+        assert_eq!(album.find::<App>().unwrap().spec.storage.as_deref(), Some("tank"));
+        assert_eq!(
+            [DataClass::State, DataClass::Files].map(|class| album.paths(class)),
+            [["rows"], ["library"]]
+        );
+        assert!(album.files().contains_key("compose.yaml") && !album.images.is_empty());
+        let folder = read_released("folder+documents").find::<hearth_kinds::Folder>().unwrap();
+        assert_eq!(folder.spec.storage.as_deref(), Some("tank"));
+        let home = read_released("home");
+        assert!(home.items.contains(&"folder/anna/files".to_owned()));
+        assert!(home.find::<hearth_kinds::User>().is_ok() && home.find::<hearth_kinds::Disk>().is_ok());
+    }
 
     #[test]
     fn refuses_backup_of_newer_hearth_by_name() {

@@ -48,6 +48,9 @@ pub mod log_query;
 pub mod object_diff;
 mod paths;
 pub mod private_file;
+#[cfg(test)]
+#[path = "../../../testbed/released/unpack.rs"]
+mod record;
 pub mod resource;
 mod safety;
 mod used_disks;

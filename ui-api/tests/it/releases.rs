@@ -17,7 +17,8 @@ use self::record::{listed, unpack};
 
 const HEARTH: &str = env!("CARGO_BIN_EXE_hearth");
 /// Each with the directory of its server.
-const RELEASES: [(&str, &str); 2] = [("aa934a7", "data"), ("62fcddb", "data/server")];
+const RELEASES: [(&str, &str); 3] =
+    [("aa934a7", "data"), ("62fcddb", "data/server"), ("80deae0f", "data/server")];
 
 fn run(command: &mut Command) -> String {
     let output = command.output().unwrap();
@@ -76,9 +77,27 @@ async fn stores_and_backups_open_whole() {
 
 #[test]
 fn packages_are_valid_and_have_the_same_index() {
-    let record = unpack("62fcddb");
-    let index = run(Command::new(HEARTH).args(["package", "index", "packages"]).current_dir(&record));
-    assert_eq!(index, std::fs::read_to_string(record.path().join("index.json")).unwrap());
+    for release in ["62fcddb", "80deae0f"] {
+        let record = unpack(release);
+        let index = run(Command::new(HEARTH).args(["package", "index", "packages"]).current_dir(&record));
+        assert_eq!(index, std::fs::read_to_string(record.path().join("index.json")).unwrap());
+    }
+}
+
+/// An installed appliance keeps its partitions, and finds the files of its successor by their names.
+#[test]
+fn appliance_keeps_its_layout() {
+    let (record, system) =
+        (unpack("80deae0f"), Path::new(env!("CARGO_MANIFEST_DIR")).join("../agent/appliance/system"));
+    let settings = |path: &Path| {
+        let text = std::fs::read_to_string(path).ok()?;
+        Some(Vec::from_iter(text.lines().filter(|line| !line.starts_with('#')).map(str::to_owned)))
+    };
+    let folders = ["mkosi.repart", "mkosi.extra/usr/lib/repart.d", "mkosi.extra/usr/lib/sysupdate.d"];
+    for recorded in std::fs::read_dir(record.path().join("appliance")).unwrap().map(Result::unwrap) {
+        let current = folders.iter().find_map(|it| settings(&system.join(it).join(recorded.file_name())));
+        assert_eq!(current, settings(&recorded.path()), "{:?}", recorded.file_name());
+    }
 }
 
 /// A server on a fake machine, started as the first release was.

@@ -5,20 +5,27 @@ mod record;
 
 use std::sync::Arc;
 
-use hearth_agent::{Agent, Config};
+use hearth_agent::{Agent, Config, joined};
+use hearth_agent_client::approvals::Grant;
 use hearth_backends::Backends;
 use hearth_engine::SystemClock;
 use hearth_fake::Machine;
+use serde_json::Value;
 
 use self::record::{listed, unpack};
 
 #[tokio::test]
 async fn copies_of_objects_open_whole() {
-    let record = unpack("62fcddb");
+    assert_copies_whole("62fcddb", &[]).await;
+    assert_copies_whole("80deae0f", &["disks"]).await;
+}
+
+async fn assert_copies_whole(release: &str, further_kinds: &[&str]) {
+    let record = unpack(release);
     let config = Config { data_dir: record.path().join("data"), ..Config::in_folder(record.path()) };
     let agent =
         Agent::open(config, Backends::of(Machine::new(Arc::new(SystemClock::start())))).await.unwrap();
-    for plural in ["users", "folders", "shares", "volumes", "containers"] {
+    for plural in ["users", "folders", "shares", "volumes", "containers"].iter().chain(further_kinds) {
         let objects = listed(record.path(), &format!("apis+hearth.dev+v1+{plural}"));
         assert!(!objects.is_empty());
         for object in objects {
@@ -26,4 +33,24 @@ async fn copies_of_objects_open_whole() {
             assert_eq!(copy.map(|copy| copy.spec().clone()).as_ref(), Some(&object["spec"]));
         }
     }
+}
+
+/// Otherwise backups would stop and disks stay unmounted, until somebody approves them again.
+#[test]
+fn approvals_of_disks_and_targets_still_hold() {
+    let record = unpack("80deae0f");
+    let text = std::fs::read(record.path().join("data/agent/approvals.json")).unwrap();
+    let approved: Vec<Grant> =
+        serde_json::from_value(serde_json::from_slice::<Value>(&text).unwrap()["approved"].take()).unwrap();
+    let objects =
+        ["backuptargets", "disks"].map(|it| listed(record.path(), &format!("apis+hearth.dev+v1+{it}")));
+    let needed =
+        objects.concat().into_iter().flat_map(|it| Grant::list(&serde_json::from_value(it).unwrap()));
+    assert_eq!(Vec::from_iter(needed), approved);
+}
+
+#[test]
+fn joined_machine_stays_a_member() {
+    let record = unpack("80deae0f");
+    assert_eq!(joined::find_name(&record.path().join("attic")).unwrap().as_deref(), Some("attic"));
 }

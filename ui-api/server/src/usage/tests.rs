@@ -80,3 +80,16 @@ fn full_history_is_small_and_survives_a_restart() {
     damaged.load(folder.path());
     assert!(damaged.of("a", Period::Month, at(end)).series.is_empty());
 }
+
+#[test]
+fn history_of_an_earlier_release_opens() {
+    let (record, history) = (crate::record::unpack("80deae0f"), UsageHistory::default());
+    history.load(&record.path().join("data/server"));
+    let app = &crate::record::listed(record.path(), "apis+hearth.dev+v1+apps")[0]["metadata"];
+    let created: Timestamp = app["creationTimestamp"].as_str().unwrap().parse().unwrap();
+    let later = Timestamp::from_second(created.as_second() + 1800).unwrap();
+    for subject in [super::MACHINE, app["uid"].as_str().unwrap()] {
+        let memory = &history.of(subject, Period::Hour, later).series[&Metric::MemoryBytes];
+        assert!(memory.iter().flatten().any(|bytes| *bytes > 0.0), "{subject}");
+    }
+}

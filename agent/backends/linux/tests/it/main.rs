@@ -25,6 +25,8 @@ mod real_tunnel;
 #[cfg(test)]
 mod tailnet;
 #[cfg(test)]
+#[path = "../../../../../testbed/released/unpack.rs"]
+mod record;
 mod releases;
 #[cfg(test)]
 mod relay;

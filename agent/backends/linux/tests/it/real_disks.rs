@@ -25,6 +25,7 @@ mod apps;
 mod encryption;
 mod hardware;
 mod moving;
+mod releases;
 
 struct Fixture {
     directory: TempDir,

@@ -120,6 +120,20 @@ async fn releases_keep_their_contract() {
     run_tests(&Fixture::new()).await;
 }
 
+#[cfg(target_arch = "x86_64")]
+#[tokio::test]
+async fn record_and_manifest_of_an_earlier_release_open() {
+    let (fixture, record) = (Fixture::new(), crate::record::unpack("80deae0f"));
+    let read = |path: &str| fs::read_to_string(record.path().join(path)).unwrap();
+    let site = format!("{}/", record.path().join("site").display());
+    let move_site = |path| read(path).replace("/var/lib/hearth/site/", &site);
+    fixture.write("usr/lib/hearth/release-source.json", move_site("site/release-source.json"));
+    fixture.write("state/record.json", move_site("data/agent/updates/record.json"));
+    for report in [fixture.settled().await, fixture.checked().await] {
+        assert_eq!((report.available.unwrap().version, report.check_failure), ("99.0.0".into(), None));
+    }
+}
+
 #[tokio::test]
 async fn offers_highest_stable_version_with_skipped_notes() {
     let fixture = Fixture::new();

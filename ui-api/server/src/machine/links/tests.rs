@@ -220,3 +220,19 @@ async fn machine_reports_neither_on_others_nor_on_its_link() {
     let events = store.events(&EventQuery::default()).await.unwrap();
     assert_eq!(Vec::from_iter(events.into_iter().map(|it| it.event.about)), [own.key().reference()]);
 }
+
+#[tokio::test]
+async fn keys_of_an_earlier_release_still_link() {
+    let record = crate::record::unpack("80deae0f");
+    let (data_dir, kinds) =
+        (record.path().join("data/server"), hearth_kinds::all(&hearth_kinds::Settings::default()));
+    let clock = Arc::new(hearth_engine::SystemClock::start());
+    let store = Store::open(OpenOptions { data_dir, kinds, clock }).await.unwrap();
+    let machine = store.get(&hearth_engine::Key::new("Machine", "", "attic")).unwrap();
+    let read = |name| std::fs::read_to_string(record.path().join("attic").join(name)).unwrap();
+    let fingerprint = |key: &str| Identity::parse(key).unwrap().fingerprint();
+    let keys = Keys::load(&store, &machine).unwrap();
+    let membership: Value = serde_json::from_str(&read("membership.json")).unwrap();
+    assert_eq!(membership["server"], fingerprint(&keys.server_key));
+    assert_eq!(keys.admit(&fingerprint(&read("link.key")), None, store.clock().now()).err(), None);
+}

@@ -1,23 +1,20 @@
 //! Data directories and snapshots as earlier releases wrote them.
 
-#[path = "../../../../../../testbed/released/unpack.rs"]
-mod record;
-
 use hearth_backends::Snapshots;
 use hearth_backends::contract::snapshots::{finish, request};
 use hearth_backends::snapshots::{Creation, NewSnapshot, SnapshotId, SnapshotState};
 use hearth_backends::volumes::{ListedDataDir, Volumes};
 use hearth_linux::LinuxVolumes;
 
-use self::record::{listed, unpack};
 use crate::private_host;
+use crate::record::{listed, unpack};
 
 #[tokio::test]
 async fn data_directories_keep_their_markers() {
     if !private_host::enter(&[]) {
         return;
     }
-    for release in ["aa934a7", "62fcddb"] {
+    for release in ["aa934a7", "62fcddb", "80deae0f"] {
         let record = unpack(release);
         let volumes = LinuxVolumes::new(record.path().join("data/instances")).unwrap();
         let found: Vec<ListedDataDir> = Volumes::list(&volumes).await.unwrap();
@@ -35,7 +32,14 @@ async fn snapshot_is_restored() {
     if !private_host::enter(&[]) {
         return;
     }
-    let record = unpack("62fcddb");
+    // One is compressed, and the other a plain copy.
+    for release in ["62fcddb", "80deae0f"] {
+        restore_snapshot(release).await;
+    }
+}
+
+async fn restore_snapshot(release: &str) {
+    let record = unpack(release);
     let instances = record.path().join("data/instances");
     let volumes = LinuxVolumes::new(instances.clone()).unwrap();
     let snapshots = Snapshots::list(&volumes).await.unwrap();

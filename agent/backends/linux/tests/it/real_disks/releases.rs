@@ -1,0 +1,143 @@
+//! The disks of an earlier release: one with a moved folder and app, and one with backups, which real restic reads.
+
+use std::sync::Arc;
+
+use hearth_backends::contract::backups::complete;
+use hearth_backends::contract::disks::{inspect, mount};
+use hearth_backends::disks::{DiskRef, DiskSource};
+use hearth_backends::folders::FolderRef;
+use hearth_backends::repositories::{Connection, SavedItem, Target};
+use hearth_backends::snapshots::SnapshotId;
+use hearth_backends::transfers::{Destination, Saved, Selection, Work};
+use hearth_backends::volumes::{DataDir, DataDirState};
+use hearth_backends::{Backends, Repositories};
+use hearth_linux::{LinuxBackups, LinuxFolders, LinuxVolumes};
+use hearth_meta::{Time, Timestamp};
+use serde_json::{Value, json};
+use tempfile::TempDir;
+
+use super::{Fixture, shell};
+use crate::record::{listed, unpack};
+
+const DOCUMENTS: &str = "/mnt/hearth-disks/tank/hearth/folders/household/documents";
+
+fn find(record: &TempDir, plural: &str, name: &str) -> Value {
+    let all = listed(record.path(), &format!("apis+hearth.dev+v1+{plural}"));
+    all.into_iter().find(|object| object["metadata"]["name"] == name).unwrap()
+}
+
+fn text(value: &Value) -> String {
+    value.as_str().unwrap().to_owned()
+}
+
+fn disk_of(record: &TempDir, name: &str) -> DiskRef {
+    let disk = find(record, "disks", name);
+    DiskRef {
+        uid: text(&disk["metadata"]["uid"]),
+        name: name.into(),
+        source: DiskSource::Uuid(text(&disk["spec"]["uuid"])),
+    }
+}
+
+fn plug_in(fixture: &Fixture, record: &TempDir, name: &str, uuid: &Value) {
+    fixture.attach(&format!("mkfs.ext4 -q -U {uuid} -d {}/disks/{name} $1 200M", record.path().display()));
+}
+
+/// The machine of the record, with its disk `tank` mounted.
+async fn upgraded_machine() -> Option<(Fixture, TempDir)> {
+    let (mut fixture, record) = (Fixture::new()?, unpack("80deae0f"));
+    let data = fixture.path("data").display().to_string();
+    shell(&format!("rm -r {data}; mv {}/data {data}; mv {data}/agent/disks {data}", record.path().display()));
+    fixture.restart();
+    plug_in(&fixture, &record, "tank", &find(&record, "disks", "tank")["spec"]["uuid"]);
+    mount(&fixture.backends, &disk_of(&record, "tank")).await;
+    Some((fixture, record))
+}
+
+fn documents() -> FolderRef {
+    FolderRef { namespace: "household".into(), name: "documents".into(), path: None }
+}
+
+/// A data directory of the app `album`, with its marker.
+async fn find_data(backends: &Backends, record: &TempDir, path: &str) -> (String, Option<String>) {
+    let instance = text(&find(record, "apps", "album")["metadata"]["uid"]);
+    match backends.volumes.inspect(&DataDir { instance, path: path.into() }).await.unwrap() {
+        DataDirState::Present(found) => (found.host_path, found.marker),
+        other => panic!("{other:?}"),
+    }
+}
+
+#[tokio::test]
+async fn moved_folder_and_app_are_found() {
+    let Some((fixture, record)) = upgraded_machine().await else { return };
+    let folder = fixture.backends.folders.inspect(&documents(), &[].into()).await.unwrap();
+    assert_eq!(shell(&format!("cat {}/letter.txt", folder.path)), "third");
+    let (library, marker) = find_data(&fixture.backends, &record, "library").await;
+    assert_eq!(marker, Some(text(&find(&record, "volumes", "album-library")["metadata"]["uid"])));
+    assert_eq!(shell(&format!("cat {library}/beach.jpg")), "beach");
+
+    // The record of the mirror is read even without its drives.
+    assert_eq!(inspect(&fixture.backends, &disk_of(&record, "safe")).await.devices, [""; 0]);
+}
+
+async fn open_target(fixture: &Fixture, record: &TempDir) -> (Arc<LinuxBackups>, Target, Vec<SavedItem>) {
+    let (data, usb) = (fixture.path("data"), find(record, "backuptargets", "usb"));
+    plug_in(fixture, record, "usb", &usb["spec"]["disk"]["uuid"]);
+    let folders = LinuxFolders::new(data.clone(), "/run/hearth-folders/test".into());
+    let volumes = LinuxVolumes::new(data.join("instances")).unwrap().with_mounts_of(&folders);
+    let backups = Arc::new(LinuxBackups::new(data.join("agent/backups"), "test", volumes, folders));
+    let location = serde_json::from_value(json!({ "disk": usb["spec"]["disk"] })).unwrap();
+    let uid = text(&usb["metadata"]["uid"]);
+    let target =
+        Target { uid, location, username: None, password: None, may_create: false, upload_limit: None };
+    assert!(backups.inspect(&target.uid).await.unwrap().key_confirmed_at.is_some());
+    assert_eq!(backups.connect(&target, None).await, Ok(Connection::Open));
+    let saved = backups.list(&target).await.unwrap();
+    (backups, target, saved)
+}
+
+fn restore_documents(target: &Target, item: &SavedItem) -> Work {
+    Work::RestoreFiles {
+        from: Saved { target: target.clone(), snapshot: item.snapshot.clone() },
+        into: Destination::Folder(documents()),
+        selection: Selection::All,
+        keep_changed_as: None,
+    }
+}
+
+#[tokio::test]
+async fn backups_are_listed_and_restored() {
+    let Some((fixture, record)) = upgraded_machine().await else { return };
+    let (backups, target, saved) = open_target(&fixture, &record).await;
+    let answer: Value =
+        serde_json::from_slice(&std::fs::read(record.path().join("backups.json")).unwrap()).unwrap();
+    for backup in answer["items"].as_array().unwrap() {
+        for item in backup["items"].as_array().unwrap() {
+            let found = saved.iter().find(|it| item["snapshot"] == it.snapshot).unwrap();
+            let listed = json!([found.label.backup, found.time, found.label.item, found.files]);
+            assert_eq!(listed, json!([backup["name"], backup["time"], item["item"], item["files"]]));
+        }
+    }
+    let versions = Vec::from_iter(saved.iter().filter(|it| it.label.item == "folder/documents"));
+    assert_eq!(Vec::from_iter(versions.iter().map(|it| it.is_good())), [true, true, false, true]);
+    complete(&*backups, &restore_documents(&target, versions[1])).await;
+    assert_eq!(shell(&format!("cd {DOCUMENTS}; cat letter.txt thesis.txt")), "second\nthesis");
+}
+
+#[tokio::test]
+async fn long_state_of_a_moved_app_is_restored() {
+    let Some((fixture, record)) = upgraded_machine().await else { return };
+    let (backups, target, saved) = open_target(&fixture, &record).await;
+    let (rows, marker) = find_data(&fixture.backends, &record, "rows").await;
+    let born = shell(&format!("cat {rows}/born; echo later >{rows}/born"));
+    let snapshot = saved.into_iter().find(|it| it.label.item == "app/album").unwrap().snapshot;
+    let (from, instance) =
+        (Saved { target, snapshot }, text(&find(&record, "apps", "album")["metadata"]["uid"]));
+    let description = complete(&*backups, &Work::Describe { from: from.clone() }).await.description.unwrap();
+    assert!(description.contains(&instance), "{description}");
+    let id = SnapshotId { instance, uid: "replaced".into() };
+    complete(&*backups, &Work::Download { from, id: id.clone(), paths: vec!["rows".into()] }).await;
+    let markers = [("rows".into(), marker.unwrap())].into();
+    complete(&*backups, &Work::Exchange { id, markers, taken_at: Time(Timestamp::UNIX_EPOCH) }).await;
+    assert_eq!(shell(&format!("cat {}/born", find_data(&fixture.backends, &record, "rows").await.0)), born);
+}
