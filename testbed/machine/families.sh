@@ -86,7 +86,7 @@ push_family() {
 }
 
 make_postgres() {
-    add_files usr/lib/postgresql/15/{bin/{postgres,initdb,pg_isready},lib/{plpgsql,dict_snowball}.so} \
+    add_files usr/lib/postgresql/15/{bin/{postgres,initdb,pg_isready,pg_dump,psql},lib/{plpgsql,dict_snowball}.so} \
         usr/share/postgresql/15/{'*.*',extension/'plpgsql*',timezonesets,tsearch_data} usr/share/zoneinfo/UTC
     add_user postgres 999 /var/lib/postgresql/data /var/run/postgresql
     # initdb asks it for the locales of the system.

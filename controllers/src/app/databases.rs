@@ -4,6 +4,8 @@
 //! directory of the class State, which the other services wait for. Before the app's State is copied or replaced, the job
 //! is changed to dump the database there. Afterwards it is created again, and loads the dump if that has been replaced.
 //! So snapshots, rollbacks, backups and a new major version need to know nothing else about databases.
+//!
+//! The job empties no database that it could not dump, unless a person has agreed to that for one restore or rollback.
 
 use std::time::Duration;
 
@@ -26,6 +28,8 @@ use crate::typed::ResourceExt;
 
 const SCRIPT_NAME: &str = "hearth-database";
 const SAVE: &str = "save";
+const DISCARD: &str = "discard";
+const DUMP_FAILED: i64 = 12;
 /// Valkey does not escape the arguments that it turns into settings, so the password is written in hexadecimal.
 const START_VALKEY: &str = r#"password=$(printf %s "$REDISCLI_AUTH" | od -An -v -tx1 | tr -d '\n' | sed 's/ /\\x/g')
 exec valkey-server - --dir /data --appendonly yes <<END
@@ -221,14 +225,25 @@ pub(crate) fn is_save(container: &Container) -> bool {
         && container.metadata.labels.as_ref().is_none_or(|all| !all.contains_key(labels::SERVICE))
 }
 
+/// What may happen to a database that cannot be dumped.
+#[derive(Clone, Copy, PartialEq, Eq)]
+pub(super) enum Unsaved {
+    Keep,
+    /// A person has agreed to lose its data.
+    Discard,
+}
+
 /// Dumps the shared databases, once the services have stopped. `None` when each has succeeded or failed.
-pub(super) fn plan_save(children: &Children) -> Option<Plan<AppStep>> {
+pub(super) fn plan_save(children: &Children, unsaved: Unsaved) -> Option<Plan<AppStep>> {
+    let lacks_agreement = |job: &Container| {
+        unsaved == Unsaved::Discard && job.spec.command.iter().flatten().all(|word| word != DISCARD)
+    };
     let (mut steps, mut running) = (Vec::new(), Vec::new());
     for job in children.containers.iter().filter(|it| is_job(it)) {
         let status = job.current_status().filter(|_| !job.is_terminating());
         match status.map(|status| (status.common.summary, status.common.reason)) {
             _ if job.is_terminating() => running.push(job.reference()),
-            _ if !is_save(job) => steps.push(apply_one(&as_save(job))),
+            _ if !is_save(job) || lacks_agreement(job) => steps.push(apply_one(&as_save(job, unsaved))),
             Some((Some(Summary::Ready), _)) => {}
             // The container is kept for its log.
             Some((_, Some(Reason::JobFailed))) if !super::hold::is_running(job) => {}
@@ -249,10 +264,11 @@ pub(super) fn plan_save(children: &Children) -> Option<Plan<AppStep>> {
     }
 }
 
-fn as_save(job: &Container) -> Container {
+fn as_save(job: &Container, unsaved: Unsaved) -> Container {
     let mut metadata = job.metadata.clone();
     metadata.labels.iter_mut().for_each(|all| drop(all.remove(labels::SERVICE)));
-    let spec = ContainerSpec { command: Some(vec![SAVE.into()]), power: Power::Running, ..job.spec.clone() };
+    let words = [SAVE].into_iter().chain((unsaved == Unsaved::Discard).then_some(DISCARD));
+    let spec = ContainerSpec { command: Some(words.map(str::to_owned).collect()), power: Power::Running, ..job.spec.clone() };
     Container { metadata, spec, status: None }
 }
 
@@ -267,9 +283,31 @@ pub(crate) fn find_save_failure<'a>(containers: impl IntoIterator<Item = &'a Con
 
 /// The same, for the stopped App with this UID.
 pub(crate) fn find_unsaved(store: &Store, instance: &str) -> Option<String> {
+    find_save_failure(&list_containers(store, instance))
+}
+
+pub(crate) fn list_containers(store: &Store, instance: &str) -> Vec<Container> {
     let dependents = store.dependents(instance);
-    let containers = dependents.iter().filter(|it| it.is::<Container>()).filter_map(|it| it.typed().ok());
-    find_save_failure(&containers.collect::<Vec<Container>>())
+    dependents.iter().filter(|it| it.is::<Container>()).filter_map(|it| it.typed().ok()).collect()
+}
+
+/// Ends a restore or a rollback early that the job would refuse to complete, so that the app can run on as it is. After
+/// other failures there is no data, or the job dumps it before it loads.
+///
+/// # Errors
+/// What a person can do.
+pub(crate) fn check_replaceable<'a>(containers: impl IntoIterator<Item = &'a Container>) -> Result<(), String> {
+    let is_refused = |job: &Container| {
+        is_save(job)
+            && job.spec.command.iter().flatten().all(|word| word != DISCARD)
+            && job.current_status().is_some_and(|status| status.exit_code == Some(DUMP_FAILED))
+    };
+    if containers.into_iter().any(is_refused) {
+        return Err("Its database was not replaced, because its present data could not be saved; free space on the disk \
+                    and try again, or agree to lose that data with --discard-database"
+            .into());
+    }
+    Ok(())
 }
 
 /// What an exit code of the script means. Its output may quote data, so it is in no status.
@@ -277,8 +315,12 @@ pub(crate) fn describe_exit(code: i64) -> Option<&'static str> {
     Some(match code {
         10 => "the database server does not answer; `hearth get databaseservers` shows why",
         11 => "the server no longer has its data; restore the app from a backup",
-        12 => "the dump could not be written; check the free space of the disk",
+        DUMP_FAILED => "the dump could not be written; check the free space of the disk",
         13 => "the server rejected the dump",
+        14 => {
+            "it has to be replaced, but its present data could not be saved; free space on the disk and try again, or \
+             agree to lose that data by restoring or rolling back the app with --discard-database"
+        }
         _ => return None,
     })
 }

@@ -4,6 +4,8 @@
 # the directory was replaced meanwhile. Either may be killed and run again. databases.rs explains the exit codes.
 #
 # The comment of the database says what it holds: nothing at first, then "live", "loading", or the hash of its dump.
+# "save discard" puts "discard:" before it: a person agrees to lose the data if it cannot be dumped. The next comment
+# ends that agreement.
 # shellcheck disable=SC2153 # the container has the variables
 set -eu
 umask 077
@@ -16,7 +18,16 @@ if [ "$ENGINE" = PostgreSQL ]; then
     read_state() { sql -c "SELECT shobj_description(oid, 'pg_database') FROM pg_database WHERE datname = current_database()"; }
     set_state() { sql -c "COMMENT ON DATABASE $ACCOUNT IS '$1'"; }
     dump() { pg_dump --no-owner --no-privileges; }
-    empty() { set_state loading && sql -c 'DROP OWNED BY CURRENT_USER CASCADE'; }
+    count_tables() { sql -c 'SELECT count(*) FROM pg_class WHERE relowner = current_user::text::regrole'; }
+    # A dump expects the schema public. The app may have renamed it, or replaced it with its own, which is dropped.
+    empty() {
+        set_state loading && sql <<'SQL'
+DROP OWNED BY CURRENT_USER CASCADE;
+SELECT format('DROP SCHEMA %I CASCADE', nspname) FROM pg_namespace
+    WHERE nspowner = 'pg_database_owner'::regrole AND nspname <> 'public' \gexec
+CREATE SCHEMA IF NOT EXISTS public AUTHORIZATION pg_database_owner;
+SQL
+    }
     load() { sql <dump.sql >/dev/null; }
 else
     export MYSQL_PWD="$PASSWORD"
@@ -29,10 +40,12 @@ else
     set_state() { sql -e "ALTER DATABASE $ACCOUNT COMMENT '$1'"; }
     # A copy of the app has another user, which may not define anything in the name of the original, and another database.
     dump() {
+        rm -f /tmp/dumped
         { as_app mariadb-dump --single-transaction --routines --events --hex-blob "$ACCOUNT" && touch /tmp/dumped; } |
             LC_ALL=C sed -E '/^(\/\*!|CREATE DEFINER)/ s/DEFINER=[^ @]+@[^ *]+//; /^ALTER DATABASE /s/ [^ ]+ CHAR/ CHAR/' &&
             rm /tmp/dumped
     }
+    count_tables() { sql -e "SELECT count(*) FROM information_schema.tables WHERE table_schema = '$ACCOUNT'"; }
     empty() { sql -e "CREATE OR REPLACE DATABASE $ACCOUNT COMMENT 'loading'"; }
     load() { sql --binary-mode --comments "$ACCOUNT" <dump.sql >/dev/null; }
 fi
@@ -42,17 +55,28 @@ state_of_dump() { echo "dump $(sha256sum <dump.sql | cut -d ' ' -f 1)"; }
 # connect SECONDS
 connect() {
     end=$(($(date +%s) + $1))
-    until state=$(read_state); do
+    until comment=$(read_state); do
         [ "$(date +%s)" -lt "$end" ] || exit 10
         sleep 2
     done
+    state=${comment#discard:}
 }
 
 require_data() { case $state in '' | loading) exit 11 ;; esac }
 
+# record_agreement [discard]
+record_agreement() {
+    case $state in loading | dump\ *) return ;; esac
+    agreed=${1:+discard:}${state:+live}
+    [ "$agreed" = "$comment" ] || set_state "$agreed" || exit 10
+}
+
+# save [discard]
 save() {
-    [ -e created ] || return 0
+    [ -e created ] || [ -n "${1:-}" ] || return 0
     connect 60
+    record_agreement "${1:-}"
+    [ -e created ] || return 0
     # A dump that was restored and is not loaded yet is newer than the database.
     if [ -e dump.sql ] && [ "$(state_of_dump)" != "$state" ]; then return; fi
     require_data
@@ -62,12 +86,22 @@ save() {
     set_state "$(state_of_dump)" || exit 10
 }
 
-# What no dump has yet is kept, if it can still be read.
-make_room() {
+# An app that creates its database again removes the comment.
+has_unsaved_data() {
     case $state in
-    '' | loading | dump\ *) ;;
-    *) { dump >dump.new && mv dump.new "replaced-$(date -u +%Y%m%d-%H%M%S).sql" && sync -f .; } || rm -f dump.new ;;
+    loading | dump\ *) false ;;
+    '') [ "$(count_tables)" != 0 ] ;;
     esac
+}
+
+keep_replaced() { dump >dump.new && sync dump.new && mv dump.new "replaced-$(date -u +%Y%m%d-%H%M%S).sql" && sync -f .; }
+
+# The only place that empties a database.
+make_room() {
+    if has_unsaved_data && ! keep_replaced; then
+        rm -f dump.new
+        [ "$comment" = "discard:$state" ] || exit 14
+    fi
     empty || exit 13
 }
 
@@ -94,4 +128,4 @@ prepare() {
     sync -f .
 }
 
-"$1"
+"$@"

@@ -14,7 +14,7 @@ use hearth_meta::labels::EXPORTING_UNTIL;
 use hearth_meta::{ObjectRef, Reason, Timestamp};
 use serde::Deserialize;
 
-use super::databases;
+use super::databases::{self, Unsaved};
 use super::observe::AppObservation;
 use super::step::{AppStep, delete};
 use super::stop::{show_page, stop_container};
@@ -46,6 +46,13 @@ pub(super) fn find(store: &Store, desired: &Desired<App>) -> Option<ObjectRef> {
     let export =
         until.filter(|until| desired.now < *until).map(|_| ObjectRef::cluster("Export", desired.name()));
     holders.chain(export).min_by_key(|holder| Some(name_of(holder)) != present)
+}
+
+/// What the holder allows for a database that cannot be dumped.
+pub(super) fn find_agreement(store: &Store, holder: Option<&ObjectRef>) -> Unsaved {
+    let restore = holder.filter(|it| is_restore(it)).and_then(|it| store.get(&Key::of::<Restore>("", &it.name)));
+    let has_agreed = restore.and_then(|it| it.typed::<Restore>().ok()).is_some_and(|it| it.spec.discard_database);
+    if has_agreed { Unsaved::Discard } else { Unsaved::Keep }
 }
 
 /// The Backup that waits for the app's hook.
@@ -104,7 +111,7 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Option<
     }
     let remaining =
         Vec::from_iter(children.containers.iter().filter(|it| !is_out_of_the_way(it, holder)).cloned());
-    if let Some(saving) = databases::plan_save(children).filter(|_| remaining.is_empty()) {
+    if let Some(saving) = databases::plan_save(children, observed.unsaved).filter(|_| remaining.is_empty()) {
         return Some(saving);
     }
     let next = remaining.iter().filter(|it| !has_dependents(it.name(), &remaining) && !it.is_terminating());
@@ -129,7 +136,7 @@ pub(super) fn stopped_for(observed: &AppObservation) -> Option<String> {
     let children = &observed.children;
     let is_stopped = |holder: &&ObjectRef| {
         children.containers.iter().all(|it| is_out_of_the_way(it, holder))
-            && databases::plan_save(children).is_none()
+            && databases::plan_save(children, observed.unsaved).is_none()
     };
     active(observed).filter(is_stopped).map(name_of)
 }

@@ -17,6 +17,7 @@ use hearth_kinds::{App, AppSpec, Container};
 use hearth_meta::{ObjectRef, Problem, labels};
 
 use super::admission::{admit_app, inline_files};
+use super::databases::Unsaved;
 use super::children::Children;
 use super::image_volumes::image_mounts;
 use super::moving::Moving;
@@ -58,6 +59,7 @@ pub struct AppObservation {
     pub(super) updates: UpdateObservation,
     /// The Backup or Restore that needs the app stopped, unless an update goes first.
     pub(super) holder: Option<ObjectRef>,
+    pub(super) unsaved: Unsaved,
     /// The UID of the Backup that waits for the hook `beforeBackup`.
     pub(super) preparing_for: Option<String>,
     pub(super) storage: StorageObservation,
@@ -167,6 +169,7 @@ impl AppController {
         observed.granted_hosts.extend(settings.issuer_hosts(&desired.object));
         observed.holder =
             holder.filter(|it| super::update::yields(super::hold::is_restore(it), desired, &observed));
+        observed.unsaved = super::hold::find_agreement(&self.store, observed.holder.as_ref());
         observed.preparing_for = super::hold::find_preparing(&self.store, desired);
         observed.moving = moving;
         observed.storage = self.observe_storage(desired).await?;
@@ -242,6 +245,7 @@ pub(super) fn evaluate(
         granted_hosts: Vec::new(),
         updates: UpdateObservation::default(),
         holder: None,
+        unsaved: Unsaved::Keep,
         preparing_for: None,
         storage: StorageObservation::default(),
         moving: Moving::default(),

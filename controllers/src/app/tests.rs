@@ -62,6 +62,7 @@ fn observe(desired: &Desired<App>, children: Vec<Object>) -> AppObservation {
         has_files: true,
         updates: Default::default(),
         holder: None,
+        unsaved: super::databases::Unsaved::Keep,
         preparing_for: None,
         storage: Default::default(),
         children: read(children),

@@ -48,6 +48,10 @@ pub struct RestoreSpec {
     /// What happens to a file that was changed after the backup. Files that were added since always stay.
     #[serde(default)]
     pub changed_files: ChangedFiles,
+    /// Whether the app's shared database is replaced even if its present data cannot be saved, and is then lost. Otherwise
+    /// such a restore fails, and the app keeps its State.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub discard_database: bool,
     /// Whether this is a restore test. It reads back a share of the repository, starts a copy of the app in a closed
     /// network and removes it again. With the item `home` it only reads.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

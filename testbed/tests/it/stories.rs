@@ -47,6 +47,7 @@ mod manifests;
 mod imported;
 mod sandbox;
 mod database_app;
+mod database_job;
 mod database_updates;
 mod kept_images;
 mod mounted_files;

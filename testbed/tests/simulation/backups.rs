@@ -16,6 +16,7 @@ use crate::seeds::for_each_seed;
 use crate::simulation::Simulation;
 use crate::updates::ledger::{self, Ledger, NEW, OLD, PHOTOS, STATE};
 
+mod databases;
 mod disks;
 mod failures;
 mod findings;

@@ -82,6 +82,8 @@ pub struct RollbackOptions {
     pub to: Option<String>,
     /// Runs that version on the present data.
     pub keep_data: bool,
+    /// Replaces a shared database even if its present data cannot be saved, and is then lost.
+    pub discard_database: bool,
 }
 
 #[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]

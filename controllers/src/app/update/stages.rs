@@ -1,10 +1,11 @@
 //! The work of each stage of a transaction. A stage never chooses the next one.
 
 use hearth_engine::controller::{Desired, Plan, Wait};
-use hearth_kinds::app::UpdateTrigger;
+use hearth_kinds::app::{RollbackRequest, UpdateTrigger};
 use hearth_kinds::route::Splash;
 use hearth_kinds::snapshot::SnapshotReason;
 use hearth_kinds::{App, Container, Power, Snapshot, SnapshotSpec};
+use hearth_meta::labels::ROLLBACK;
 use hearth_meta::{Reason, Summary, Timestamp};
 
 use super::data::{FAILED, restored_paths, state_paths};
@@ -15,7 +16,7 @@ use super::journal::Transaction;
 use super::machine::Stage;
 use super::version::Version;
 use crate::app::children::{Child, Children};
-use crate::app::databases::{find_save_failure, is_job, plan_save};
+use crate::app::databases::{Unsaved, check_replaceable, find_save_failure, is_job, plan_save};
 use crate::app::image_pins::known_image_pins;
 use crate::app::observe::{AppObservation, Source};
 use crate::app::plan::{apply_changed, plan_source};
@@ -40,7 +41,7 @@ pub(super) enum Work {
 pub(super) fn work(transaction: &mut Transaction, desired: &Desired<App>, observed: &AppObservation) -> Work {
     match (transaction.stage, &observed.updates.target) {
         (Stage::Stopping, _) => match stop(desired, &observed.children) {
-            // A restore saves them itself, and goes on if it cannot.
+            // A restore saves them itself.
             Work::Done if transaction.restore_from.is_none() => save_databases(&observed.children),
             work => work,
         },
@@ -185,7 +186,7 @@ fn stop(desired: &Desired<App>, children: &Children) -> Work {
 }
 
 fn save_databases(children: &Children) -> Work {
-    match plan_save(children) {
+    match plan_save(children, Unsaved::Keep) {
         Some(plan) => Work::Pending(plan),
         None => {
             find_save_failure(children.containers.iter().map(AsRef::as_ref)).map_or(Work::Done, Work::Failed)
@@ -227,8 +228,18 @@ fn restore(
     if services().next().is_some() {
         return Work::Pending(wait_for(children.of_kind("Container"), "Stopping the app"));
     }
-    if let Some(saving) = plan_save(children) {
+    let is_requested = transaction.stage == Stage::Restoring;
+    let request = transaction.requests.get(ROLLBACK).filter(|_| is_requested);
+    let has_agreed = request.is_some_and(|request| RollbackRequest::parse(request).discard_database);
+    if let Some(saving) = plan_save(children, if has_agreed { Unsaved::Discard } else { Unsaved::Keep }) {
         return Work::Pending(saving);
+    }
+    // A failed update has to go back in any case. Its job then keeps the app closed until the database is saved.
+    if is_requested
+        && children.snapshot(aside.name()).is_none()
+        && let Err(refusal) = check_replaceable(children.containers.iter().map(AsRef::as_ref))
+    {
+        return Work::Failed(refusal);
     }
     let source = source.unwrap_or_default();
     match children.snapshot(source) {

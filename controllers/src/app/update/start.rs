@@ -54,7 +54,7 @@ fn aim_rollback(
     request: &str,
     observed: &AppObservation,
 ) -> Result<(), String> {
-    let RollbackRequest { target, keep_data } = RollbackRequest::parse(request);
+    let RollbackRequest { target, keep_data, .. } = RollbackRequest::parse(request);
     let children = &observed.children;
     let named = children.snapshot(&target);
     let name = named.map_or(&target, |snapshot| &snapshot.spec.revision);
@@ -113,6 +113,6 @@ pub(super) fn cancellation(
 /// Whether a rollback says what to do without the transaction's own Snapshot. Any other would fail after the
 /// transaction was dropped, and so open the failed version, or restore older data that nobody asked for.
 fn names_other_data(transaction: &Transaction, request: &str, observed: &AppObservation) -> bool {
-    let RollbackRequest { target, keep_data } = RollbackRequest::parse(request);
+    let RollbackRequest { target, keep_data, .. } = RollbackRequest::parse(request);
     keep_data || observed.children.snapshot(&target).is_some() && transaction.snapshot != Some(target)
 }

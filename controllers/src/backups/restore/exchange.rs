@@ -16,7 +16,7 @@ use hearth_meta::{Reason, Time};
 
 use super::app::{claim, read, snapshot_id};
 use super::{copy, files, machine, secrets};
-use crate::app::{owner, restored};
+use crate::app::{databases, owner, restored};
 use crate::backups::description::Description;
 use crate::backups::joined::{find_outage, node_of_item};
 use crate::backups::procedure::{Halt, Phase, write_options};
@@ -70,6 +70,9 @@ async fn exchange(
         (node_of_item(&phase.item).to_owned(), live.as_ref().filter(|_| machine::is_recovery(restore)));
     if !machine::is_elsewhere(store, &phase.item) && !is_stopped(store, &phase.item, &restore.reference()) {
         return Err(not_stopped());
+    }
+    if !machine::is_elsewhere(store, &phase.item) {
+        databases::check_replaceable(&databases::list_containers(store, instance))?;
     }
     let mut description = super::describe(restore, phase).await?;
     live.iter().for_each(|live| description.keep_files_of(live));

@@ -217,26 +217,36 @@ pub struct UpdateHazard {
     pub can_migrate: bool,
 }
 
-/// The value of the annotation `hearth.dev/rollback`: `<target>[,keep-data][@<any text>]`. The text after `@`,
-/// usually the time, makes a repeated request a new one.
+/// The value of the annotation `hearth.dev/rollback`: `<target>[,keep-data][,discard-database][@<any text>]`. The
+/// text after `@`, usually the time, makes a repeated request a new one.
 #[derive(Clone, Debug, PartialEq, Eq)]
 pub struct RollbackRequest {
     /// Name of a Revision, or of a Snapshot, which implies its Revision.
     pub target: String,
     /// Whether the earlier version runs on the current data, instead of the data that it left.
     pub keep_data: bool,
+    /// Whether a shared database is replaced even if its present data cannot be saved.
+    pub discard_database: bool,
 }
 
 const KEEP_DATA: &str = ",keep-data";
+const DISCARD_DATABASE: &str = ",discard-database";
 
 impl RollbackRequest {
     pub fn parse(annotation: &str) -> Self {
         let request = annotation.split_once('@').map_or(annotation, |(request, _)| request);
-        let target = request.strip_suffix(KEEP_DATA);
-        Self { target: target.unwrap_or(request).to_owned(), keep_data: target.is_some() }
+        let rest = request.strip_suffix(DISCARD_DATABASE);
+        let target = rest.unwrap_or(request).strip_suffix(KEEP_DATA);
+        Self {
+            target: target.or(rest).unwrap_or(request).to_owned(),
+            keep_data: target.is_some(),
+            discard_database: rest.is_some(),
+        }
     }
 
     pub fn annotation(&self, requested_at: &str) -> String {
-        format!("{}{}@{requested_at}", self.target, if self.keep_data { KEEP_DATA } else { "" })
+        let keep_data = if self.keep_data { KEEP_DATA } else { "" };
+        let discard_database = if self.discard_database { DISCARD_DATABASE } else { "" };
+        format!("{}{keep_data}{discard_database}@{requested_at}", self.target)
     }
 }

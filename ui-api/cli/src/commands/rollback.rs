@@ -39,6 +39,9 @@ pub(super) struct Rollback {
     /// Run the earlier version of an app on its present data, which it may not understand.
     #[arg(long)]
     keep_data: bool,
+    /// Go on even if the present data of the app's shared database cannot be saved. It is then lost.
+    #[arg(long, conflicts_with = "keep_data")]
+    discard_database: bool,
     /// Only show what would change; change nothing.
     #[arg(long)]
     dry_run: bool,
@@ -64,7 +67,7 @@ pub(super) async fn run(args: Rollback, client: &Client, out: &Output) -> Outcom
     }
     let is_app = target.kind.kind == "App";
     let was_updated = object["status"]["update"].is_object();
-    let means_update = was_updated || app_name.is_some() || args.keep_data;
+    let means_update = was_updated || app_name.is_some() || args.keep_data || args.discard_database;
     if is_app && args.to.as_ref().map_or(means_update, |to| to.parse::<i64>().is_err()) {
         return app::roll_back(args, &target, client, out).await;
     }

@@ -67,6 +67,9 @@ pub(super) struct Restore {
     /// Replace files that were changed since, instead of keeping them beside the restored ones.
     #[arg(long)]
     replace_changed: bool,
+    /// Go on even if the present data of the app's shared database cannot be saved. It is then lost.
+    #[arg(long, conflicts_with_all = ["paths", "copy", "test"])]
+    discard_database: bool,
     /// Only show the backup that would be used and what it replaces; change nothing.
     #[arg(long, conflicts_with = "location")]
     dry_run: bool,
@@ -125,6 +128,7 @@ pub(super) async fn restore(mut args: Restore, client: &Client, out: &Output) ->
         paths: args.paths.iter().map(|path| path.trim_matches('/').to_owned()).collect(),
         r#as: args.copy,
         changed_files: if args.replace_changed { ChangedFiles::Replace } else { ChangedFiles::Keep },
+        discard_database: args.discard_database,
         test: args.test,
         node: args.node,
     };

@@ -30,6 +30,7 @@ pub(super) async fn roll_back(args: Rollback, target: &Target, client: &Client, 
         digest: None,
         to: args.to.as_ref().and_then(|name| name.rsplit('/').next()).map(str::to_owned),
         keep_data: args.keep_data,
+        discard_database: args.discard_database,
     };
     let plan = send(target, &options, client).await?;
     out.record_fields(target, json!({ "plan": plan }));

@@ -1,9 +1,11 @@
 /** Says what a restore replaces and what stays, and starts it. */
 import { useNavigate } from '@tanstack/react-router';
 import { type FormEvent, useState } from 'react';
-import { type SavedBackup, startRestore } from '../../api/backup-targets';
+import { itemOf, type SavedBackup, startRestore } from '../../api/backup-targets';
 import { RequestError } from '../../api/errors';
-import type { BackupTarget, Restore } from '../../api/resources';
+import { useObjects } from '../../api/live';
+import type { App, BackupTarget, Restore } from '../../api/resources';
+import { DiscardDatabase } from '../../components/discard-database';
 import { list } from '../../components/issue-words';
 import { useAction } from '../../components/use-action';
 import { capitalise } from '../../lib/field-name';
@@ -42,6 +44,8 @@ export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSh
   const [way, setWay] = useState(firstWay(item, files));
   const [copyName, setCopyName] = useState(freeName(`${item}-copy`, items).split('/').at(-1) ?? '');
   const [replaces, setReplaces] = useState(false);
+  const [discards, setDiscards] = useState(false);
+  const app = useObjects<App>('apps').items.find(({ metadata }) => itemOf('app', metadata) === item);
   const writesFiles = way === 'inPlace' || way === 'files' || way === 'folder';
   const spec: Restore['spec'] = {
     target: target.metadata.name,
@@ -50,6 +54,7 @@ export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSh
     paths: files,
     as: way === 'beside' ? copyName.trim() : undefined,
     test: way === 'test' || undefined,
+    discardDatabase: (way === 'inPlace' && discards) || undefined,
     changedFiles: writesFiles && replaces ? 'Replace' : 'Keep',
   };
   const navigate = useNavigate();
@@ -100,6 +105,7 @@ export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSh
             onChange={setReplaces}
           />
         )}
+        {way === 'inPlace' && <DiscardDatabase app={app} checked={discards} onChange={setDiscards} />}
         {error && !nameProblem && <Failure title={t.backups.failed} error={error} />}
         <div className="acts">
           <Button

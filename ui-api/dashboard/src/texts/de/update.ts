@@ -97,6 +97,10 @@ export const update: Translation['update'] = {
     none: 'Keine davon lässt sich ohne dich aktualisieren',
     failed: 'Nicht alle wurden aktualisiert',
   },
+  discardDatabase: {
+    label: 'Auch fortfahren, wenn sich die Datenbank vorher nicht sichern lässt',
+    hint: 'Hearth versucht es trotzdem. Scheitert das, etwa bei voller Festplatte, sind ihre jetzigen Daten endgültig verloren.',
+  },
   rollback: {
     title: (name) => `${name} zurücksetzen?`,
     dataFrom: (time) => `Zurück auf den Stand vom ${time}`,

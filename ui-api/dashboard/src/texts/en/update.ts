@@ -97,6 +97,10 @@ export const update = {
     none: 'None of them can be updated without you',
     failed: 'Not all were updated',
   },
+  discardDatabase: {
+    label: 'Go on even if its database cannot be saved first',
+    hint: 'Hearth still tries to save it. If that fails, as on a full disk, its present data is lost for good.',
+  },
   rollback: {
     title: (name: string) => `Put ${name} back?`,
     dataFrom: (time: string) => `Goes back to ${time}`,

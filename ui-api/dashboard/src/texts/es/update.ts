@@ -96,6 +96,10 @@ export const update: Translation['update'] = {
     none: 'Ninguna se puede actualizar sin ti',
     failed: 'No se actualizaron todas',
   },
+  discardDatabase: {
+    label: 'Continuar aunque no se pueda guardar antes su base de datos',
+    hint: 'Hearth lo intenta de todos modos. Si falla, por ejemplo con el disco lleno, sus datos actuales se pierden para siempre.',
+  },
   rollback: {
     title: (name) => `¿Revertir ${name}?`,
     dataFrom: (time) => `Vuelven al ${time}`,

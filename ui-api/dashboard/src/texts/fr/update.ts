@@ -97,6 +97,10 @@ export const update: Translation['update'] = {
     none: 'Aucune ne peut être mise à jour sans vous',
     failed: 'Certaines n’ont pas été mises à jour',
   },
+  discardDatabase: {
+    label: 'Continuer même si sa base de données ne peut pas être enregistrée avant',
+    hint: 'Hearth essaie quand même. En cas d’échec, par exemple si le disque est plein, ses données actuelles sont perdues pour de bon.',
+  },
   rollback: {
     title: (name) => `Rétablir ${name} ?`,
     dataFrom: (time) => `Retour au ${time}`,

@@ -66,6 +66,7 @@ fn try_plan(
     let request = RollbackRequest {
         target: snapshot_name.clone().unwrap_or_else(|| revision.clone()),
         keep_data: options.keep_data,
+        discard_database: options.discard_database,
     };
     change.requests.insert(ROLLBACK.to_owned(), request.annotation(&now.to_string()));
     let data_from = snapshot.and_then(|snapshot| snapshot.status.as_ref()?.taken_at.clone());

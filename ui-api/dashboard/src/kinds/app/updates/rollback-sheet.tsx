@@ -1,6 +1,8 @@
 import { useQuery } from '@tanstack/react-query';
+import { useState } from 'react';
 import type { App } from '../../../api/resources';
 import { type RollbackPlan, requestRollback } from '../../../api/updates';
+import { DiscardDatabase } from '../../../components/discard-database';
 import { useAction } from '../../../components/use-action';
 import { dayAndTime } from '../../../lib/format';
 import { t } from '../../../texts/texts';
@@ -23,7 +25,8 @@ export function RollbackSheet({ app, to, onClose }: { app: App; to?: string; onC
   });
   const cancelsUpdate = Boolean(app.status?.update && !app.status.update.finishedAt);
   const plan = query.data;
-  const action = useAction(() => requestRollback(app, { to, digest: plan?.digest }), onClose);
+  const [discardDatabase, setDiscardDatabase] = useState(false);
+  const action = useAction(() => requestRollback(app, { to, digest: plan?.digest, discardDatabase }), onClose);
   const error = query.error ?? action.error ?? plan?.problems[0]?.message;
   const obstacle = error ? texts.cannot : (!plan || action.isAsked) && t.configuration.wait;
   return (
@@ -31,6 +34,7 @@ export function RollbackSheet({ app, to, onClose }: { app: App; to?: string; onC
       {query.isPending && <Loading lines={4} />}
       {plan?.problems.length === 0 && <RollbackFacts plan={plan} cancelsUpdate={cancelsUpdate} />}
       {plan && <Notes notes={plan.notes} />}
+      {plan?.dataFrom && <DiscardDatabase app={app} checked={discardDatabase} onChange={setDiscardDatabase} />}
       {error && <Failure title={texts.cannot} error={error} onRetry={() => void query.refetch().then(action.reset)} />}
       <div className="acts">
         <Button
