@@ -115,6 +115,8 @@ pub struct ObservedMirror {
     pub scrubbed_at: Option<Time>,
     /// How many blocks that scrub could not repair.
     pub lost_blocks: u64,
+    /// Whether a drive has failed to read or write, or has returned damaged data, and no scrub has found it working since.
+    pub has_unrepaired_errors: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

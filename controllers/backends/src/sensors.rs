@@ -50,6 +50,39 @@ pub struct Pool {
     pub name: String,
     pub program: PoolProgram,
     pub is_degraded: bool,
+    /// A btrfs on one disk is listed too, for its errors.
+    #[serde(default)]
+    pub is_single: bool,
+    /// Those of all its drives. Only btrfs counts them.
+    #[serde(default)]
+    pub errors: ErrorCounts,
+}
+
+impl Pool {
+    /// One without a fault.
+    pub fn new(id: String, name: String, program: PoolProgram) -> Self {
+        Self { id, name, program, is_degraded: false, is_single: false, errors: ErrorCounts::default() }
+    }
+}
+
+/// What a file system has counted since somebody last reset the counts.
+#[derive(Clone, Copy, Debug, Default, PartialEq, Eq, Serialize, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+pub struct ErrorCounts {
+    pub failed_writes: u64,
+    pub failed_reads: u64,
+    /// The drive has returned other data than was written.
+    pub damaged_blocks: u64,
+}
+
+impl std::iter::Sum for ErrorCounts {
+    fn sum<I: Iterator<Item = Self>>(all: I) -> Self {
+        all.fold(Self::default(), |sum, next| Self {
+            failed_writes: sum.failed_writes.saturating_add(next.failed_writes),
+            failed_reads: sum.failed_reads.saturating_add(next.failed_reads),
+            damaged_blocks: sum.damaged_blocks.saturating_add(next.damaged_blocks),
+        })
+    }
 }
 
 #[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize)]

@@ -14,6 +14,10 @@ use crate::folder::wait_for_machine;
 /// Drives in one enclosure start one after the other. A mirror that is mounted too early has to be repaired.
 const SPIN_UP_TIME: Duration = Duration::from_secs(60);
 const SCRUB_INTERVAL: SignedDuration = SignedDuration::from_hours(30 * 24);
+/// A drive that keeps failing must not be scrubbed without a pause.
+const REPAIR_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
+const DRIVE_ERRORS: &str =
+    "One of its drives has errors, so some data may have only one copy; Hearth checks and repairs both once a day";
 /// Replaying the journal of a large disk takes minutes.
 const MOUNT_TIMEOUT: Duration = Duration::from_mins(15);
 
@@ -102,10 +106,11 @@ fn plan_mirror(
     observed: &DiskObservation,
 ) -> Plan<DiskStep> {
     let wait = |reason, message: &str| wait_for_machine(reason, message.to_owned(), desired.now);
-    let next_scrub = mirror.scrubbed_at.as_ref().and_then(|time| time.0.checked_add(SCRUB_INTERVAL).ok());
+    let interval = if mirror.has_unrepaired_errors { REPAIR_INTERVAL } else { SCRUB_INTERVAL };
+    let next_scrub = mirror.scrubbed_at.as_ref().and_then(|time| time.0.checked_add(interval).ok());
     // A clock that was once far ahead must not put it off.
     let next_scrub = next_scrub
-        .filter(|next| *next > desired.now && next.duration_since(desired.now) < SCRUB_INTERVAL * 2);
+        .filter(|next| *next > desired.now && next.duration_since(desired.now) < interval * 2);
     let wait = match (mirror.running.map(|running| running.task), next_scrub) {
         _ if mirror.lacks_drive && !mirror.has_run_alone => return Plan::steps(vec![DiskStep::RecordLoss]),
         (Some(Upkeep::Replace), _) => wait(Reason::Applying, "Copying its data to the new drive"),
@@ -118,10 +123,12 @@ fn plan_mirror(
                 .on(observed.erasure.iter().cloned().collect())
         }
         (Some(Upkeep::Convert), _) => wait(Reason::Applying, "Making a second copy of the newest data"),
+        (Some(Upkeep::Scrub), _) if mirror.has_unrepaired_errors => wait(Reason::MirrorFailing, DRIVE_ERRORS),
         (Some(Upkeep::Scrub), _) => wait(Reason::InSync, ""),
         (None, _) if mirror.has_single_copies => return Plan::steps(vec![DiskStep::Start(Upkeep::Convert)]),
         // A drive that was away has old data, which only a scrub brings up to date.
         (None, Some(next)) if !mirror.has_run_alone => match mirror.lost_blocks {
+            0 if mirror.has_unrepaired_errors => Wait::new(Reason::MirrorFailing, DRIVE_ERRORS).until(next),
             0 => Wait::new(Reason::InSync, "").until(next),
             lost => Wait::new(Reason::MirrorDamaged, format!("{lost} blocks are damaged on both drives"))
                 .until(next),

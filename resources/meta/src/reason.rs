@@ -130,6 +130,8 @@ reasons! {
     DiskKeyUnconfirmed: NeedsInput, "Print and confirm the key with `hearth disk mount KIND/NAME` before the machine restarts";
     /// A mirror lacks one of its drives, so its data has no second copy.
     MirrorDegraded: NeedsInput, "Plug the drive in again, or plug in a new one and run `hearth disk replace KIND/NAME DEVICE`";
+    /// A drive of a mirror has failed to read or write, or has returned damaged data. It lasts until a check has repaired that.
+    MirrorFailing: NeedsInput, "Make a backup, and check the cables; if it lasts, `btrfs device stats` names the drive to unplug before `hearth disk replace KIND/NAME DEVICE`";
     /// The last check of a mirror found data that is damaged on both drives.
     MirrorDamaged: NeedsInput, "`dmesg` names the files; restore them from a backup, and check the drives and the memory of the machine";
     /// Erasing a drive was refused, has failed or was interrupted. It is never repeated by itself.

@@ -57,6 +57,10 @@ struct FileSystem {
     has_run_alone: bool,
     scrubbed_at: Option<Time>,
     lost_blocks: u64,
+    #[serde(default)]
+    refuses_writes: bool,
+    #[serde(default)]
+    has_unrepaired_errors: bool,
     /// The recovery key and the passphrase, if it is encrypted.
     keys: Vec<String>,
     is_key_unconfirmed: bool,
@@ -169,6 +173,7 @@ impl Storage {
             has_unused_drive: working < serials.len(),
             scrubbed_at: found.scrubbed_at.clone(),
             lost_blocks: found.lost_blocks,
+            has_unrepaired_errors: found.has_unrepaired_errors,
             ..ObservedMirror::default()
         });
         ObservedDisk {
@@ -246,6 +251,15 @@ impl Machine {
     /// As if the last scrub of this mirror had found damage on both drives.
     pub fn damage_mirror(&self, uuid: &str) {
         self.update(|state| state.storage.find(uuid).map(|found| found.lost_blocks = 3).ok());
+    }
+
+    /// A drive of the mirror stays listed, and refuses to write or works again.
+    pub fn set_mirror_failing(&self, uuid: &str, refuses_writes: bool) {
+        self.update(|state| {
+            let Ok(found) = state.storage.find(uuid) else { return };
+            found.refuses_writes = refuses_writes;
+            found.has_unrepaired_errors |= refuses_writes;
+        });
     }
 
     fn update_storage<T>(
@@ -328,6 +342,7 @@ impl Disks for Machine {
         self.update_storage(|state| {
             let found = state.storage.find(uuid)?;
             (found.scrubbed_at, found.has_run_alone) = (Some(now.clone()), false);
+            found.has_unrepaired_errors = found.refuses_writes;
             Ok(())
         })
     }

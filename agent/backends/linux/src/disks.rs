@@ -30,6 +30,7 @@ use crate::folders::mounts::Mounts;
 
 mod combined;
 pub(crate) mod devices;
+mod drive_errors;
 mod encryption;
 mod erase;
 mod mirror;

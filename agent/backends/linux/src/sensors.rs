@@ -15,6 +15,7 @@ use crate::host::read;
 use crate::program;
 
 mod drives;
+pub(crate) mod error_counts;
 mod load;
 mod mounts;
 mod pools;

@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hearth_backends::sensors::{Drive, DriveHealth, MountAccess};
+use hearth_backends::sensors::{Drive, DriveHealth, ErrorCounts, MountAccess, Pool, PoolProgram};
 use hearth_engine::Query;
 use hearth_kinds::HealthIssue;
 use serde_json::{Value, json};
@@ -174,6 +174,24 @@ fn fake_channel_of_member_does_not_reach_the_machine() {
             assert!(output.stderr.contains("only admins may use servers at home"), "{output:?}");
         }
         assert_eq!(webhook.titles().len(), 0);
+    });
+}
+
+#[test]
+fn fake_errors_of_a_pool_last_until_they_are_reset() {
+    on_fake(async |server| {
+        let set_failed_writes = |failed_writes| {
+            let errors = ErrorCounts { failed_writes, ..ErrorCounts::default() };
+            let pool = Pool { errors, ..Pool::new("a".into(), "tank".into(), PoolProgram::Btrfs) };
+            server.machine.fake().unwrap().change_vitals(|vitals| vitals.pools = vec![pool]);
+        };
+        server.start_observers().await;
+        set_failed_writes(7);
+        until(server, "it is an issue", || open_issue(server, "drive-errors").is_some()).await;
+        pass_minutes(server, 5).await;
+        assert!(server.try_cli(&["health"]).await.stdout.contains("7 failed writes"));
+        set_failed_writes(0);
+        until(server, "it is over", || open_issue(server, "drive-errors").is_none()).await;
     });
 }
 

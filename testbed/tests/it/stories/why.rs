@@ -106,6 +106,7 @@ why_tests! {
     why_reports_disk_key_unconfirmed: DiskKeyUnconfirmed by disk_is_encrypted;
     why_reports_disk_locked: DiskLocked by disk_is_locked;
     why_reports_mirror_degraded: MirrorDegraded by mirror_loses_a_drive;
+    why_reports_mirror_failing: MirrorFailing by mirror_refuses_writes;
     why_reports_mirror_damaged: MirrorDamaged by mirror_is_damaged;
     why_reports_dns_record_wrong: DnsRecordWrong by token_is_wrong;
     why_reports_certificate_failed: CertificateFailed by authority_refuses;

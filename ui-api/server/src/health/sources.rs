@@ -125,7 +125,7 @@ fn severity_of(issue: &Issue) -> Severity {
             Severity::Info
         }
         (Diagnosis::Status(R::DiskFull), overview::Severity::Degraded) => Severity::Warning,
-        (Diagnosis::Status(R::DiskFull | R::MirrorDegraded | R::MirrorDamaged | R::FilesChanged), _) => {
+        (Diagnosis::Status(R::DiskFull | R::MirrorDegraded | R::MirrorFailing | R::MirrorDamaged | R::FilesChanged), _) => {
             Severity::Critical
         }
         (Diagnosis::Status(R::BackupFailed | R::BackupOverdue | R::BackupTargetUnavailable), _)
@@ -174,7 +174,7 @@ impl Checks {
             _ if self.find(&name).is_some() || !self.is_complete(issue) => return None,
             // Its machine was removed.
             _ if issue.node.is_some() && self.0.iter().all(|check| check.node != issue.node) => return None,
-            "drive" => "A damaged drive has disappeared",
+            "drive" | "drive-errors" => "A damaged drive has disappeared",
             "pool" => "A pool that lacked a disk has disappeared",
             VANISHED if stored.spec.snoozed_until.is_none() => &issue.title,
             _ => return None,
@@ -224,6 +224,8 @@ fn finding_of_check(check: &Check) -> Option<Finding> {
         ("backup-hardware", Warning) => {
             (Info, "It is not known whether the backups are on another drive", &[])
         }
+        ("drive-errors", Failure) => (Critical, "A drive has refused to write", &[]),
+        ("drive-errors", Warning) => (Severity::Warning, "A drive shows signs of damage", &[]),
         ("memory", Warning) => (Severity::Warning, "The machine is short of memory", &[]),
         ("time", Failure) => (Error, "The clock is wrong", &[]),
         ("time-server", Warning) => (Severity::Warning, "The clock is not set automatically", &[]),

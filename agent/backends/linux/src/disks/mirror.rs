@@ -1,17 +1,20 @@
 //! Reads and repairs a mirror of btrfs. The kernel keeps the state of a repair, so it survives this process.
 
+use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 
 use hearth_backends::BackendError;
 use hearth_backends::disks::{DiskRef, DiskSource, ObservedMirror};
+use hearth_backends::sensors::ErrorCounts;
 use hearth_kinds::disk::{Upkeep, UpkeepStatus, mount_point};
 use hearth_meta::Time;
 
 use super::Machine;
 use super::devices::{Device, Devices, Member};
 use super::mounting::describe_twins;
-use super::record::{Record, Survivors};
+use super::record::Survivors;
 use crate::program;
+use crate::sensors::error_counts::load_error_counts;
 use crate::transient::DISKS;
 
 pub(super) enum Drives {
@@ -64,15 +67,25 @@ fn lacks_drive(file_system: &Path, members: &[Member<'_>]) -> Result<bool, Backe
 
 /// `None` unless its data is mirrored.
 pub(super) fn observe(
-    name: &str,
+    machine: &Machine,
+    (name, uuid): (&str, &str),
     members: &[Member<'_>],
-    record: &Record,
 ) -> Result<Option<ObservedMirror>, BackendError> {
     let Some(found) = find_in_kernel(members)?.filter(|it| it.join("allocation/data/raid1").exists()) else {
         return Ok(None);
     };
     program::require("btrfs", "btrfs-progs")?;
-    let (point, scrub) = (mount_point(name), read_scrub(name)?);
+    // First, so that the end of one scrub is not taken for that of the next.
+    let record = machine.load_record(uuid)?;
+    let (point, scrub, counts) = (mount_point(name), read_scrub(name)?, read_error_counts(&found)?);
+    let (is_scrubbed, mut errors) = (field(&scrub, "Status:") == Some("finished"), record.drive_errors.clone());
+    if is_scrubbed {
+        errors.end_scrub(&counts);
+    }
+    if errors != record.drive_errors {
+        // A full system disk must not hide the mirror. The next look tries again.
+        let _ = machine.update_record(uuid, |record| record.drive_errors = errors.clone());
+    }
     let running = match read(found.join("exclusive_operation")).as_str() {
         "device replace" => {
             let text = program::run(&["btrfs", "replace", "status", "-1", &point], "")?;
@@ -92,9 +105,15 @@ pub(super) fn observe(
         has_unused_drive: used_devices(&found, members).len() < members.len(),
         has_single_copies,
         running,
-        scrubbed_at: record.scrub_started_at.clone().filter(|_| field(&scrub, "Status:") == Some("finished")),
+        scrubbed_at: record.scrub_started_at.clone().filter(|_| is_scrubbed),
+        has_unrepaired_errors: errors.has_unrepaired(&counts),
         lost_blocks: field(&scrub, "Uncorrectable:").and_then(|count| count.parse().ok()).unwrap_or(0),
     }))
+}
+
+fn read_error_counts(file_system: &Path) -> Result<BTreeMap<String, ErrorCounts>, BackendError> {
+    load_error_counts(file_system)
+        .map_err(|error| BackendError::Unavailable(format!("cannot read {}: {error}", file_system.display())))
 }
 
 fn read_scrub(name: &str) -> Result<String, BackendError> {
@@ -197,6 +216,7 @@ impl Machine {
             Upkeep::Scrub => {
                 let is_running =
                     || read_scrub(&disk.name).is_ok_and(|it| field(&it, "Status:") == Some("running"));
+                let counts = read_error_counts(&found)?;
                 if !is_running() {
                     let started = program::start(
                         &DISKS,
@@ -209,7 +229,8 @@ impl Machine {
                     })?;
                 }
                 self.update_record(uuid, |record| {
-                    (record.scrub_started_at, record.survivors) = (Some(now), None)
+                    (record.scrub_started_at, record.survivors) = (Some(now), None);
+                    record.drive_errors.begin_scrub(counts);
                 })
             }
             Upkeep::Replace => Err(BackendError::Rejected("only an Erasure replaces a drive".into())),

@@ -95,7 +95,7 @@ impl Machine {
             devices: members.iter().map(|member| member.device.path.clone()).collect(),
             is_encrypted: members.iter().any(|member| member.device.is_encrypted()),
             has_tpm_key: record.has_tpm_key,
-            mirror: if is_mounted { mirror::observe(&disk.name, &members, &record)? } else { None },
+            mirror: if is_mounted { mirror::observe(self, (&disk.name, uuid), &members)? } else { None },
             state,
         })
     }

@@ -9,6 +9,7 @@ use hearth_meta::Time;
 use serde::{Deserialize, Serialize};
 
 use super::Machine;
+use super::drive_errors::DriveErrors;
 use crate::private_files;
 
 #[derive(Default, Serialize, Deserialize)]
@@ -18,6 +19,7 @@ pub(super) struct Record {
     pub(super) is_key_unconfirmed: bool,
     pub(super) survivors: Option<Survivors>,
     pub(super) scrub_started_at: Option<Time>,
+    pub(super) drive_errors: DriveErrors,
 }
 
 /// The drives with which a mirror has run while another one was missing.

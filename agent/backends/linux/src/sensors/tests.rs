@@ -2,8 +2,9 @@
 
 use std::fs;
 use std::path::Path;
+use std::time::{Duration, Instant};
 
-use hearth_backends::sensors::{Counters, Drive, DriveHealth, MountAccess};
+use hearth_backends::sensors::{Counters, Drive, DriveHealth, ErrorCounts, MountAccess};
 use serde_json::{Value, json};
 
 use super::{drives, load, mounts, parse_stall, pools};
@@ -17,10 +18,64 @@ fn create(root: &Path, files: &[(&str, &str)]) {
     }
 }
 
+fn drive() -> Drive {
+    let (id, device, health) = (String::new(), String::new(), DriveHealth::Unknown(String::new()));
+    Drive { id, device, model: None, serial: None, temperature_celsius: None, health }
+}
+
 fn health(report: &Value) -> String {
-    let (id, device, health) = (String::new(), String::new(), DriveHealth::Good);
-    let drive = Drive { id, device, model: None, serial: None, temperature_celsius: None, health };
-    format!("{:?}", drives::interpret(drive, report).health)
+    format!("{:?}", drives::interpret(drive(), report).health)
+}
+
+fn silent(text: &str) -> Value {
+    json!({ "smartctl": { "messages": [{ "string": text }], "exit_status": 2 } })
+}
+
+/// The first letter of the health after each answer. Those in capitals come an hour later, the others six minutes.
+fn health_after(answers: &str) -> String {
+    let (drives, mut now) = (drives::Drives::default(), Instant::now());
+    let step = |answer: char| {
+        now += Duration::from_mins(if answer.is_uppercase() { 60 } else { 6 });
+        let report = match answer.to_ascii_lowercase() {
+            'g' => json!({ "smart_status": { "passed": true } }),
+            'f' => json!({ "smart_status": { "passed": false } }),
+            'z' => silent("Device is in STANDBY mode, exit(2)"),
+            'u' => silent("/dev/sdb: Unknown USB bridge [0x152d:0x0583 (0x414)]"),
+            'e' => silent("Read Device Identity failed: Input/output error"),
+            _ => Value::Null,
+        };
+        let listed = drives.update(vec![drive()], now, |_| report.clone()).unwrap();
+        format!("{:?}", listed[0].health).remove(0)
+    };
+    answers.chars().map(step).collect()
+}
+
+#[test]
+fn only_a_sleeping_drive_keeps_its_good_result() {
+    for (answers, expected) in [
+        ("GZZe", "GGGG"),
+        ("GEg", "GUG"),
+        ("GEeZG", "GUWWG"),
+        ("GTt", "GUW"),
+        ("GUu", "GUW"),
+        ("Ee", "UW"),
+        ("UUU", "UUU"),
+        ("FEeZ", "FFFF"),
+    ] {
+        assert_eq!(health_after(answers), expected, "{answers}");
+    }
+}
+
+#[test]
+fn drive_that_keeps_smartctl_is_reported() {
+    let (drives, now) = (drives::Drives::default(), Instant::now());
+    let meanwhile = |minutes| drives.update(vec![drive()], now + Duration::from_mins(minutes), |_| panic!("asked twice"));
+    let hang = |_: &str| {
+        assert!(meanwhile(1).is_err());
+        assert!(matches!(meanwhile(3).unwrap()[0].health, DriveHealth::Worn(_)));
+        Value::Null
+    };
+    drives.update(vec![drive()], now, hang).unwrap();
 }
 
 #[test]
@@ -31,13 +86,20 @@ fn judges_ata_nvme_and_silent_drives() {
         json!({ "smart_status": { "passed": passed }, "ata_smart_attributes": { "table": [attribute] } })
     };
     let nvme = |passed: bool, log| json!({ "smart_status": { "passed": passed }, "nvme_smart_health_information_log": log });
-    let silent = |text| json!({ "smartctl": { "messages": [{ "string": text }], "exit_status": 2 } });
+    let named = |id, name: &str| {
+        let mut report = ata(true.into(), id, "8", "");
+        report["ata_smart_attributes"]["table"][0]["name"] = name.into();
+        report
+    };
     for (report, expected) in [
         (ata(true.into(), 5, "3 (2000 0)", ""), "Good"),
         (ata(Value::Null, 197, "0", ""), "Good"),
         (ata(true.into(), 190, "61", "now"), "Good"),
         (ata(false.into(), 5, "1975", "now"), "Failing"),
-        (ata(true.into(), 197, "8", ""), "Worn(\"has 8 sectors"),
+        (named(197, "Current_Pending_Sector"), "Worn(\"has 8 sectors"),
+        (named(198, "Offline_Uncorrectable"), "Worn(\"has 8 sectors"),
+        (named(197, "Current_Pending_ECC_Cnt"), "Good"),
+        (named(198, "Host_Reads_GiB"), "Good"),
         (ata(true.into(), 5, "387", ""), "Worn(\"has replaced 387"),
         (ata(true.into(), 233, "0", "now"), "Worn(\"has reached the end"),
         (nvme(true, json!({ "critical_warning": 0, "percentage_used": 3 })), "Good"),
@@ -74,7 +136,7 @@ fn refused_writes_differ_from_read_only_mounts() {
 }
 
 #[test]
-fn finds_pools_that_lack_a_disk() {
+fn finds_pools_that_lack_a_disk_or_have_errors() {
     let root = tempfile::tempdir().unwrap();
     create(
         root.path(),
@@ -85,14 +147,21 @@ fn finds_pools_that_lack_a_disk() {
             ("sys/fs/btrfs/a/label", "tank"),
             ("sys/fs/btrfs/a/devinfo/1/missing", "0"),
             ("sys/fs/btrfs/a/devinfo/2/missing", "0"),
-            ("sys/fs/btrfs/single/devinfo/1/missing", "0"),
+            ("sys/fs/btrfs/a/devinfo/2/error_stats", "write_errs 5\nread_errs 2\nflush_errs 1\ncorruption_errs 0"),
+            ("sys/fs/btrfs/a/devices/sda/size", "8"),
+            ("sys/fs/btrfs/pulled/devinfo/1/missing", "0"),
+            ("sys/fs/btrfs/pulled/devinfo/2/missing", "0"),
+            ("sys/fs/btrfs/pulled/devices/sdb/size", "0"),
+            ("sys/fs/btrfs/single/devinfo/1/error_stats", "corruption_errs 3\ngeneration_errs 1"),
             ("proc/spl/kstat/zfs/arcstats", ""),
             ("proc/spl/kstat/zfs/photos/state", "DEGRADED"),
         ],
     );
-    let found =
-        Vec::from_iter(pools::list(root.path()).unwrap().into_iter().map(|it| (it.name, it.is_degraded)));
-    assert_eq!(found, [("/dev/md0".into(), true), ("tank".into(), false), ("photos".into(), true)]);
+    let pools = pools::list(root.path()).unwrap();
+    let found = Vec::from_iter(pools.iter().map(|it| (&*it.name, it.is_degraded)));
+    assert_eq!(found, [("/dev/md0", true), ("tank", false), ("pulled", true), ("single", false), ("photos", true)]);
+    assert_eq!(pools[1].errors, ErrorCounts { failed_writes: 6, failed_reads: 2, damaged_blocks: 0 });
+    assert_eq!((pools[3].is_single, pools[3].errors.damaged_blocks), (true, 4));
 }
 
 #[test]

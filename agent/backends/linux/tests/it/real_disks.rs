@@ -239,6 +239,24 @@ async fn scrub_repairs_one_drive_and_reports_two() {
 }
 
 #[tokio::test]
+async fn errors_of_a_listed_drive_last_until_a_scrub() {
+    let Some(mut fixture) = Fixture::new() else { return };
+    let devices = [fixture.plug_in(), fixture.plug_in()];
+    let safe = create(&fixture.backends, "failing", &[&devices[0], &devices[1]]).await;
+    assert!(!fixture.repair(&safe).await.has_unrepaired_errors);
+    // The drive keeps its superblock, and refuses what is written further back.
+    let resize = |size| shell(&format!("truncate -s {size} {}; losetup --set-capacity {}", fixture.image(&devices[1]), devices[1]));
+    resize("100M");
+    shell("head -c 20M /dev/zero >/mnt/hearth-disks/failing/photo; sync -f /mnt/hearth-disks/failing");
+    resize("1G");
+    fixture.restart();
+    let mirror = inspect(&fixture.backends, &safe).await.mirror.unwrap();
+    assert_eq!((mirror.lacks_drive, mirror.has_unrepaired_errors), (false, true));
+    fixture.backends.disks.start_upkeep(&safe, Upkeep::Scrub, &Time(Timestamp::UNIX_EPOCH)).await.unwrap();
+    assert!(!fixture.repair(&safe).await.has_unrepaired_errors);
+}
+
+#[tokio::test]
 async fn adopts_a_full_disk_unchanged() {
     let Some(fixture) = Fixture::new() else { return };
     let (backends, films) = (&fixture.backends, disk("films"));

@@ -73,6 +73,11 @@ pub(super) async fn mirror_loses_a_drive(server: &TestServer) -> RootCause {
     look_again(server).await
 }
 
+pub(super) async fn mirror_refuses_writes(server: &TestServer) -> RootCause {
+    machine(server).set_mirror_failing(&create_mirror(server).await.uuid, true);
+    look_again(server).await
+}
+
 pub(super) async fn mirror_is_damaged(server: &TestServer) -> RootCause {
     machine(server).damage_mirror(&create_mirror(server).await.uuid);
     look_again(server).await

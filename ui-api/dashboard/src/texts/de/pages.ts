@@ -123,6 +123,7 @@ export const pages: Translation['pages'] = {
       'data-disk-writes': 'Schreiben auf andere Festplatten',
       'system-disk-writes': 'Schreiben ins System',
       drive: 'Laufwerk',
+      'drive-errors': 'Fehler von Laufwerken',
       pool: 'Festplattenverbund',
       memory: 'Arbeitsspeicher',
       machine: 'Der Rechner',

@@ -45,6 +45,11 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Seine Dateien haben keine zweite Kopie. Schließe das Laufwerk wieder an oder ersetze es auf der Seite „Festplatten“.',
   },
+  MirrorFailing: {
+    state: 'hat ein Laufwerk mit Fehlern',
+    title: (name) => `Ein Laufwerk des Spiegels ${name} hat Fehler`,
+    advice: 'Von manchen Dateien gibt es vielleicht nur eine Kopie. Mache eine Sicherung und prüfe die Kabel. Hearth repariert den Spiegel einmal am Tag; bleibt es dabei, ersetze das Laufwerk.',
+  },
   MirrorDamaged: {
     state: 'hat beschädigte Dateien',
     title: (name) => `Der Spiegel ${name} hat beschädigte Dateien`,

@@ -134,6 +134,7 @@ export const pages = {
       'data-disk-writes': 'Writing to other disks',
       'system-disk-writes': 'Writing to the system',
       drive: 'Drive',
+      'drive-errors': 'Errors of drives',
       pool: 'Pool of disks',
       memory: 'Working memory',
       machine: 'The machine',

@@ -51,6 +51,11 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `The mirror ${name} has lost a drive`,
     advice: 'Its files have no second copy. Plug the drive in again, or replace it on the page Disks.',
   },
+  MirrorFailing: {
+    state: 'has a drive with errors',
+    title: (name) => `A drive of the mirror ${name} has errors`,
+    advice: 'Some files may have only one copy. Make a backup and check the cables. Hearth repairs the mirror once a day; if this lasts, replace the drive.',
+  },
   MirrorDamaged: {
     state: 'has damaged files',
     title: (name) => `The mirror ${name} has damaged files`,

@@ -122,6 +122,7 @@ export const pages: Translation['pages'] = {
       'data-disk-writes': 'Escritura en otros discos',
       'system-disk-writes': 'Escritura en el sistema',
       drive: 'Unidad',
+      'drive-errors': 'Errores de las unidades',
       pool: 'Grupo de discos',
       memory: 'Memoria',
       machine: 'La máquina',

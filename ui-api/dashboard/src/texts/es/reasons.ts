@@ -50,6 +50,11 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `El espejo ${name} perdió una unidad`,
     advice: 'Sus archivos no tienen segunda copia. Vuelve a conectar la unidad o reemplázala en la página Discos.',
   },
+  MirrorFailing: {
+    state: 'tiene una unidad con errores',
+    title: (name) => `Una unidad del espejo ${name} tiene errores`,
+    advice: 'Puede que de algunos archivos solo haya una copia. Haz una copia de seguridad y revisa los cables. Hearth repara el espejo una vez al día; si sigue así, reemplaza la unidad.',
+  },
   MirrorDamaged: {
     state: 'tiene archivos dañados',
     title: (name) => `El espejo ${name} tiene archivos dañados`,

@@ -47,6 +47,11 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Ses fichiers n’ont plus de deuxième copie. Rebranchez le disque physique, ou remplacez-le sur la page Disques.',
   },
+  MirrorFailing: {
+    state: 'a un disque physique en erreur',
+    title: (name) => `Un disque du miroir ${name} a des erreurs`,
+    advice: 'Certains fichiers n’ont peut-être qu’une copie. Faites une sauvegarde et vérifiez les câbles. Hearth répare le miroir une fois par jour ; si cela dure, remplacez le disque physique.',
+  },
   MirrorDamaged: {
     state: 'a des fichiers abîmés',
     title: (name) => `Le miroir ${name} a des fichiers abîmés`,

@@ -147,6 +147,7 @@ export const de: Sentences = {
   "The disk with Hearth's data is read-only": 'Die Festplatte mit den Daten von Hearth ist schreibgeschützt',
   "The system's disk is read-only": 'Die Systemfestplatte ist schreibgeschützt',
   'A drive is about to fail': 'Ein Laufwerk fällt bald aus',
+  'A drive has refused to write': 'Ein Laufwerk konnte nicht schreiben',
   'A drive shows signs of damage': 'Ein Laufwerk zeigt Anzeichen von Schäden',
   'A damaged drive has disappeared': 'Ein beschädigtes Laufwerk ist verschwunden',
   'A pool has lost a disk': 'Ein Verbund hat eine Festplatte verloren',

@@ -148,6 +148,7 @@ export const es: Sentences = {
   "The disk with Hearth's data is read-only": 'El disco con los datos de Hearth es de solo lectura',
   "The system's disk is read-only": 'El disco del sistema es de solo lectura',
   'A drive is about to fail': 'Una unidad está a punto de fallar',
+  'A drive has refused to write': 'Una unidad no ha podido escribir',
   'A drive shows signs of damage': 'Una unidad muestra señales de daño',
   'A damaged drive has disappeared': 'Ha desaparecido una unidad dañada',
   'A pool has lost a disk': 'Un grupo de discos ha perdido un disco',

@@ -151,6 +151,7 @@ export const fr: Sentences = {
   "The disk with Hearth's data is read-only": 'Le disque des données de Hearth est en lecture seule',
   "The system's disk is read-only": 'Le disque du système est en lecture seule',
   'A drive is about to fail': 'Un disque va bientôt tomber en panne',
+  'A drive has refused to write': 'Un disque n’a pas pu écrire',
   'A drive shows signs of damage': 'Un disque montre des signes de dommage',
   'A damaged drive has disappeared': 'Un disque endommagé a disparu',
   'A pool has lost a disk': 'Un groupe de disques a perdu un disque',

@@ -1,10 +1,11 @@
 //! Checks the memory, pools of disks, the time server, and whether the machine needs a restart.
 
 use hearth_api::doctor::Check;
-use hearth_backends::sensors::{Pool, PoolProgram, Vitals};
+use hearth_backends::sensors::{ErrorCounts, Pool, PoolProgram, Vitals};
 use hearth_backends::{BackendError, Sensors};
 use hearth_engine::{Query, Store};
 use hearth_kinds::Disk;
+use hearth_kinds::disk::DiskLayout;
 
 use super::backends::with_timeout;
 use super::objects::MAX_NAMED;
@@ -19,10 +20,16 @@ pub(super) async fn check_vitals(store: &Store, sensors: &dyn Sensors) -> Vec<Ch
         Err(error) => return vec![unreadable("memory and pools", &error)],
     };
     let mut checks = vec![check_memory(&vitals)];
-    // A mirror of Hearth reports this itself.
     let disks = store.list(&Query::of::<Disk>()).items;
-    let others = vitals.pools.iter().filter(|pool| disks.iter().all(|disk| disk.spec()["uuid"] != pool.id));
-    checks.extend(others.map(|pool| check_pool(pool).about(&pool.id)));
+    let disks = Vec::from_iter(disks.iter().filter_map(|disk| disk.typed::<Disk>().ok()));
+    for pool in &vitals.pools {
+        let disk = disks.iter().find(|disk| disk.spec.uuid.as_ref().is_some_and(|it| it.eq_ignore_ascii_case(&pool.id)));
+        // A mirror of Hearth reports all this itself.
+        if disk.and_then(|disk| disk.status.as_ref()?.layout) != Some(DiskLayout::Mirrored) {
+            checks.extend((!pool.is_single).then(|| check_pool(pool).about(&pool.id)));
+            checks.extend((pool.program == PoolProgram::Btrfs).then(|| check_errors(pool).about(&pool.id)));
+        }
+    }
     checks.extend(vitals.restart_for.as_deref().map(check_restart));
     checks.extend(match vitals.is_clock_synchronized {
         Some(true) => None,
@@ -75,6 +82,20 @@ fn check_pool(Pool { name, program, is_degraded, .. }: &Pool) -> Check {
         ),
         false => Check::ok("pool", format!("the pool {name} has all its disks")),
     }
+}
+
+/// The counts outlast a restart. Only the owner of the file system knows when it is repaired, and resets them.
+fn check_errors(Pool { name, errors, .. }: &Pool) -> Check {
+    if *errors == ErrorCounts::default() {
+        return Check::ok("drive-errors", format!("btrfs has counted no errors on {name}"));
+    }
+    let ErrorCounts { failed_writes, failed_reads, damaged_blocks } = errors;
+    let message = format!(
+        "btrfs has counted {failed_writes} failed writes, {failed_reads} failed reads and {damaged_blocks} damaged blocks on {name}"
+    );
+    let next = "run `hearth backup now`, find the drive with `btrfs device stats`, and check its cable or replace it; \
+                once `btrfs scrub` finds nothing, end this with `btrfs device stats --reset`";
+    if *failed_writes > 0 { Check::failure("drive-errors", message, next) } else { Check::warning("drive-errors", message, next) }
 }
 
 fn check_restart(packages: &[String]) -> Check {

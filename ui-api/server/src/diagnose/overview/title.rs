@@ -43,6 +43,7 @@ pub(super) fn of(issue: &Issue) -> String {
         D::Status(Reason::DiskLocked) => "The disk NAME is locked",
         D::Status(Reason::DiskKeyUnconfirmed) => "The recovery key of the disk NAME must be kept elsewhere",
         D::Status(Reason::MirrorDegraded) => "The mirror NAME has lost a drive",
+        D::Status(Reason::MirrorFailing) => "A drive of the mirror NAME has errors",
         D::Status(Reason::MirrorDamaged) => "The mirror NAME has damaged files",
         D::Status(Reason::DnsRecordWrong) => "The names of your domain do not lead to this server",
         D::Status(Reason::CertificateFailed) => "Your domain needs a new certificate",
