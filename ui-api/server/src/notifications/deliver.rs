@@ -21,6 +21,8 @@ pub(super) use reach::Reach;
 
 const TIMEOUT: Duration = Duration::from_secs(20);
 const MAX_FAILURE_CHARS: usize = 300;
+/// Discord refuses more than 2,000 units of UTF-16, of which a character needs no more than it has bytes.
+const MAX_CHAT_BYTES: usize = 2000;
 
 enum Credentials {
     Password { username: String, password: String },
@@ -42,11 +44,7 @@ pub(super) async fn deliver(
         match transport.map_err(|problem| problem.to_string())? {
             Transport::Mail(settings) => mail::send(settings, credentials, reach, (message, link)).await,
             Transport::Heartbeat(heartbeat) => web::request(&heartbeat.url, None, credentials, reach).await,
-            Transport::Webhook(url) => {
-                let mut body = json!(message);
-                body["url"] = link.into();
-                web::request(url, Some(body), credentials, reach).await
-            }
+            Transport::Webhook(url) => web::request(url, Some(for_webhook(message, link)), credentials, reach).await,
             // As JSON, no text ends up in a header.
             Transport::Ntfy(url) => {
                 let (server, topic) = url.trim_end_matches('/').rsplit_once('/').unwrap_or_default();
@@ -61,6 +59,18 @@ pub(super) async fn deliver(
     result.map_err(|text| {
         text.chars().map(|it| if it.is_control() { ' ' } else { it }).take(MAX_FAILURE_CHARS).collect()
     })
+}
+
+/// Discord refuses a message without `content`, and Slack one without `text`. What an app has written must ping nobody.
+fn for_webhook(message: &Message, link: &str) -> Value {
+    let text = format!("{}\n{}", message.title, message.message);
+    let text = &text[..text.floor_char_boundary(MAX_CHAT_BYTES.saturating_sub(link.len() + 1))];
+    let (mut body, text) = (json!(message), format!("{text}\n{link}"));
+    body["url"] = link.into();
+    body["text"] = text.replace('&', "&amp;").replace('<', "&lt;").replace('>', "&gt;").into();
+    body["content"] = text.into();
+    body["allowed_mentions"] = json!({ "parse": [] });
+    body
 }
 
 fn for_ntfy(topic: &str, Message { id, event, severity, title, message, .. }: &Message, link: &str) -> Value {
@@ -89,5 +99,23 @@ fn read_credentials(name: &str, secret: Option<&Object>) -> Result<Credentials, 
         (Some(username), Some(password), _) => Ok(Credentials::Password { username, password }),
         (_, _, Some(token)) => Ok(Credentials::Token(token)),
         _ => Err(format!("The Secret {name} needs the keys username and password, or the key token")),
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_meta::Timestamp;
+
+    use super::{Message, for_webhook};
+
+    #[test]
+    fn webhook_fits_discord_and_slack() {
+        let mut message = Message::test(Timestamp::UNIX_EPOCH);
+        message.message = format!("<!channel> {}", "🔥".repeat(1500));
+        let body = for_webhook(&message, "http://hearth.local");
+        let [content, text] = ["content", "text"].map(|field| body[field].as_str().unwrap());
+        assert!(content.encode_utf16().count() <= 2000 && content.ends_with("🔥\nhttp://hearth.local"), "{content}");
+        assert!(text.starts_with("This is a test\n&lt;!channel&gt;"), "{text}");
+        assert_eq!(body["message"], message.message);
     }
 }

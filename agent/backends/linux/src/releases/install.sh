@@ -41,7 +41,7 @@ install_packages() {
 request_restart() {
     for package; do
         case $package in
-        linux-image* | lib* | *-microcode | docker* | containerd*)
+        linux-image* | raspberrypi-kernel | raspi-firmware | lib* | *-microcode | docker* | containerd*)
             echo "$package" >>"$root/run/reboot-required.pkgs" && touch "$root/run/reboot-required"
             ;;
         esac

@@ -9,6 +9,10 @@ use crate::transient::Unit;
 
 const LISTS: Unit = Unit { name: "package-lists", properties: &["ProtectHome=read-only", "Nice=10"] };
 
+/// Debian has a suite for security updates. Raspberry Pi OS has none for its kernel and for the packages that it rebuilds,
+/// such as the C library, so any of their updates may be one. On 32 bits, that is the whole system.
+const SECURITY_ORIGINS: [&str; 3] = ["-security", "Raspberry Pi Foundation:", "Raspbian:"];
+
 /// The installed version of each package that has an update.
 pub(super) type Pending = BTreeMap<String, String>;
 
@@ -43,7 +47,8 @@ fn parse(simulation: &str) -> Pending {
         let (package, origins) = line.strip_prefix("Inst ")?.split_once(" (")?;
         // A new dependency has no installed version.
         let (name, version) = package.strip_suffix(']')?.split_once(" [")?;
-        origins.split(')').next()?.contains("-security").then(|| (name.to_owned(), version.to_owned()))
+        let origins = origins.split(')').next()?;
+        SECURITY_ORIGINS.iter().any(|origin| origins.contains(origin)).then(|| (name.to_owned(), version.to_owned()))
     };
     simulation.lines().filter_map(parse_line).collect()
 }
@@ -58,5 +63,16 @@ mod tests {
             Inst linux-image-6.1.0-40-amd64 (6.1.153-1 Debian-Security:12/oldstable-security [amd64])\n\
             Conf libssl3 (3.0.17-1~deb12u3 Debian-Security:12/oldstable-security [amd64])\n";
         assert_eq!(Vec::from_iter(super::parse(simulation)), [("libssl3".into(), "3.0.16-1~deb12u1".into())]);
+    }
+
+    #[test]
+    fn finds_kernel_and_libraries_of_a_raspberry_pi() {
+        let simulation = "\
+            Inst libc6 [2.36-9+rpt2+deb12u9] (2.36-9+rpt2+deb12u10 Raspberry Pi Foundation:stable [arm64])\n\
+            Inst linux-image-6.12.20+rpt-rpi-v8 (1:6.12.20-1+rpt1 Raspberry Pi Foundation:stable [arm64])\n\
+            Inst linux-image-rpi-v8 [1:6.6.74-1+rpt1] (1:6.12.20-1+rpt1 Raspberry Pi Foundation:stable [arm64])\n\
+            Inst sudo [1.9.13p3-1+deb12u1] (1.9.13p3-1+deb12u2 Raspbian:stable [armhf])\n\
+            Inst docker-ce [5:28.0.1-1] (5:28.0.4-1 Docker CE:bookworm [arm64])\n";
+        assert_eq!(Vec::from_iter(super::parse(simulation).into_keys()), ["libc6", "linux-image-rpi-v8", "sudo"]);
     }
 }
