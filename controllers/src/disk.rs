@@ -4,16 +4,17 @@
 //! - **Owns** the mount. It starts the monthly scrub of a mirror, and its repair after a drive was missing.
 //! - **Triggered by** changes of Disks and Erasures. Drives are checked once a minute, and every few seconds while it waits.
 //! - **Never** writes a file system. Only an Erasure does.
+//! - **When it is full** the Disk is `NeedsYou`, and stays in use.
 //! - **When it is missing** the Disk is `Waiting`, and so are its Folders and their apps.
 
 use std::sync::Arc;
 
 use async_trait::async_trait;
-use hearth_backends::Disks;
 use hearth_backends::disks::{DiskRef, DiskSource, DiskState, ObservedDisk};
+use hearth_backends::{Disks, FileSystems};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, StepContext, StepError,
-    Unavailable, Watch, Watches,
+    Unavailable, Wait, Watch, Watches,
 };
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::disk::{DiskLayout, Upkeep, mount_point};
@@ -24,6 +25,7 @@ use crate::errors::{step_error, unavailable};
 use crate::machine::CheckApproval;
 use crate::ready::ready_condition;
 use crate::typed::ResourceExt;
+use crate::volume::disk_space::is_low;
 
 mod plan;
 
@@ -32,7 +34,16 @@ use plan::DiskStep;
 pub(crate) struct DiskController {
     pub(crate) store: Store,
     pub(crate) disks: Arc<dyn Disks>,
+    pub(crate) file_systems: Arc<dyn FileSystems>,
     pub(crate) check_approval: CheckApproval,
+}
+
+impl DiskController {
+    async fn is_full(&self, disk: &Disk) -> bool {
+        let was_full = disk.status.as_ref().is_some_and(|it| it.common.reason == Some(Reason::DiskFull));
+        // Without an answer it is as it was.
+        self.file_systems.space(&mount_point(disk.name())).await.map_or(was_full, |it| is_low(it, was_full))
+    }
 }
 
 pub(crate) struct DiskObservation {
@@ -45,6 +56,8 @@ pub(crate) struct DiskObservation {
     missing_parts: Vec<String>,
     /// The combined Disk that it is a part of.
     whole: Option<String>,
+    /// Meaningless while it is not mounted.
+    is_full: bool,
 }
 
 /// Whether the Disk was mounted when it was last observed, and is meant to stay so.
@@ -83,9 +96,10 @@ impl Controller for DiskController {
     async fn list_external(&self) -> Result<Vec<ExternalResource>, Unavailable> {
         let mut resources = Vec::new();
         for object in self.store.list(&Query::of::<Disk>()).items {
-            let disk = disk_ref(&object.typed().map_err(Unavailable)?);
+            let object = object.typed().map_err(Unavailable)?;
+            let (disk, is_full) = (disk_ref(&object), self.is_full(&object).await);
             // One unreadable disk does not make the others unavailable.
-            let fingerprint = format!("{:?}", self.disks.inspect(&disk).await);
+            let fingerprint = format!("{:?} {is_full}", self.disks.inspect(&disk).await);
             // Without a lineage it is never an orphan.
             let (DiskRef { uid, name, .. }, lineage) = (disk, String::new());
             resources.push(ExternalResource {
@@ -121,6 +135,7 @@ impl Controller for DiskController {
                 .cloned()
                 .collect(),
             whole: disks.iter().find(combines_it).map(|it| it.name().to_owned()),
+            is_full: self.is_full(&desired.object).await,
         })
     }
 
@@ -159,6 +174,14 @@ impl Controller for DiskController {
         // These plans only look again from time to time.
         let is_fine = matches!(outcome, Outcome::Waiting(wait) if wait.reason == Reason::InSync);
         let outcome = if is_fine { &Outcome::InSync } else { outcome };
+        // New files of a combined disk go to its other parts.
+        let is_full =
+            observed.is_ok_and(|it| it.is_full && it.whole.is_none() && it.disk.state == DiskState::Mounted);
+        let full = Outcome::Waiting(Wait::new(
+            Reason::DiskFull,
+            "It is full; delete files, or move some to another disk",
+        ));
+        let outcome = if is_full && matches!(outcome, Outcome::InSync) { &full } else { outcome };
         let ready = if spec.ejected { Reason::Ejected } else { Reason::InSync };
         status.common = outcome.common_status(desired.deleting, observed.map(|_| ()), ready);
         let is_ready = observed.map(|_| status.common.summary == Some(Summary::Ready));

@@ -87,6 +87,7 @@ pub fn add_controllers(
     engine.add(DiskController {
         store: store.clone(),
         disks: disks.clone(),
+        file_systems: backends.file_systems.clone(),
         check_approval: check_approval.clone(),
     });
     engine.add(ErasureController { store: store.clone(), disks, check_approval: check_approval.clone() });

@@ -37,7 +37,7 @@ use crate::ready::ready_condition;
 
 pub use first_owner::ImageDirectory;
 
-mod disk_space;
+pub(crate) mod disk_space;
 mod first_owner;
 mod take_over;
 
@@ -121,7 +121,7 @@ impl Controller for VolumeController {
         let mut resources = Vec::new();
         for listed in self.backends.volumes.list().await.map_err(unavailable)? {
             let state = self.backends.volumes.inspect(&listed.data_dir).await.map_err(unavailable)?;
-            let has_low_space = self.low_space(&state, false).await.is_some();
+            let has_low_space = self.low_space(&listed.data_dir.instance, &state, false).await.is_some();
             // A directory without a Volume is retained data. Without a lineage it is never removed as an
             // orphan.
             let has_volume = self.store.by_uid(&listed.marker).is_some();
@@ -148,7 +148,7 @@ impl Controller for VolumeController {
         let first_owner = if is_new { self.first_owner(desired).await? } else { FirstOwner::default() };
         let was_low =
             desired.object.status.as_ref().is_some_and(|s| s.common.reason == Some(Reason::DiskFull));
-        let low_space = self.low_space(&data_dir, was_low).await;
+        let low_space = self.low_space(&desired.object.spec.instance, &data_dir, was_low).await;
         Ok(VolumeObservation { data_dir, first_owner, low_space, destination })
     }
 

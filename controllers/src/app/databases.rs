@@ -268,7 +268,11 @@ fn as_save(job: &Container, unsaved: Unsaved) -> Container {
     let mut metadata = job.metadata.clone();
     metadata.labels.iter_mut().for_each(|all| drop(all.remove(labels::SERVICE)));
     let words = [SAVE].into_iter().chain((unsaved == Unsaved::Discard).then_some(DISCARD));
-    let spec = ContainerSpec { command: Some(words.map(str::to_owned).collect()), power: Power::Running, ..job.spec.clone() };
+    let spec = ContainerSpec {
+        command: Some(words.map(str::to_owned).collect()),
+        power: Power::Running,
+        ..job.spec.clone()
+    };
     Container { metadata, spec, status: None }
 }
 
@@ -296,7 +300,9 @@ pub(crate) fn list_containers(store: &Store, instance: &str) -> Vec<Container> {
 ///
 /// # Errors
 /// What a person can do.
-pub(crate) fn check_replaceable<'a>(containers: impl IntoIterator<Item = &'a Container>) -> Result<(), String> {
+pub(crate) fn check_replaceable<'a>(
+    containers: impl IntoIterator<Item = &'a Container>,
+) -> Result<(), String> {
     let is_refused = |job: &Container| {
         is_save(job)
             && job.spec.command.iter().flatten().all(|word| word != DISCARD)

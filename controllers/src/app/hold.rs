@@ -50,8 +50,10 @@ pub(super) fn find(store: &Store, desired: &Desired<App>) -> Option<ObjectRef> {
 
 /// What the holder allows for a database that cannot be dumped.
 pub(super) fn find_agreement(store: &Store, holder: Option<&ObjectRef>) -> Unsaved {
-    let restore = holder.filter(|it| is_restore(it)).and_then(|it| store.get(&Key::of::<Restore>("", &it.name)));
-    let has_agreed = restore.and_then(|it| it.typed::<Restore>().ok()).is_some_and(|it| it.spec.discard_database);
+    let restore =
+        holder.filter(|it| is_restore(it)).and_then(|it| store.get(&Key::of::<Restore>("", &it.name)));
+    let has_agreed =
+        restore.and_then(|it| it.typed::<Restore>().ok()).is_some_and(|it| it.spec.discard_database);
     if has_agreed { Unsaved::Discard } else { Unsaved::Keep }
 }
 

@@ -17,8 +17,8 @@ use hearth_kinds::{App, AppSpec, Container};
 use hearth_meta::{ObjectRef, Problem, labels};
 
 use super::admission::{admit_app, inline_files};
-use super::databases::Unsaved;
 use super::children::Children;
+use super::databases::Unsaved;
 use super::image_volumes::image_mounts;
 use super::moving::Moving;
 use super::record::{RECORD, belongs_to_existing_app, has_same_source, read_app, reconcile_request, record};

@@ -16,8 +16,7 @@ const SPIN_UP_TIME: Duration = Duration::from_secs(60);
 const SCRUB_INTERVAL: SignedDuration = SignedDuration::from_hours(30 * 24);
 /// A drive that keeps failing must not be scrubbed without a pause.
 const REPAIR_INTERVAL: SignedDuration = SignedDuration::from_hours(24);
-const DRIVE_ERRORS: &str =
-    "One of its drives has errors, so some data may have only one copy; Hearth checks and repairs both once a day";
+const DRIVE_ERRORS: &str = "One of its drives has errors, so some data may have only one copy; Hearth checks and repairs both once a day";
 /// Replaying the journal of a large disk takes minutes.
 const MOUNT_TIMEOUT: Duration = Duration::from_mins(15);
 
@@ -109,8 +108,8 @@ fn plan_mirror(
     let interval = if mirror.has_unrepaired_errors { REPAIR_INTERVAL } else { SCRUB_INTERVAL };
     let next_scrub = mirror.scrubbed_at.as_ref().and_then(|time| time.0.checked_add(interval).ok());
     // A clock that was once far ahead must not put it off.
-    let next_scrub = next_scrub
-        .filter(|next| *next > desired.now && next.duration_since(desired.now) < interval * 2);
+    let next_scrub =
+        next_scrub.filter(|next| *next > desired.now && next.duration_since(desired.now) < interval * 2);
     let wait = match (mirror.running.map(|running| running.task), next_scrub) {
         _ if mirror.lacks_drive && !mirror.has_run_alone => return Plan::steps(vec![DiskStep::RecordLoss]),
         (Some(Upkeep::Replace), _) => wait(Reason::Applying, "Copying its data to the new drive"),

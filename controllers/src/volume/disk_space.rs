@@ -3,28 +3,41 @@
 use std::fmt;
 
 use hearth_backends::file_systems::Space;
+use hearth_backends::moves::Place;
 use hearth_backends::volumes::DataDirState;
 use hearth_engine::store::DiskSpace;
 
 use super::VolumeController;
 
-/// The disk at this path is nearly full. Without the free space itself, which would change the status all the time.
+/// A disk is nearly full. Without the free space itself, which would change the status all the time.
 #[derive(Clone, Debug, PartialEq, Eq)]
-pub(super) struct LowSpace {
-    pub(super) host_path: String,
+pub(super) enum LowSpace {
+    OnDisk(String),
+    /// The disk of this directory, which has no name.
+    AtPath(String),
 }
 
 impl VolumeController {
     /// `None` if there is enough space, and if nobody knows.
-    pub(super) async fn low_space(&self, data_dir: &DataDirState, was_low: bool) -> Option<LowSpace> {
+    pub(super) async fn low_space(
+        &self,
+        instance: &str,
+        data_dir: &DataDirState,
+        was_low: bool,
+    ) -> Option<LowSpace> {
         let DataDirState::Present(dir) = data_dir else { return None };
-        let space = self.backends.file_systems.space(&dir.host_path).await.ok()?;
-        is_low(space, was_low).then(|| LowSpace { host_path: dir.host_path.clone() })
+        if !is_low(self.backends.file_systems.space(&dir.host_path).await.ok()?, was_low) {
+            return None;
+        }
+        Some(match self.backends.moves.find_placement(instance).await.map(|found| found.place) {
+            Ok(Place::Disk(name)) => LowSpace::OnDisk(name),
+            _ => LowSpace::AtPath(dir.host_path.clone()),
+        })
     }
 }
 
 /// Once low, it takes twice the free space until it is enough, so that the status does not change back and forth.
-fn is_low(space: Space, was_low: bool) -> bool {
+pub(crate) fn is_low(space: Space, was_low: bool) -> bool {
     let Space { free_bytes, total_bytes } = space;
     let free_bytes = if was_low { free_bytes / 2 } else { free_bytes };
     DiskSpace { free_bytes, total_bytes }.is_low()
@@ -32,10 +45,12 @@ fn is_low(space: Space, was_low: bool) -> bool {
 
 impl fmt::Display for LowSpace {
     fn fmt(&self, f: &mut fmt::Formatter<'_>) -> fmt::Result {
-        write!(
-            f,
-            "The disk of {} is nearly full, so the app soon cannot save anything; delete files there or use a larger disk",
-            self.host_path
+        match self {
+            Self::OnDisk(name) => write!(f, "The disk {name}")?,
+            Self::AtPath(path) => write!(f, "The disk of {path}")?,
+        }
+        f.write_str(
+            " is nearly full, so the app soon cannot save anything; delete files there or use a larger disk",
         )
     }
 }

@@ -39,6 +39,12 @@ pub(crate) struct UsedDisk {
     directory: String,
 }
 
+/// Completes "the disk": the name of a Disk, or else where it is mounted.
+pub(crate) fn name_disk(mount_point: &str) -> String {
+    hearth_kinds::disk::split_path(mount_point)
+        .map_or_else(|| format!("at {mount_point}"), |(name, _)| name.to_owned())
+}
+
 /// The disk of the data directory is first. What is missing is left out, since it reports that itself.
 pub(crate) async fn list(store: &Store, backends: &Backends) -> Result<Vec<UsedDisk>, BackendError> {
     let mounts = backends.sensors.mounts().await?;

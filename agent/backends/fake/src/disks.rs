@@ -253,6 +253,14 @@ impl Machine {
         self.update(|state| state.storage.find(uuid).map(|found| found.lost_blocks = 3).ok());
     }
 
+    /// Leaves no space on the Disk with this name, or frees it.
+    pub fn fill_disk(&self, name: &str, is_full: bool) {
+        let point = hearth_kinds::disk::mount_point(name);
+        self.update(
+            |state| if is_full { state.disk.full.insert(point) } else { state.disk.full.remove(&point) },
+        );
+    }
+
     /// A drive of the mirror stays listed, and refuses to write or works again.
     pub fn set_mirror_failing(&self, uuid: &str, refuses_writes: bool) {
         self.update(|state| {

@@ -196,6 +196,22 @@ fn fake_errors_of_a_pool_last_until_they_are_reset() {
 }
 
 #[test]
+fn fake_full_disk_is_one_issue_with_its_name() {
+    on_fake(async |server| {
+        server.cli(&["disk", "add", "tank", "/dev/sdb"]).await;
+        server.cli(&["disk", "folder", "photos", "tank"]).await;
+        server.start_observers().await;
+        server.machine.fake().unwrap().fill_disk("tank", true);
+        until(server, "it is an issue", || open_issue(server, "data-disk").is_some()).await;
+        until(server, "it is not Ready", || server.get("Disk", "/tank")["status"]["reason"] == "DiskFull")
+            .await;
+        let health = server.try_cli(&["health"]).await.stdout;
+        assert!(health.contains("The disk tank is full") && !health.contains("The disk is full"), "{health}");
+        assert!(!health.contains("/mnt/"), "{health}");
+    });
+}
+
+#[test]
 fn fake_read_only_disk_blocks_only_what_is_on_it() {
     on_fake(async |server| {
         let machine = server.machine.fake().unwrap();

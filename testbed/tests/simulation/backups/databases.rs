@@ -7,7 +7,10 @@ use hearth_meta::labels::ROLLBACK;
 use hearth_simulation::settle::key;
 use serde_json::{Value, json};
 
-use super::{NOTE, Running, backup, complete, directory, restore, status, succeed, target, wait_until, wait_until_ready};
+use super::{
+    NOTE, Running, backup, complete, directory, restore, status, succeed, target, wait_until,
+    wait_until_ready,
+};
 use crate::manifests::secret;
 use crate::shared_databases::user;
 use crate::simulation::Simulation;
@@ -73,7 +76,9 @@ fn rollback_without_a_dump_needs_an_agreement() {
     for (flag, phase, note) in [("", "Aborted", "newer"), (",discard-database", "Succeeded", "saved")] {
         app["metadata"]["annotations"][ROLLBACK] = format!("{snapshot}{flag}@now").into();
         assert_eq!(fail_dump(&mut simulation, &app), command(!flag.is_empty()));
-        wait_until(&mut simulation, phase, |it| update(it)["phase"] == phase && update(it)["finishedAt"].is_string());
+        wait_until(&mut simulation, phase, |it| {
+            update(it)["phase"] == phase && update(it)["finishedAt"].is_string()
+        });
         assert_eq!(update(&simulation).to_string().contains("--discard-database"), flag.is_empty());
         assert_eq!(read_note(&mut simulation), note);
     }

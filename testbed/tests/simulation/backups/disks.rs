@@ -7,7 +7,7 @@ use hearth_fake::{FILMS_UUID, Op};
 use hearth_simulation::{Fault, Operation};
 use serde_json::json;
 
-use super::{backup, home, read_state, restore, status, succeed, wait_until, wait_until_ready};
+use super::{backup, directory, home, read_state, restore, status, succeed, wait_until, wait_until_ready};
 use crate::manifests::{object, with};
 use crate::simulation::Simulation;
 use crate::updates::ledger::{self, OLD};
@@ -36,6 +36,29 @@ fn app_returns_after_its_disk_is_lost() {
     succeed(&mut simulation, &restore("back", json!({ "item": "app/ledger" })));
     wait_until_ready(&mut simulation, "ledger");
     assert_eq!(read_state(&simulation, "ledger"), ("saved".into(), OLD));
+}
+
+#[test]
+fn app_is_restored_on_a_full_disk_that_is_named() {
+    let mut simulation = home_with_disk(73);
+    simulation.apply(&with(ledger::manifest(OLD), &json!({ "storage": "tank" })));
+    wait_until(&mut simulation, "the move", |it| status(it, "App", "ledger")["storage"] == "tank");
+    wait_until_ready(&mut simulation, "ledger");
+    succeed(&mut simulation, &backup("first"));
+    wait_until_ready(&mut simulation, "ledger");
+
+    simulation.machine.fill_disk("tank", true);
+    simulation.machine.set_disk_full(&directory(&simulation, "ledger", "rows"), true);
+    wait_until(&mut simulation, "the warning", |it| status(it, "App", "ledger")["reason"] == "DiskFull");
+    let message = status(&simulation, "Volume", "ledger-rows")["message"].to_string();
+    assert!(message.contains("The disk tank is nearly full"), "{message}");
+    wait_until(&mut simulation, "the full disk", |it| status(it, "Disk", "/tank")["summary"] == "NeedsYou");
+    let restored = succeed(&mut simulation, &restore("back", json!({ "item": "app/ledger" })));
+    assert_eq!(restored["items"][0]["phase"], "Succeeded");
+    assert_eq!(status(&simulation, "Container", "ledger-web")["summary"], "Ready");
+
+    simulation.machine.fill_disk("tank", false);
+    wait_until(&mut simulation, "the free space", |it| status(it, "Disk", "/tank")["summary"] == "Ready");
 }
 
 #[test]

@@ -125,11 +125,12 @@ fn is_unready(object: &Object) -> bool {
     }
 }
 
-/// Their BackupTarget reports how backups and restore tests have ended.
+/// Their BackupTarget reports how backups and restore tests have ended. A full Disk is reported with what it affects.
 fn is_routine(object: &Object, objects: &Objects) -> bool {
     let labels = object.metadata.labels.as_ref();
     let app = labels.and_then(|labels| objects.by_uid(labels.get(OWNER_UID)?)).unwrap_or(object);
     object.is::<Backup>()
+        || object.is::<hearth_kinds::Disk>() && reason_of(object) == Some(Reason::DiskFull)
         || object.is::<Restore>() && object.spec()["test"] == true
         || app.metadata.labels.as_ref().is_some_and(|labels| labels.contains_key(RESTORE_TEST))
 }

@@ -11,6 +11,7 @@ use hearth_meta::{CommonStatus, ObjectRef, Reason};
 
 use crate::diagnose::overview::machines::{machine_of, title_on};
 use crate::diagnose::overview::records::{name, name_of_cause};
+use crate::used_disks::name_disk;
 
 /// The least time between the two bad samples of an issue that waiting does not solve.
 const SHORT_DELAY: Duration = Duration::from_secs(10);
@@ -125,9 +126,12 @@ fn severity_of(issue: &Issue) -> Severity {
             Severity::Info
         }
         (Diagnosis::Status(R::DiskFull), overview::Severity::Degraded) => Severity::Warning,
-        (Diagnosis::Status(R::DiskFull | R::MirrorDegraded | R::MirrorFailing | R::MirrorDamaged | R::FilesChanged), _) => {
-            Severity::Critical
-        }
+        (
+            Diagnosis::Status(
+                R::DiskFull | R::MirrorDegraded | R::MirrorFailing | R::MirrorDamaged | R::FilesChanged,
+            ),
+            _,
+        ) => Severity::Critical,
         (Diagnosis::Status(R::BackupFailed | R::BackupOverdue | R::BackupTargetUnavailable), _)
         | (Diagnosis::Status(R::BackupDamaged | R::BackupsVanished), _)
         | (Diagnosis::Status(R::DataMissing | R::FolderMissing | R::ObserveOnly), _)
@@ -200,20 +204,20 @@ fn finding_of_check(check: &Check) -> Option<Finding> {
     use CheckStatus::{Failure, Warning};
     use Severity::{Critical, Error, Info};
     let (severity, title, blocks): (_, _, &[Blocked]) = match (check.name.as_str(), check.status) {
-        ("data-disk", Failure) => (Critical, "The disk at PLACE is full", &[Apps]),
-        ("data-disk", Warning) => (Severity::Warning, "The disk at PLACE is running out of space", &[]),
+        ("data-disk", Failure) => (Critical, "The disk PLACE is full", &[Apps]),
+        ("data-disk", Warning) => (Severity::Warning, "The disk PLACE is running out of space", &[]),
         // On the first machine, the store itself reports this.
         ("disk", Failure) if check.node.is_some() => (Critical, "The disk is full", &[Apps, Writes]),
         ("disk", Warning) if check.node.is_some() => {
             (Severity::Warning, "The disk is running out of space", &[])
         }
-        ("disk-forecast", Warning) => (Severity::Warning, "The disk at PLACE will soon be full", &[]),
+        ("disk-forecast", Warning) => (Severity::Warning, "The disk PLACE will soon be full", &[]),
         ("docker-disk", Failure) => (Error, "Docker's disk is full", &[Apps]),
         ("docker-disk", Warning) => (Severity::Warning, "Docker's disk is running out of space", &[]),
         ("disk-writes", Failure) => {
             (Critical, "The disk with Hearth's data is read-only", &[Apps, Writes, Users])
         }
-        ("data-disk-writes", Failure) => (Critical, "The disk at PLACE is read-only", &[Apps]),
+        ("data-disk-writes", Failure) => (Critical, "The disk PLACE is read-only", &[Apps]),
         ("system-disk-writes", Failure) => (Critical, "The system's disk is read-only", &[Users]),
         ("drive", Failure) => (Critical, "A drive is about to fail", &[]),
         ("drive", Warning) => (Severity::Warning, "A drive shows signs of damage", &[]),
@@ -254,7 +258,10 @@ fn finding_of_check(check: &Check) -> Option<Finding> {
         node: check.node.clone(),
         machine_wide: ["disk", "docker-disk", "disk-writes"].contains(&check.name.as_str()),
         blocks: blocks.to_vec(),
-        ..describe(&title_on(check.node.as_deref(), title.replace("PLACE", &check.subject)), &check.message)
+        ..describe(
+            &title_on(check.node.as_deref(), title.replace("PLACE", &name_disk(&check.subject))),
+            &check.message,
+        )
     };
     Some(Finding { name: name_of_check(check), status, delay: CHECK_DELAY, is_crash: false })
 }

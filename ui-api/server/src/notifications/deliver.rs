@@ -44,7 +44,9 @@ pub(super) async fn deliver(
         match transport.map_err(|problem| problem.to_string())? {
             Transport::Mail(settings) => mail::send(settings, credentials, reach, (message, link)).await,
             Transport::Heartbeat(heartbeat) => web::request(&heartbeat.url, None, credentials, reach).await,
-            Transport::Webhook(url) => web::request(url, Some(for_webhook(message, link)), credentials, reach).await,
+            Transport::Webhook(url) => {
+                web::request(url, Some(for_webhook(message, link)), credentials, reach).await
+            }
             // As JSON, no text ends up in a header.
             Transport::Ntfy(url) => {
                 let (server, topic) = url.trim_end_matches('/').rsplit_once('/').unwrap_or_default();
@@ -114,7 +116,10 @@ mod tests {
         message.message = format!("<!channel> {}", "🔥".repeat(1500));
         let body = for_webhook(&message, "http://hearth.local");
         let [content, text] = ["content", "text"].map(|field| body[field].as_str().unwrap());
-        assert!(content.encode_utf16().count() <= 2000 && content.ends_with("🔥\nhttp://hearth.local"), "{content}");
+        assert!(
+            content.encode_utf16().count() <= 2000 && content.ends_with("🔥\nhttp://hearth.local"),
+            "{content}"
+        );
         assert!(text.starts_with("This is a test\n&lt;!channel&gt;"), "{text}");
         assert_eq!(body["message"], message.message);
     }

@@ -24,7 +24,8 @@ impl DriveErrors {
 
     /// A scrub rewrites the damaged blocks that it counts. That is no repair on a drive that refuses to read or write.
     pub(super) fn end_scrub(&mut self, counts: &Counts) {
-        let failures = |all: &Counts| Vec::from_iter(all.values().map(|it| (it.failed_writes, it.failed_reads)));
+        let failures =
+            |all: &Counts| Vec::from_iter(all.values().map(|it| (it.failed_writes, it.failed_reads)));
         if self.before_scrub.take().is_some_and(|before| failures(&before) == failures(counts)) {
             self.repaired.clone_from(counts);
         }
@@ -32,7 +33,9 @@ impl DriveErrors {
 
     /// A new drive takes the number of the old one, and counts from zero.
     pub(super) fn has_unrepaired(&self, counts: &Counts) -> bool {
-        counts.iter().any(|(drive, count)| *count != ErrorCounts::default() && self.repaired.get(drive) != Some(count))
+        counts
+            .iter()
+            .any(|(drive, count)| *count != ErrorCounts::default() && self.repaired.get(drive) != Some(count))
     }
 }
 
@@ -56,6 +59,9 @@ mod tests {
         assert!(errors.has_unrepaired(&counts(9, 4)));
         errors.end_scrub(&counts(9, 8));
         let later = [(9, 8), (0, 0), (9, 9), (1, 0)];
-        assert_eq!(later.map(|(writes, blocks)| errors.has_unrepaired(&counts(writes, blocks))), [false, false, true, true]);
+        assert_eq!(
+            later.map(|(writes, blocks)| errors.has_unrepaired(&counts(writes, blocks))),
+            [false, false, true, true]
+        );
     }
 }

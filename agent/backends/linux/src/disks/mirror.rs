@@ -78,7 +78,8 @@ pub(super) fn observe(
     // First, so that the end of one scrub is not taken for that of the next.
     let record = machine.load_record(uuid)?;
     let (point, scrub, counts) = (mount_point(name), read_scrub(name)?, read_error_counts(&found)?);
-    let (is_scrubbed, mut errors) = (field(&scrub, "Status:") == Some("finished"), record.drive_errors.clone());
+    let (is_scrubbed, mut errors) =
+        (field(&scrub, "Status:") == Some("finished"), record.drive_errors.clone());
     if is_scrubbed {
         errors.end_scrub(&counts);
     }

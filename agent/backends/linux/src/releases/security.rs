@@ -48,7 +48,10 @@ fn parse(simulation: &str) -> Pending {
         // A new dependency has no installed version.
         let (name, version) = package.strip_suffix(']')?.split_once(" [")?;
         let origins = origins.split(')').next()?;
-        SECURITY_ORIGINS.iter().any(|origin| origins.contains(origin)).then(|| (name.to_owned(), version.to_owned()))
+        SECURITY_ORIGINS
+            .iter()
+            .any(|origin| origins.contains(origin))
+            .then(|| (name.to_owned(), version.to_owned()))
     };
     simulation.lines().filter_map(parse_line).collect()
 }
@@ -73,6 +76,9 @@ mod tests {
             Inst linux-image-rpi-v8 [1:6.6.74-1+rpt1] (1:6.12.20-1+rpt1 Raspberry Pi Foundation:stable [arm64])\n\
             Inst sudo [1.9.13p3-1+deb12u1] (1.9.13p3-1+deb12u2 Raspbian:stable [armhf])\n\
             Inst docker-ce [5:28.0.1-1] (5:28.0.4-1 Docker CE:bookworm [arm64])\n";
-        assert_eq!(Vec::from_iter(super::parse(simulation).into_keys()), ["libc6", "linux-image-rpi-v8", "sudo"]);
+        assert_eq!(
+            Vec::from_iter(super::parse(simulation).into_keys()),
+            ["libc6", "linux-image-rpi-v8", "sudo"]
+        );
     }
 }

@@ -22,7 +22,8 @@ const RETRY_INTERVAL: Duration = Duration::from_mins(5);
 const HANG_TIME: Duration = Duration::from_mins(2);
 /// ATA's counts of sectors that are waiting to be replaced, and that a self-test could not read. Some makers count other
 /// things under their numbers, 197 and 198, and smartctl then gives them other names.
-const UNREADABLE_SECTORS: [&str; 3] = ["Current_Pending_Sector", "Offline_Uncorrectable", "Offline_Scan_UNC_SectCt"];
+const UNREADABLE_SECTORS: [&str; 3] =
+    ["Current_Pending_Sector", "Offline_Uncorrectable", "Offline_Scan_UNC_SectCt"];
 const REPLACED_SECTORS: u64 = 5;
 /// Many drives work for years with a few replaced sectors.
 const MANY_REPLACED_SECTORS: u64 = 100;
@@ -61,7 +62,12 @@ impl Drives {
     }
 
     /// Asks those that are due.
-    pub(super) fn update(&self, found: Vec<Drive>, now: Instant, ask: impl Fn(&str) -> Value) -> io::Result<Vec<Drive>> {
+    pub(super) fn update(
+        &self,
+        found: Vec<Drive>,
+        now: Instant,
+        ask: impl Fn(&str) -> Value,
+    ) -> io::Result<Vec<Drive>> {
         // A dying drive can keep smartctl for ever. Callers that waited for it would use up all threads.
         let Ok(_asking) = self.asking.try_lock() else { return self.list_while_asking(now) };
         self.lock().retain(|id, _| found.iter().any(|drive| drive.id == *id));
@@ -187,7 +193,8 @@ fn judge(report: &Value) -> DriveHealth {
     let has_failed_attribute =
         attributes().any(|it| it["when_failed"] == "now" && !is_one_of(it, &TEMPERATURES));
     let unreadable = count(&|it| UNREADABLE_SECTORS.iter().any(|name| it["name"] == *name));
-    let replaced = count(&|it| it["id"] == REPLACED_SECTORS).max(report["scsi_grown_defect_list"].as_u64().unwrap_or(0));
+    let replaced =
+        count(&|it| it["id"] == REPLACED_SECTORS).max(report["scsi_grown_defect_list"].as_u64().unwrap_or(0));
     match report["smart_status"]["passed"].as_bool() {
         Some(false) if is_only_hot => DriveHealth::Worn("is too hot".into()),
         Some(false) => DriveHealth::Failing("reports that it is about to fail".into()),

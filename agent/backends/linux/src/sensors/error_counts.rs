@@ -19,7 +19,10 @@ pub(crate) fn load_error_counts(file_system: &Path) -> io::Result<BTreeMap<Strin
 fn parse(text: &str) -> ErrorCounts {
     let count = |names: &[&str]| {
         let lines = text.lines().filter_map(|line| line.split_once(' '));
-        lines.filter(|(name, _)| names.contains(name)).filter_map(|(_, count)| count.parse::<u64>().ok()).sum()
+        lines
+            .filter(|(name, _)| names.contains(name))
+            .filter_map(|(_, count)| count.parse::<u64>().ok())
+            .sum()
     };
     ErrorCounts {
         failed_writes: count(&["write_errs", "flush_errs"]),

@@ -32,7 +32,12 @@ fn find_btrfs(file_system: &Path) -> io::Result<Option<Pool>> {
     let (id, label) = (name_of(file_system), read_text(file_system.join("label")));
     let name = label.filter(|label| !label.is_empty()).unwrap_or_else(|| id.clone());
     let (errors, is_single) = (load_error_counts(file_system)?.into_values().sum(), drives.len() == 1);
-    let pool = Pool { is_degraded: is_degraded && !is_single, is_single, errors, ..Pool::new(id, name, PoolProgram::Btrfs) };
+    let pool = Pool {
+        is_degraded: is_degraded && !is_single,
+        is_single,
+        errors,
+        ..Pool::new(id, name, PoolProgram::Btrfs)
+    };
     Ok((!drives.is_empty()).then_some(pool))
 }
 

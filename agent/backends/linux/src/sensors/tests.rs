@@ -69,7 +69,8 @@ fn only_a_sleeping_drive_keeps_its_good_result() {
 #[test]
 fn drive_that_keeps_smartctl_is_reported() {
     let (drives, now) = (drives::Drives::default(), Instant::now());
-    let meanwhile = |minutes| drives.update(vec![drive()], now + Duration::from_mins(minutes), |_| panic!("asked twice"));
+    let meanwhile =
+        |minutes| drives.update(vec![drive()], now + Duration::from_mins(minutes), |_| panic!("asked twice"));
     let hang = |_: &str| {
         assert!(meanwhile(1).is_err());
         assert!(matches!(meanwhile(3).unwrap()[0].health, DriveHealth::Worn(_)));
@@ -147,7 +148,10 @@ fn finds_pools_that_lack_a_disk_or_have_errors() {
             ("sys/fs/btrfs/a/label", "tank"),
             ("sys/fs/btrfs/a/devinfo/1/missing", "0"),
             ("sys/fs/btrfs/a/devinfo/2/missing", "0"),
-            ("sys/fs/btrfs/a/devinfo/2/error_stats", "write_errs 5\nread_errs 2\nflush_errs 1\ncorruption_errs 0"),
+            (
+                "sys/fs/btrfs/a/devinfo/2/error_stats",
+                "write_errs 5\nread_errs 2\nflush_errs 1\ncorruption_errs 0",
+            ),
             ("sys/fs/btrfs/a/devices/sda/size", "8"),
             ("sys/fs/btrfs/pulled/devinfo/1/missing", "0"),
             ("sys/fs/btrfs/pulled/devinfo/2/missing", "0"),
@@ -159,7 +163,10 @@ fn finds_pools_that_lack_a_disk_or_have_errors() {
     );
     let pools = pools::list(root.path()).unwrap();
     let found = Vec::from_iter(pools.iter().map(|it| (&*it.name, it.is_degraded)));
-    assert_eq!(found, [("/dev/md0", true), ("tank", false), ("pulled", true), ("single", false), ("photos", true)]);
+    assert_eq!(
+        found,
+        [("/dev/md0", true), ("tank", false), ("pulled", true), ("single", false), ("photos", true)]
+    );
     assert_eq!(pools[1].errors, ErrorCounts { failed_writes: 6, failed_reads: 2, damaged_blocks: 0 });
     assert_eq!((pools[3].is_single, pools[3].errors.damaged_blocks), (true, 4));
 }

@@ -245,7 +245,13 @@ async fn errors_of_a_listed_drive_last_until_a_scrub() {
     let safe = create(&fixture.backends, "failing", &[&devices[0], &devices[1]]).await;
     assert!(!fixture.repair(&safe).await.has_unrepaired_errors);
     // The drive keeps its superblock, and refuses what is written further back.
-    let resize = |size| shell(&format!("truncate -s {size} {}; losetup --set-capacity {}", fixture.image(&devices[1]), devices[1]));
+    let resize = |size| {
+        shell(&format!(
+            "truncate -s {size} {}; losetup --set-capacity {}",
+            fixture.image(&devices[1]),
+            devices[1]
+        ))
+    };
     resize("100M");
     shell("head -c 20M /dev/zero >/mnt/hearth-disks/failing/photo; sync -f /mnt/hearth-disks/failing");
     resize("1G");

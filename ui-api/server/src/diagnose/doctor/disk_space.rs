@@ -7,8 +7,9 @@ use std::path::Path;
 use hearth_api::doctor::Check;
 use hearth_backends::containers::EngineInfo;
 use hearth_backends::volumes::DataDirState;
-use hearth_backends::{BackendError, FileSystems, Volumes};
+use hearth_backends::{BackendError, Backends, FileSystems};
 use hearth_engine::store::DiskSpace;
+use hearth_kinds::disk::{mount_point, split_path};
 
 /// A typical image needs up to 2 GiB.
 const MIN_FREE_BYTES: u64 = 2 << 30;
@@ -74,13 +75,9 @@ pub(super) fn check_docker_space(root: &Path, space: Result<DiskSpace, BackendEr
 }
 
 /// Checks every disk with data of apps, except the server's, which has a check of its own.
-pub(super) async fn check_data_disks(
-    volumes: &dyn Volumes,
-    file_systems: &dyn FileSystems,
-    server_folder: &Path,
-) -> Vec<Check> {
+pub(super) async fn check_data_disks(backends: &Backends, server_folder: &Path) -> Vec<Check> {
     let server_device = std::fs::metadata(server_folder).map(|found| found.dev().to_string());
-    match data_disks(volumes, file_systems).await {
+    match data_disks(backends).await {
         Ok(disks) => {
             let others = disks.into_iter().filter(|(device, _)| server_device.as_ref().ok() != Some(device));
             others.map(|(_, (path, space))| check_data_disk(&path, space)).collect()
@@ -92,26 +89,29 @@ pub(super) async fn check_data_disks(
     }
 }
 
-/// By device: one data directory on it, and its free space.
+/// By device: its Disk or one data directory on it, and its free space.
 async fn data_disks(
-    volumes: &dyn Volumes,
-    file_systems: &dyn FileSystems,
+    Backends { volumes, file_systems, moves, .. }: &Backends,
 ) -> Result<BTreeMap<String, (String, DiskSpace)>, BackendError> {
     let mut disks: BTreeMap<String, (String, DiskSpace)> = BTreeMap::new();
     for listed in volumes.list().await? {
         let DataDirState::Present(dir) = volumes.inspect(&listed.data_dir).await? else { continue };
-        let space = read_space(file_systems, &dir.host_path).await?;
+        let space = read_space(&**file_systems, &dir.host_path).await?;
         let device = dir.id.split(':').next().unwrap_or_default().to_owned();
         let is_lowest = disks.get(&device).is_none_or(|(_, known)| space.free_bytes < known.free_bytes);
         if is_lowest {
-            disks.insert(device, (dir.host_path, space));
+            let place = moves.find_placement(&listed.data_dir.instance).await?.place;
+            disks.insert(device, (place.disk().map_or(dir.host_path, mount_point), space));
         }
     }
     Ok(disks)
 }
 
 pub(super) fn check_data_disk(path: &str, space: DiskSpace) -> Check {
-    let message = format!("{space} on the disk of {path}");
+    let message = match split_path(path) {
+        Some((name, _)) => format!("{space} on the disk {name}"),
+        None => format!("{space} on the disk of {path}"),
+    };
     let advice = "delete files there that you do not need, or move the data to a larger disk";
     if space.is_low() {
         let message = format!("{message}: the apps with data there cannot save anything any more");

@@ -10,7 +10,7 @@ use super::backends::with_timeout;
 use super::disk_space::check_data_disk;
 use super::vitals::unreadable;
 use crate::usage::UsageHistory;
-use crate::used_disks::{self, Role, UsedDisk};
+use crate::used_disks::{self, Role, UsedDisk, name_disk};
 
 /// Time enough to order a disk.
 const MIN_DAYS_LEFT: f32 = 14.0;
@@ -42,7 +42,8 @@ fn check_space(UsedDisk { role, space, mount_point, .. }: &UsedDisk) -> Option<C
     (*role != Role::DataDirectory).then(|| match space {
         Ok(space) => check_data_disk(mount_point, *space),
         Err(error) => {
-            let message = format!("the free space of {mount_point} cannot be read: {error}");
+            let message =
+                format!("the free space of the disk {} cannot be read: {error}", name_disk(mount_point));
             Check::warning("data-disk", message, "check it with `df` as root").unknown()
         }
     })
@@ -50,13 +51,14 @@ fn check_space(UsedDisk { role, space, mount_point, .. }: &UsedDisk) -> Option<C
 
 fn check_forecast(disk: &UsedDisk, usage: &UsageHistory, now: Timestamp) -> Option<Check> {
     let (place, space) = (&disk.mount_point, disk.space.as_ref().ok()?);
+    let name = name_disk(place);
     let Some(days) = usage.days_left(place, space.free_bytes, now) else {
         // A full disk stops growing, which is no all-clear.
-        let message = format!("the disk at {place} has too little space left for a forecast");
+        let message = format!("the disk {name} has too little space left for a forecast");
         return space.is_running_out().then(|| Check::ok("disk-forecast", message).unknown());
     };
     let time = if days < 1.5 { "a day or less".to_owned() } else { format!("about {days:.0} days") };
-    let message = format!("at its present rate, the disk at {place} is full in {time}");
+    let message = format!("at its present rate, the disk {name} is full in {time}");
     Some(match days < MIN_DAYS_LEFT {
         true => Check::warning(
             "disk-forecast",
@@ -73,7 +75,8 @@ fn check_writes(disk: &UsedDisk) -> Option<Check> {
         Role::Data => "data-disk-writes",
         Role::System => "system-disk-writes",
     };
-    let message = format!("the disk at {} has become read-only, as it does after an error", disk.mount_point);
+    let message =
+        format!("the disk {} has become read-only, as it does after an error", name_disk(&disk.mount_point));
     let next =
         "copy what is not backed up, read `dmesg`, check the cable, and restart the machine to repair it";
     disk.refuses_writes.then(|| Check::failure(name, message, next))

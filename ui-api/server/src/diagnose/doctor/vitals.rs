@@ -23,7 +23,9 @@ pub(super) async fn check_vitals(store: &Store, sensors: &dyn Sensors) -> Vec<Ch
     let disks = store.list(&Query::of::<Disk>()).items;
     let disks = Vec::from_iter(disks.iter().filter_map(|disk| disk.typed::<Disk>().ok()));
     for pool in &vitals.pools {
-        let disk = disks.iter().find(|disk| disk.spec.uuid.as_ref().is_some_and(|it| it.eq_ignore_ascii_case(&pool.id)));
+        let disk = disks
+            .iter()
+            .find(|disk| disk.spec.uuid.as_ref().is_some_and(|it| it.eq_ignore_ascii_case(&pool.id)));
         // A mirror of Hearth reports all this itself.
         if disk.and_then(|disk| disk.status.as_ref()?.layout) != Some(DiskLayout::Mirrored) {
             checks.extend((!pool.is_single).then(|| check_pool(pool).about(&pool.id)));
@@ -95,7 +97,11 @@ fn check_errors(Pool { name, errors, .. }: &Pool) -> Check {
     );
     let next = "run `hearth backup now`, find the drive with `btrfs device stats`, and check its cable or replace it; \
                 once `btrfs scrub` finds nothing, end this with `btrfs device stats --reset`";
-    if *failed_writes > 0 { Check::failure("drive-errors", message, next) } else { Check::warning("drive-errors", message, next) }
+    if *failed_writes > 0 {
+        Check::failure("drive-errors", message, next)
+    } else {
+        Check::warning("drive-errors", message, next)
+    }
 }
 
 fn check_restart(packages: &[String]) -> Check {
