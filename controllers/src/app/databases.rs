@@ -327,6 +327,7 @@ pub(crate) fn describe_exit(code: i64) -> Option<&'static str> {
             "it has to be replaced, but its present data could not be saved; free space on the disk and try again, or \
              agree to lose that data by restoring or rolling back the app with --discard-database"
         }
+        15 => "its dump is cut short, and was not loaded; restore an earlier backup",
         _ => return None,
     })
 }

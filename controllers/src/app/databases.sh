@@ -17,7 +17,8 @@ if [ "$ENGINE" = PostgreSQL ]; then
     sql() { psql -XqAt -v ON_ERROR_STOP=1 -v VERBOSITY=terse "$@"; }
     read_state() { sql -c "SELECT shobj_description(oid, 'pg_database') FROM pg_database WHERE datname = current_database()"; }
     set_state() { sql -c "COMMENT ON DATABASE $ACCOUNT IS '$1'"; }
-    dump() { pg_dump --no-owner --no-privileges; }
+    # On its standard output, pg_dump reports success although the last block did not fit on the disk.
+    dump() { pg_dump --no-owner --no-privileges --file dump.new; }
     count_tables() { sql -c 'SELECT count(*) FROM pg_class WHERE relowner = current_user::text::regrole'; }
     # A dump expects the schema public. The app may have renamed it, or replaced it with its own, which is dropped.
     empty() {
@@ -42,13 +43,15 @@ else
     dump() {
         rm -f /tmp/dumped
         { as_app mariadb-dump --single-transaction --routines --events --hex-blob "$ACCOUNT" && touch /tmp/dumped; } |
-            LC_ALL=C sed -E '/^(\/\*!|CREATE DEFINER)/ s/DEFINER=[^ @]+@[^ *]+//; /^ALTER DATABASE /s/ [^ ]+ CHAR/ CHAR/' &&
-            rm /tmp/dumped
+            LC_ALL=C sed -E '/^(\/\*!|CREATE DEFINER)/ s/DEFINER=[^ @]+@[^ *]+//; /^ALTER DATABASE /s/ [^ ]+ CHAR/ CHAR/' >dump.new &&
+            rm /tmp/dumped && is_whole dump.new
     }
     count_tables() { sql -e "SELECT count(*) FROM information_schema.tables WHERE table_schema = '$ACCOUNT'"; }
     empty() { sql -e "CREATE OR REPLACE DATABASE $ACCOUNT COMMENT 'loading'"; }
     load() { sql --binary-mode --comments "$ACCOUNT" <dump.sql >/dev/null; }
 fi
+
+is_whole() { tail -n 20 "$1" | grep -Eq '^-- (PostgreSQL database dump complete|Dump completed)'; }
 
 state_of_dump() { echo "dump $(sha256sum <dump.sql | cut -d ' ' -f 1)"; }
 
@@ -80,7 +83,7 @@ save() {
     # A dump that was restored and is not loaded yet is newer than the database.
     if [ -e dump.sql ] && [ "$(state_of_dump)" != "$state" ]; then return; fi
     require_data
-    dump >dump.new || { rm -f dump.new && exit 12; }
+    dump || { rm -f dump.new && exit 12; }
     sync dump.new
     mv dump.new dump.sql
     set_state "$(state_of_dump)" || exit 10
@@ -94,7 +97,7 @@ has_unsaved_data() {
     esac
 }
 
-keep_replaced() { dump >dump.new && sync dump.new && mv dump.new "replaced-$(date -u +%Y%m%d-%H%M%S).sql" && sync -f .; }
+keep_replaced() { dump && sync dump.new && mv dump.new "replaced-$(date -u +%Y%m%d-%H%M%S).sql" && sync -f .; }
 
 # The only place that empties a database.
 make_room() {
@@ -110,6 +113,7 @@ prepare() {
     if [ -e dump.sql ]; then
         saved=$(state_of_dump)
         if [ "$saved" != "$state" ]; then
+            is_whole dump.sql || exit 15
             make_room
             load || exit 13
             set_state "$saved" || exit 10

@@ -44,6 +44,9 @@ write precious && job 12 save && put_back && job 14 prepare && expect precious |
 rm dump.sql && job 12 save discard && put_back && job 0 prepare && expect saved || exit 1
 psql -qh $HOST -U postgres -d notes -c 'DROP TABLE unreadable'
 
+# Earlier releases could save a dump without its end.
+write precious && put_back && : >dump.sql && job 15 prepare && expect precious && rm dump.sql || exit 1
+
 # The app has replaced or renamed the first schema.
 for change in 'ALTER SCHEMA public RENAME TO former' 'DROP SCHEMA public CASCADE'; do
     sql "$change; CREATE SCHEMA public; CREATE TABLE entries AS SELECT 'own schema' AS body"
