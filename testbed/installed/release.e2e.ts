@@ -68,23 +68,26 @@ test(
     }),
 );
 
-test('a machine of the last release stays linked to this server', { tag: ['@real', '@box', '@long'] }, ({ launchOptions }) =>
-  withMachines(
-    launchOptions,
-    ['attic'],
-    async ({ server, machines, deb }) => {
-      await applyAppOn(server, 'before', 'attic');
-      await expectStatus(server, 'app/before', 'Ready');
-      for (const [name, box] of Object.entries({ server, attic: machines.attic })) {
-        expect(await box.install(deb)).toMatch(/running/);
-        await expectConnection(server, 'attic', 'Connected');
-        await applyAppOn(server, `after-${name}`, 'attic');
-        for (const app of ['before', `after-${name}`]) await expectStatus(server, `app/${app}`, 'Ready');
-      }
-    },
-    [],
-    HEARTH_TEST_RELEASED_DEB,
-  ),
+test(
+  'a machine of the last release stays linked to this server',
+  { tag: ['@real', '@box', '@long'] },
+  ({ launchOptions }) =>
+    withMachines(
+      launchOptions,
+      ['attic'],
+      async ({ server, machines, deb }) => {
+        await applyAppOn(server, 'before', 'attic');
+        await expectStatus(server, 'app/before', 'Ready');
+        for (const [name, box] of Object.entries({ server, attic: machines.attic })) {
+          expect(await box.install(deb)).toMatch(/running/);
+          await expectConnection(server, 'attic', 'Connected');
+          await applyAppOn(server, `after-${name}`, 'attic');
+          for (const app of ['before', `after-${name}`]) await expectStatus(server, `app/${app}`, 'Ready');
+        }
+      },
+      [],
+      HEARTH_TEST_RELEASED_DEB,
+    ),
 );
 
 const sql = (server: Box, query: string) =>

@@ -226,7 +226,7 @@ pub(crate) fn is_save(container: &Container) -> bool {
 }
 
 /// What may happen to a database that cannot be dumped.
-#[derive(Clone, Copy, PartialEq, Eq)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq)]
 pub(super) enum Unsaved {
     Keep,
     /// A person has agreed to lose its data.

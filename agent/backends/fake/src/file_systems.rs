@@ -13,7 +13,9 @@ pub(crate) const DISK_BYTES: u64 = 1 << 40;
 impl FileSystems for Machine {
     async fn space(&self, host_path: &str) -> Result<Space, BackendError> {
         self.check_reachable(Backend::Disk)?;
-        let is_full = self.read_state(|state| state.disk.full.contains(host_path));
+        let is_full = self.read_state(|state| {
+            state.disk.full.iter().any(|it| std::path::Path::new(host_path).starts_with(it))
+        });
         Ok(Space { free_bytes: if is_full { 0 } else { DISK_BYTES / 2 }, total_bytes: DISK_BYTES })
     }
 

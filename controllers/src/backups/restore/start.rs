@@ -6,7 +6,7 @@ use hearth_kinds::backup::{ItemPhase, Run};
 use hearth_kinds::{App, Restore};
 use hearth_meta::{Reason, SignedDuration, Summary, Timestamp};
 
-use crate::app::databases::list_containers;
+use crate::app::databases::{is_save, list_containers};
 use crate::app::hooks::describe_failure;
 use crate::backups::procedure::{Halt, Phase};
 use crate::typed::ResourceExt;
@@ -24,7 +24,8 @@ fn summarize_start(store: &Store, app: &App) -> Option<Summary> {
     if status.common.reason != Some(Reason::DiskFull) {
         return app.summary();
     }
-    let summaries = Vec::from_iter(list_containers(store, app.uid()).iter().map(ResourceExt::summary));
+    let containers = list_containers(store, app.uid());
+    let summaries = Vec::from_iter(containers.iter().filter(|it| !is_save(it)).map(ResourceExt::summary));
     if !summaries.is_empty()
         && summaries.iter().all(|it| *it == Some(Summary::Ready))
         && status.stopped_for.is_none()

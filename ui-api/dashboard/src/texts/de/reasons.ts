@@ -48,7 +48,8 @@ export const reasons: Translation['reasons'] = {
   MirrorFailing: {
     state: 'hat ein Laufwerk mit Fehlern',
     title: (name) => `Ein Laufwerk des Spiegels ${name} hat Fehler`,
-    advice: 'Von manchen Dateien gibt es vielleicht nur eine Kopie. Mache eine Sicherung und prüfe die Kabel. Hearth repariert den Spiegel einmal am Tag; bleibt es dabei, ersetze das Laufwerk.',
+    advice:
+      'Von manchen Dateien gibt es vielleicht nur eine Kopie. Mache eine Sicherung und prüfe die Kabel. Hearth repariert den Spiegel einmal am Tag; bleibt es dabei, ersetze das Laufwerk.',
   },
   MirrorDamaged: {
     state: 'hat beschädigte Dateien',

@@ -54,7 +54,8 @@ export const reasons: Record<string, ReasonWords> = {
   MirrorFailing: {
     state: 'has a drive with errors',
     title: (name) => `A drive of the mirror ${name} has errors`,
-    advice: 'Some files may have only one copy. Make a backup and check the cables. Hearth repairs the mirror once a day; if this lasts, replace the drive.',
+    advice:
+      'Some files may have only one copy. Make a backup and check the cables. Hearth repairs the mirror once a day; if this lasts, replace the drive.',
   },
   MirrorDamaged: {
     state: 'has damaged files',

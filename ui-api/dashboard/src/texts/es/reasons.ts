@@ -53,7 +53,8 @@ export const reasons: Translation['reasons'] = {
   MirrorFailing: {
     state: 'tiene una unidad con errores',
     title: (name) => `Una unidad del espejo ${name} tiene errores`,
-    advice: 'Puede que de algunos archivos solo haya una copia. Haz una copia de seguridad y revisa los cables. Hearth repara el espejo una vez al día; si sigue así, reemplaza la unidad.',
+    advice:
+      'Puede que de algunos archivos solo haya una copia. Haz una copia de seguridad y revisa los cables. Hearth repara el espejo una vez al día; si sigue así, reemplaza la unidad.',
   },
   MirrorDamaged: {
     state: 'tiene archivos dañados',

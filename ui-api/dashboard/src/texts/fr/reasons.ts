@@ -50,7 +50,8 @@ export const reasons: Translation['reasons'] = {
   MirrorFailing: {
     state: 'a un disque physique en erreur',
     title: (name) => `Un disque du miroir ${name} a des erreurs`,
-    advice: 'Certains fichiers n’ont peut-être qu’une copie. Faites une sauvegarde et vérifiez les câbles. Hearth répare le miroir une fois par jour ; si cela dure, remplacez le disque physique.',
+    advice:
+      'Certains fichiers n’ont peut-être qu’une copie. Faites une sauvegarde et vérifiez les câbles. Hearth répare le miroir une fois par jour ; si cela dure, remplacez le disque physique.',
   },
   MirrorDamaged: {
     state: 'a des fichiers abîmés',

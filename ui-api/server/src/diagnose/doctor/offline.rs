@@ -54,7 +54,7 @@ async fn check_backends(config: &Config, clock: &Arc<dyn Clock>) -> Vec<Check> {
         checks.push(backends::check_proxy(&*backends.proxy, &**clock).await);
     }
     checks.extend(disk_space::check_docker_disk(observed, &*backends.file_systems).await);
-    checks.extend(disk_space::check_data_disks(backends, &config.data_dir).await);
+    checks.extend(disk_space::check_data_disks(&backends, &config.data_dir).await);
     checks
 }
 
