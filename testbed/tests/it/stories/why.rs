@@ -31,7 +31,7 @@ mod remote;
 
 use disks::{
     disk_has_a_twin, disk_is_ejected, disk_is_encrypted, disk_is_locked, disk_of_folder_is_pulled,
-    drive_has_changed, mirror_is_damaged, mirror_loses_a_drive,
+    drive_has_changed, mirror_is_damaged, mirror_loses_a_drive, mirror_refuses_writes,
 };
 use domain::{authority_refuses, home_answers_everybody, router_drops_answers, token_is_wrong};
 use moving_apps::{app_has_left_its_data, new_machine_is_removed};

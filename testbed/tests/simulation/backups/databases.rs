@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use hearth_controllers::naming::child_name;
 use hearth_fake::manual_changes::Behaviour;
 use hearth_meta::labels::ROLLBACK;
 use hearth_simulation::settle::key;
@@ -14,8 +15,6 @@ use super::{
 use crate::manifests::secret;
 use crate::shared_databases::user;
 use crate::simulation::Simulation;
-
-const JOB: &str = "hearth-household_one-db-data";
 
 fn home(seed: u64) -> Simulation {
     let mut simulation = Simulation::new(seed);
@@ -32,11 +31,15 @@ fn write_note(simulation: &Running, text: &str) {
 
 /// Lets the job fail that the request starts, and returns its command.
 fn fail_dump(simulation: &mut Running, request: &Value) -> Value {
-    simulation.machine.set_behaviour(JOB, Behaviour::Exits { after: Duration::from_secs(100), code: 12 });
+    let name = child_name("one", "db-data");
+    let in_docker = format!("hearth-household_{name}");
+    simulation
+        .machine
+        .set_behaviour(&in_docker, Behaviour::Exits { after: Duration::from_secs(100), code: 12 });
     simulation.apply(request).unwrap();
-    let job = |it: &Running| it.store().get(&key("Container", "one-db-data")).unwrap();
+    let job = |it: &Running| it.store().get(&key("Container", &name)).unwrap();
     wait_until(simulation, "the dump", |it| job(it).status()["state"] == "running");
-    simulation.machine.reset_behaviour(JOB);
+    simulation.machine.reset_behaviour(&in_docker);
     job(simulation).spec()["command"].clone()
 }
 
