@@ -2,7 +2,7 @@
 import { mkdirSync, mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { basename, dirname, join } from 'node:path';
-import { expect, test } from '../../ui-api/dashboard/e2e/browser';
+import { expect, heading, test } from '../../ui-api/dashboard/e2e/browser';
 import { DASHBOARD, eventually, passwordOf, smbclient } from '../../ui-api/dashboard/e2e/household';
 import type { LaunchOptions } from '../../ui-api/dashboard/e2e/playwright';
 import { HAS_REAL_MACHINE, WEB_IMAGE } from '../../ui-api/dashboard/e2e/real-machine';
@@ -248,6 +248,53 @@ test('two disks are combined, and a mirror loses a drive', LONG, ({ launchOption
       await server.boot();
       await expectStatus(server, 'disk/safe', 'NeedsYou MirrorDegraded');
       await expectPhotos();
+    });
+  }),
+);
+
+test('photos beside their only backup are not green, nor after that drive is pulled', LONG, ({ launchOptions }) =>
+  withDrives(launchOptions, 'debian-12', Array(2).fill('truncate -s 1G $0'), async ({ server, anna }, safe, tank) => {
+    if (!safe || !tank) throw new Error('drives are missing');
+    const line = anna.getByRole('region', { name: 'Backups' });
+    const expectOnHome = async (text: string) => {
+      await anna.goto(DASHBOARD);
+      await expect(line).toContainText(text, { timeout: 120_000 });
+    };
+    await timed('the home is backed up to one of two disks', async () => {
+      await erase(server, 'erase safe', safe);
+      await erase(server, 'erase tank', tank);
+      const uuid = await server.run("hearth get disk/safe -o 'jsonpath={.spec.uuid}'");
+      await apply(server, 'BackupTarget', 'usb', { disk: { uuid } });
+      await server.run('hearth agent approve backuptarget/usb --yes');
+      await eventually(() => server.run('hearth backup now'));
+      await anna.goto(`${DASHBOARD}/backups`);
+      await expect(anna.getByRole('region', { name: 'What would come back' })).toContainText('Photos');
+    });
+
+    await timed('the photos move there only after a warning', async () => {
+      await anna.goto(`${DASHBOARD}/disks`);
+      await expect(anna.getByText('Its drive holds your backups')).toHaveCount(1);
+      await anna.getByRole('button', { name: 'Move Photos' }).click();
+      await expect(anna.getByLabel('Move to')).toHaveValue('tank');
+      await anna.getByLabel('Move to').selectOption('safe (holds backups)');
+      await expect(anna.getByRole('alert')).toContainText('The only backup');
+      await anna.getByRole('button', { name: 'Move it anyway' }).click();
+      await eventually(() => server.run("hearth get folder/photos -o 'jsonpath={.status.storage}' | grep safe"));
+      await server.run('hearth backup now');
+      await expectOnHome('Data and its backup are on the same drive. It affects Photos folder.');
+      await expect(line.locator('.ready')).toHaveCount(0);
+      expect(await server.run('hearth doctor || true')).toContain('the only backup of folder/photos');
+    });
+
+    await timed('the drive is pulled while Home is open', async () => {
+      await safe.pull();
+      await expect(line).toContainText('A backup is missing.', { timeout: 120_000 });
+      await expect(line.locator('.ready')).toHaveCount(0);
+      await anna.goto(`${DASHBOARD}/backups`);
+      await expect(heading(anna)).toContainText('A backup is missing.');
+      await expect(anna.getByRole('main').locator('.ready')).toHaveCount(0);
+      expect(await server.run('hearth backup status')).toMatch(/folder\/photos +Missing/);
+      expect(JSON.parse(await server.run('hearth status -o json')).lastBackup).toBeNull();
     });
   }),
 );

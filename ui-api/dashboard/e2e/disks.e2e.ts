@@ -31,7 +31,7 @@ test('two drives become an encrypted mirror, and the photos move there', async (
 
   await page.getByRole('button', { name: 'Move Photos' }).click();
   await press('Move');
-  await expect(page.getByRole('listitem').filter({ hasText: /^Photos/ })).toHaveText('PhotossafeMove');
+  await expect(page.getByRole('listitem').filter({ hasText: /^Photos/ })).toHaveText('PhotossafeNot backed upMove');
   await expectAccessible(page);
   await press('Eject');
   await expect(page.getByText('Ejected. You can unplug it.')).toBeVisible();

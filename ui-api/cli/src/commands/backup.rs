@@ -3,24 +3,25 @@
 use clap::{Args, Subcommand};
 use hearth_kinds::BackupTarget;
 use hearth_kinds::backup::Item;
-use serde_json::{Value, json};
 
 use crate::client::{Client, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
-use crate::output::table::age;
-use crate::resource::is_bare_name;
+use crate::resource::{Target, is_bare_name};
 use crate::wait::progress;
 
+mod accept;
 mod add;
 mod key;
 mod run;
 mod show;
 mod space;
+mod status;
 mod store_file;
 
 pub(super) use run::follow_run;
 pub(super) use show::seconds;
+pub(super) use status::{Placement, last_backup, load_safety, print_safety};
 
 pub(super) use store_file::{file_error, store_error};
 
@@ -31,7 +32,7 @@ const TARGET_TIMEOUT: std::time::Duration = std::time::Duration::from_secs(600);
 /// Back up apps, files and people to a disk or a server, and restore them.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth backup disks\n  hearth backup add usb --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13\n  hearth backup now\n  hearth backup show\n  hearth backup restore app/immich\n  hearth backup restore folder/photos 2026/beach.jpg\n  hearth backup create /mnt/usb/home.tar    (only the store)"
+    after_help = "Examples:\n  hearth backup disks\n  hearth backup add usb --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13\n  hearth backup now\n  hearth backup status\n  hearth backup show\n  hearth backup restore app/immich\n  hearth backup restore folder/photos 2026/beach.jpg\n  hearth backup create /mnt/usb/home.tar    (only the store)"
 )]
 pub(super) struct Backup {
     #[command(subcommand)]
@@ -45,6 +46,9 @@ enum BackupCommand {
     Add(add::Add),
     Key(key::Key),
     Now(run::Now),
+    /// Show whether each app and folder would come back if its drive were lost.
+    Status,
+    Accept(accept::Accept),
     Show(show::Show),
     Restore(run::Restore),
     Offer(space::Offer),
@@ -67,6 +71,8 @@ where
         BackupCommand::Offer(args) => space::offer(args, &connect().await?, out).await,
         BackupCommand::Code(args) => space::code(args, &connect().await?, out).await,
         BackupCommand::Now(args) => run::back_up(args, &connect().await?, out).await,
+        BackupCommand::Status => status::run(&connect().await?, out).await,
+        BackupCommand::Accept(args) => accept::run(args, &connect().await?, out).await,
         BackupCommand::Show(args) => show::run(args, &patient(connect().await?), out).await,
         BackupCommand::Restore(args) => run::restore(args, &patient(connect().await?), out).await,
     }
@@ -106,22 +112,23 @@ fn parse_item(word: &str) -> Result<Item, String> {
     word.parse().or_else(|error| if is_bare_name(word) { format!("app/{word}").parse() } else { Err(error) })
 }
 
+/// The name of an App or a Folder in backups.
+pub(super) fn item_of(target: &Target) -> Option<Item> {
+    format!("{}/{}/{}", target.kind.kind.to_lowercase(), target.namespace.as_ref()?, target.name).parse().ok()
+}
+
+/// Reads megabits per second.
+fn parse_kilobits(word: &str) -> Result<i32, String> {
+    let megabits = word.parse::<f64>().ok().filter(|megabits| (0.1..=100_000.0).contains(megabits));
+    megabits
+        .map(|megabits| (megabits * 1000.0).round() as i32)
+        .ok_or_else(|| "write megabits per second as a number from 0.1 to 100000, without a unit".into())
+}
+
 fn target_path(name: &str, rest: &str) -> String {
     format!("/hearth/v1/backup-targets/{name}/{rest}")
 }
 
 fn size(bytes: u64) -> String {
     progress::bytes(i64::try_from(bytes).unwrap_or(i64::MAX))
-}
-
-/// For `hearth status`; `None` for a caller or a server that knows no backups.
-pub(super) async fn status_line(client: &Client, out: &Output) -> Option<String> {
-    let targets = client.get(&format!("{KINDS_PATH}/backuptargets")).await.ok()?;
-    let times = targets["items"].as_array()?.iter().map(|target| &target["status"]["lastSuccess"]["time"]);
-    let last = times.filter_map(Value::as_str).max();
-    out.add_fields(json!({ "lastBackup": last }));
-    Some(match last {
-        Some(time) => format!("Last complete backup: {} ago", age(time, client.now())),
-        None => "Nothing is backed up; see `hearth backup --help`".into(),
-    })
 }

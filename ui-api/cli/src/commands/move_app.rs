@@ -11,6 +11,7 @@ use hearth_meta::node::node_of_value;
 use http::Method;
 use serde_json::{Value, json};
 
+use super::backup::{Placement, item_of};
 use super::install::parse_app;
 use crate::client::{Client, JSON, MERGE_PATCH, parse_answer};
 use crate::complete;
@@ -45,7 +46,7 @@ pub(super) struct MoveApp {
     /// Only check the request; change nothing.
     #[arg(long)]
     dry_run: bool,
-    /// Do not ask before a copy is deleted.
+    /// Do not ask before a copy is deleted, or if the disk holds the app's only backup.
     #[arg(long)]
     yes: bool,
     /// Return once the request is stored.
@@ -89,6 +90,10 @@ async fn move_app(args: &MoveApp, app: &Target, client: &Client, out: &Output) -
     if is_declared && storage == stored["spec"]["storage"] {
         out.record(app, "unchanged");
     } else {
+        if storage.is_string() || machine == hearth_meta::node::MAIN {
+            let placement = Placement { disk: storage.as_str(), item: item_of(app) };
+            placement.warn(!args.yes && !args.dry_run && node != machine, client, out).await?;
+        }
         let path =
             format!("{}?fieldManager=hearth{}", app.path(), if args.dry_run { "&dryRun=All" } else { "" });
         client

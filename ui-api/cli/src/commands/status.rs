@@ -5,6 +5,7 @@ use std::collections::BTreeMap;
 use clap::Args;
 use hearth_api::doctor::{Check, CheckStatus};
 use hearth_api::overview::{Issue, Overview};
+use hearth_api::safety::{Safety, Verdict};
 use hearth_meta::Summary;
 use hearth_server::diagnose::overview;
 use hearth_server::resource::namespace_flag;
@@ -12,7 +13,7 @@ use serde_json::{Value, json};
 
 use super::describe::section;
 use super::why::name_of;
-use super::{confirm_setup, doctor};
+use super::{backup, confirm_setup, doctor};
 use crate::client::{Client, ClientError, JSON};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, Style, display_width, paint};
@@ -54,7 +55,8 @@ pub(super) async fn run(_: Status, client: &Client, out: &Output) -> Outcome {
     checks.retain(|check| !["objects", "controllers", "issue"].contains(&check.name.as_str()));
     let is_healthy = unhealthy.is_empty() && checks.iter().all(|check| check.status != CheckStatus::Failure);
     out.answer(json!({ "isHealthy": is_healthy, "notReady": entries(&unhealthy), "counts": counts, "checks": checks }));
-    out.line(&headline(&unhealthy, &checks, out));
+    let safety = backup::load_safety(client).await;
+    out.line(&headline(&unhealthy, &checks, safety.as_ref().ok(), out));
     if !unhealthy.is_empty() {
         out.line("");
         lines(&unhealthy, out).iter().take(MAX_LISTED).for_each(|line| out.line(&format!("  {line}")));
@@ -67,13 +69,16 @@ pub(super) async fn run(_: Status, client: &Client, out: &Output) -> Outcome {
     super::machine::list::print_if_several(client, out).await?;
     let shown: Vec<Check> = checks
         .into_iter()
+        // Backups have a line of their own below.
+        .filter(|check| check.name != "backups")
         .filter(|check| check.status != CheckStatus::Ok || ALWAYS_SHOWN.contains(&check.name.as_str()))
         .collect();
     if !shown.is_empty() {
         out.line("");
         doctor::lines(&shown, out).iter().for_each(|line| out.line(line));
     }
-    super::backup::status_line(client, out).await.iter().for_each(|line| out.line(&format!("\n{line}")));
+    out.add_fields(json!({ "lastBackup": safety.as_ref().ok().and_then(backup::last_backup) }));
+    backup::print_safety(&safety, client, out);
     let totals: Vec<String> = counts.iter().map(|(summary, count)| format!("{count} {summary}")).collect();
     out.line(&format!("\nObjects: {}", if totals.is_empty() { "none".into() } else { totals.join(", ") }));
     if let Some(first) = unhealthy.first() {
@@ -142,9 +147,23 @@ fn cause_line(issue: &Issue, namespace: &str) -> Option<String> {
     Some(format!("  {} in {}{flag}{affects}", issue.reason, name_of(cause)))
 }
 
-fn headline(unhealthy: &[UnhealthyObject], checks: &[Check], out: &Output) -> String {
+fn headline(
+    unhealthy: &[UnhealthyObject],
+    checks: &[Check],
+    safety: Option<&Safety>,
+    out: &Output,
+) -> String {
     let failures = checks.iter().filter(|check| check.status == CheckStatus::Failure).count();
     if unhealthy.is_empty() && failures == 0 {
+        // A home without a target promises no backup, and the last line says so.
+        let is_at_risk =
+            |it: &Safety| !it.targets.is_empty() && ![Verdict::Safe, Verdict::Pending].contains(&it.verdict);
+        if safety.is_some_and(is_at_risk) {
+            return paint(
+                Style::Pending,
+                &format!("{} everything runs, but not everything is safely backed up", out.symbol("●")),
+            );
+        }
         return paint(Style::Success, &format!("{} everything is healthy", out.symbol("✓")));
     }
     let mut parts = Vec::new();

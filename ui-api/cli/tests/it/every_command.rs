@@ -46,6 +46,8 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("backup add safe --folder /srv/backups", "/key"),
     ("backup key", "/key"),
     ("backup now photos", "/status/items/0/item"),
+    ("backup status", "/items/0/verdict"),
+    ("backup accept", "/items"),
     ("backup show latest photos", "/entries"),
     ("backup restore photos --dry-run", "/backup"),
     ("backup create DIR/store.tar", "/manifest/lineage"),

@@ -35,6 +35,7 @@ export interface Place {
 
 const API_VERSION = 'hearth.dev/v1';
 const SYSTEM = 'system';
+const ACCEPTED = 'hearth.dev/accepted';
 const BACKUP_KINDS = ['BackupTarget', 'Backup', 'Restore'];
 
 const post = <T>(path: string, body: object) => request<T>(path, { method: 'POST', body });
@@ -117,9 +118,21 @@ export const loadSavedBackups = async (target: BackupTarget) =>
 export const loadSavedDirectory = (target: BackupTarget, snapshot: string, path: string) =>
   request<Responses['SavedDirectory']>(endpoint(target, `files?${new URLSearchParams({ snapshot, path })}`));
 
-export function startBackup({ metadata: { name } }: BackupTarget): Promise<Backup> {
-  const metadata = { generateName: `${name}-` };
-  return post(collectionPath('backups'), { apiVersion: API_VERSION, kind: 'Backup', metadata, spec: { target: name } });
+export function startBackup({ metadata: { name } }: BackupTarget, options: { repair?: boolean } = {}): Promise<Backup> {
+  const [metadata, spec] = [{ generateName: `${name}-` }, { target: name, ...options }];
+  return post(collectionPath('backups'), { apiVersion: API_VERSION, kind: 'Backup', metadata, spec });
+}
+
+/** Accepts these findings of the target's status. In `expectedItem`, Hearth no longer warns of changes. */
+export function acceptFindings(target: BackupTarget, ids: string[], expectedItem?: string): Promise<BackupTarget> {
+  const { metadata, spec, status } = target;
+  // An earlier answer stays until Hearth has acted on it.
+  const open = [status?.vanished, ...(status?.massChanges ?? [])].map((finding) => finding?.id);
+  const earlier = metadata.annotations?.[ACCEPTED]?.split(',').filter((id) => open.includes(id)) ?? [];
+  return patchTarget(target, {
+    metadata: { annotations: { [ACCEPTED]: [...new Set([...earlier, ...ids])].join(',') } },
+    spec: expectedItem && { expectChanges: [...new Set([...(spec.expectChanges ?? []), expectedItem])] },
+  });
 }
 
 export function startRestore(spec: Restore['spec']): Promise<Restore> {

@@ -16,7 +16,15 @@ import { clock } from '../lib/format';
 import { canVisit, paths } from '../paths';
 import { t } from '../texts/texts';
 import { FixButton } from './fix-button';
-import { findDisk, fixWords, isAboutMachines, isAboutSettings, issueAdvice, issueTitle } from './issue-words';
+import {
+  findDisk,
+  fixWords,
+  isAboutMachines,
+  isAboutSafety,
+  isAboutSettings,
+  issueAdvice,
+  issueTitle,
+} from './issue-words';
 import { MachineApproval } from './machine-approval';
 import './fix-list.css';
 
@@ -79,6 +87,15 @@ export function FixList({ issue }: { issue: Issue }) {
             <div>{t.storage.seeDisk}</div>
             <a className={`btn ${issue.fixes.length > 0 ? 'plain' : ''}`} href={paths.ofMachine(paths.disks, machine)}>
               {t.storage.title}
+            </a>
+          </li>
+        )}
+        {isAboutSafety(issue) && canVisit(paths.backups) && (
+          <li>
+            <HardDrive className="i" aria-hidden="true" />
+            <div>{t.safety.see}</div>
+            <a className={`btn ${issue.fixes.length > 0 ? 'plain' : ''}`} href={paths.backups}>
+              {t.backups.title}
             </a>
           </li>
         )}

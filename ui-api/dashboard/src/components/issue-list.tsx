@@ -2,13 +2,13 @@ import { ChevronRight } from 'lucide-react';
 import { lazy, Suspense, useState } from 'react';
 import { isBackupKind } from '../api/backup-targets';
 import type { Issue } from '../api/overview';
-import { paths } from '../paths';
+import { canVisit, paths } from '../paths';
 import { t } from '../texts/texts';
 import { Button } from '../ui/button';
 import { Mark } from '../ui/mark';
 import { Time } from '../ui/time';
 import { FixButton } from './fix-button';
-import { issueDetail, issueTitle, SEVERITY_MARKS } from './issue-words';
+import { isAboutSafety, issueDetail, issueTitle, SEVERITY_MARKS } from './issue-words';
 import { Snooze } from './snooze';
 import './issue-list.css';
 
@@ -31,7 +31,8 @@ export function IssueList({ issues, showsTime = false }: { issues: Issue[]; show
 function IssueRow({ issue, showsTime }: { issue: Issue; showsTime: boolean }) {
   const [isOpen, setOpen] = useState(false);
   const subject = issue.affected[0]?.object;
-  const isOfBackups = !issue.isMachineWide && isBackupKind(subject);
+  const isOfBackups =
+    (isAboutSafety(issue) && canVisit(paths.backups)) || (!issue.isMachineWide && isBackupKind(subject));
   const page = isOfBackups
     ? paths.backups
     : !issue.isMachineWide && subject?.kind === 'App' && paths.app(subject, 'status');

@@ -41,6 +41,15 @@ const isBackupApproval = ({ reason, cause }: Issue) => reason === 'ApprovalRequi
 const isNetworkApproval = ({ reason, cause }: Issue) =>
   reason === 'ApprovalRequired' && cause?.object.kind === 'NetworkChange';
 
+const findBackupCheck = ({ reason, params }: Issue) =>
+  reason === 'CheckFailed' ? t.safety.checks[params.check ?? ''] : undefined;
+
+/** Whether it is about the backups of the apps and folders that it affects, which themselves work. */
+export const isAboutSafety = (issue: Issue) =>
+  findBackupCheck(issue) !== undefined || issue.cause?.object.kind === 'BackupTarget';
+
+const itemName = (item: string) => (item === 'home' ? t.backups.items.home : displayName(item.replace(/.*\//, '')));
+
 /** Whether its cause is changed on the page Settings. */
 const CHECKS_OF_UPDATES = ['new-version', 'own-update', 'restart', 'security-updates', 'update-source'];
 
@@ -72,9 +81,10 @@ function titleOf(issue: Issue): string {
   const { reason, affected, params, message, cause } = issue;
   if (isBackupApproval(issue)) return t.backups.approval[cause?.object.kind === 'Restore' ? 'Restore' : 'BackupTarget'];
   if (isNetworkApproval(issue)) return t.settings.network.approve;
-  if (reason === 'CheckFailed') return translate(issue.title);
-  const subject = affected[0] ? subjectName(affected[0]) : displayName(params.namespace ?? '');
-  const name = findDisk(issue) ?? subject;
+  if (reason === 'CheckFailed') return findBackupCheck(issue)?.title ?? translate(issue.title);
+  const first = cause?.object.kind === 'BackupTarget' ? { object: cause.object, chain: [cause] } : affected[0];
+  const subject = first ? subjectName(first) : displayName(params.namespace ?? '');
+  const name = reason === 'FilesChanged' && params.item ? itemName(params.item) : (findDisk(issue) ?? subject);
   const words = t.reasons[reason];
   if (!words) return [name, message || reason].filter(Boolean).join(': ');
   return words.title?.(name) ?? t.issues.titled(name, words.state);
@@ -83,12 +93,17 @@ function titleOf(issue: Issue): string {
 export function issueAdvice(issue: Issue): string {
   if (isBackupApproval(issue)) return t.backups.approval.advice;
   if (isNetworkApproval(issue)) return t.settings.network.approveAdvice;
-  if (issue.reason === 'CheckFailed' && issue.message) return t.issues.checks[issue.params.check ?? ''] ?? issue.advice;
+  if (issue.reason === 'CheckFailed' && issue.message)
+    return findBackupCheck(issue)?.advice ?? t.issues.checks[issue.params.check ?? ''] ?? issue.advice;
   return t.reasons[issue.reason]?.advice ?? issue.advice;
 }
 
 /** The one fact that explains it best, if there is one. */
-export function issueFact({ reason, params, fixes, message }: Issue): string | undefined {
+export function issueFact(issue: Issue): string | undefined {
+  const { reason, params, fixes, message } = issue;
+  if (findBackupCheck(issue)) return undefined;
+  if (reason === 'FilesChanged' && params.files)
+    return t.safety.findings.changed(Number(params.files), Number(params.filesBefore));
   if (reason === 'CheckFailed' && message) return `${plainMessage(message)}.`;
   const { image, restarts, memoryBytes, until } = params;
   const secrets = fixes.flatMap((fix) => (fix.id === 'SetSecret' && fix.params.name) || []);
@@ -103,9 +118,12 @@ export function issueFact({ reason, params, fixes, message }: Issue): string | u
 
 /** The line below the title. */
 export function issueDetail(issue: Issue): string {
-  const names = issue.affected.map(subjectName);
+  const items = issue.params.items?.split(/,\s*/).filter(Boolean);
+  const names = items?.map(itemName) ?? issue.affected.map(subjectName);
   const detail = issueFact(issue) ?? issueAdvice(issue);
-  return names.length > (issue.isMachineWide ? 0 : 1) ? `${t.issues.affects(list(names))} ${detail}` : detail;
+  // Most titles name the first one.
+  const isUnnamed = issue.isMachineWide || items || findBackupCheck(issue);
+  return names.length > (isUnnamed ? 0 : 1) ? `${t.issues.affects(list(names))} ${detail}` : detail;
 }
 
 export function fixWords({ id, params, title }: Fix): { title: string; effect?: string } {

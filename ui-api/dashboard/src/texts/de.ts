@@ -25,6 +25,7 @@ import { purposes } from './de/purposes';
 import { reach } from './de/reach';
 import { reasons } from './de/reasons';
 import { remote } from './de/remote';
+import { safety } from './de/safety';
 import { search } from './de/search';
 import { settings } from './de/settings';
 import { shares } from './de/shares';
@@ -80,6 +81,7 @@ export const de: Translation = {
   purposes,
   reach,
   reasons,
+  safety,
   search,
   settings,
   machineUpdates,

@@ -25,6 +25,7 @@ import { purposes } from './en/purposes';
 import { reach } from './en/reach';
 import { reasons } from './en/reasons';
 import { remote } from './en/remote';
+import { safety } from './en/safety';
 import { search } from './en/search';
 import { settings } from './en/settings';
 import { shares } from './en/shares';
@@ -63,6 +64,7 @@ export const en = {
   purposes,
   reach,
   reasons,
+  safety,
   search,
   settings,
   machineUpdates,

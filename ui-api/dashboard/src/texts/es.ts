@@ -25,6 +25,7 @@ import { purposes } from './es/purposes';
 import { reach } from './es/reach';
 import { reasons } from './es/reasons';
 import { remote } from './es/remote';
+import { safety } from './es/safety';
 import { search } from './es/search';
 import { settings } from './es/settings';
 import { shares } from './es/shares';
@@ -80,6 +81,7 @@ export const es: Translation = {
   purposes,
   reach,
   reasons,
+  safety,
   search,
   settings,
   machineUpdates,

@@ -25,6 +25,7 @@ import { purposes } from './fr/purposes';
 import { reach } from './fr/reach';
 import { reasons } from './fr/reasons';
 import { remote } from './fr/remote';
+import { safety } from './fr/safety';
 import { search } from './fr/search';
 import { settings } from './fr/settings';
 import { shares } from './fr/shares';
@@ -80,6 +81,7 @@ export const fr: Translation = {
   purposes,
   reach,
   reasons,
+  safety,
   search,
   settings,
   machineUpdates,

@@ -31,6 +31,9 @@ pub(super) struct Add {
     name: String,
     #[command(flatten)]
     place: PlaceOptions,
+    /// Send backups no faster than this many megabits per second, such as 5 or 0.5.
+    #[arg(long, value_name = "MBIT", value_parser = super::parse_kilobits)]
+    upload_limit: Option<i32>,
 }
 
 #[derive(Debug, Args)]
@@ -147,7 +150,10 @@ impl PlaceOptions {
         }
         if exists {
             let annotations = json!({ RECONCILE_REQUESTED_AT: client.now().to_string() });
-            let change = json!({ "metadata": { "annotations": annotations }, "spec": { "credentials": spec.credentials, "rest": spec.location.rest } });
+            let mut change = json!({ "metadata": { "annotations": annotations }, "spec": { "credentials": spec.credentials, "rest": spec.location.rest } });
+            if let Some(limit) = spec.upload_limit_kilobits_per_second {
+                change["spec"]["uploadLimitKilobitsPerSecond"] = limit.into();
+            }
             client.send(Method::PATCH, &path, "application/merge-patch+json", &change).await?;
             // Until then the status has the result of the earlier attempt.
             tokio::time::sleep(4 * POLL_INTERVAL).await;
@@ -195,12 +201,17 @@ async fn remove(path: &str, client: &Client) -> Result<(), Failure> {
     Err(Failure::new(Exit::TimedOut, "the earlier target of this name is still being deleted"))
 }
 
-pub(super) async fn run(Add { name, mut place }: Add, client: &Client, out: &Output) -> Outcome {
+pub(super) async fn run(
+    Add { name, mut place, upload_limit }: Add,
+    client: &Client,
+    out: &Output,
+) -> Outcome {
     let missing = || {
         Failure::usage("the target needs a place")
             .hint("add --disk, --folder, --sftp, --s3, --rest or --friend")
     };
-    let spec = place.spec(out).await?.ok_or_else(missing)?;
+    let mut spec = place.spec(out).await?.ok_or_else(missing)?;
+    spec.upload_limit_kilobits_per_second = upload_limit;
     place.create(&name, spec, client, out).await?;
     out.add_fields(json!({ "target": name }));
     if wait_until_tested(&name, client, out).await? == Tested::NeedsKey {

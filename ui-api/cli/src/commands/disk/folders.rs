@@ -6,6 +6,7 @@ use hearth_kinds::disk::split_path;
 use hearth_kinds::folder::split_reference;
 use hearth_kinds::{App, HOUSEHOLD};
 use hearth_meta::Summary;
+use hearth_meta::node::{MAIN, node_of_value};
 use hearth_server::resource::collection;
 use http::Method;
 use serde_json::{Value, json};
@@ -13,6 +14,7 @@ use serde_json::{Value, json};
 use super::super::power::patch_as_manifest;
 use super::{DiskName, OnMachine};
 use crate::client::{Client, JSON, parse_answer};
+use crate::commands::backup::{Placement, item_of};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::{Target, parse_one};
@@ -57,6 +59,9 @@ pub(super) struct Move {
     /// Move only this data directory of the app, which becomes a Folder. It must have the class Files.
     #[arg(long, value_name = "PATH")]
     path: Option<String>,
+    /// Do not ask if the disk holds the only backup of this data.
+    #[arg(short, long)]
+    yes: bool,
 }
 
 fn folder(name: &str, namespace: &str) -> Result<Target, Failure> {
@@ -106,12 +111,16 @@ pub(super) async fn create_folder(
     out: &Output,
 ) -> Outcome {
     let target = folder(&name, client.namespace())?;
-    let mut spec = match place {
+    let mut spec = match &place {
         Some(place) => spec_on_disk(place.trim_end_matches('/'), client).await?,
         None => json!({}),
     };
     if let Some(node) = node {
         spec["node"] = node.into();
+    }
+    if let Some(place) = place.as_deref().map(|place| place.trim_end_matches('/')) {
+        let disk = split_path(place).map_or(place, |(disk, _)| disk);
+        Placement { disk: Some(disk), item: None }.warn(false, client, out).await?;
     }
     create(&target, spec, client).await?;
     out.record(&target, "created");
@@ -125,6 +134,13 @@ pub(super) async fn move_files(args: Move, client: &Client, out: &Output) -> Out
         check_mounted(disk, client).await?;
     }
     let object = client.get_existing(&target).await?;
+    // The own disk of a joined machine holds no backups.
+    if let Some(item) = item_of(&target).filter(|_| args.disk.is_some() || node_of_value(&object) == MAIN) {
+        let stays = args.path.is_none() && object["spec"]["storage"] == json!(args.disk);
+        Placement { disk: args.disk.as_deref(), item: Some(item) }
+            .warn(!args.yes && !stays, client, out)
+            .await?;
+    }
     let moved = match (target.kind.kind, &args.path) {
         ("Folder" | "App", None) => target,
         ("App", Some(path)) => ensure_data_folder(&target, parse_answer(&object)?, path, client, out).await?,

@@ -7,6 +7,7 @@ use serde_json::json;
 
 use super::{KINDS_PATH, OnMachine, size};
 use crate::client::{Client, parse_answer};
+use crate::commands::backup::{load_safety, print_safety};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::output::table::Table;
@@ -20,7 +21,8 @@ pub(super) async fn run(machine: &OnMachine, client: &Client, out: &Output) -> O
     let mut disks: Vec<Disk> = parse_answer(&client.get(&format!("{KINDS_PATH}/disks")).await?["items"])?;
     disks.retain(|disk| node_of(&disk.metadata) == machine.node.as_deref().unwrap_or(MAIN));
     out.answer(json!({ "items": disks, "space": storage.disks, "drives": storage.drives }));
-    let mut table = Table::new(&["DISK", "STATUS", "LAYOUT", "FREE", "ON", "WHY"]);
+    let safety = load_safety(client).await;
+    let mut table = Table::new(&["DISK", "STATUS", "LAYOUT", "FREE", "ON", "BACKUPS", "WHY"]);
     for Disk { metadata, spec, status } in disks {
         let (name, status) = (metadata.name.unwrap_or_default(), status.unwrap_or_default());
         let space = storage.disks.iter().find(|it| it.name == name);
@@ -30,12 +32,15 @@ pub(super) async fn run(machine: &OnMachine, client: &Client, out: &Output) -> O
         let upkeep = status.upkeep.map(|it| {
             format!("{:?}{}", it.task, it.percent.map(|it| format!(": {it} %")).unwrap_or_default())
         });
+        let shared =
+            safety.iter().flat_map(|safety| &safety.disks).find(|it| it.disk.as_ref() == Some(&name));
         table.push(vec![
             name,
             state.to_owned(),
             if status.encrypted { format!("{layout}, encrypted") } else { layout },
             space.map_or("-".into(), |it| format!("{} of {}", size(it.free_bytes), size(it.total_bytes))),
             [status.devices, spec.combine].concat().join(", "),
+            shared.filter(|it| !it.targets.is_empty()).map_or("-".into(), |it| it.targets.join(", ")),
             upkeep.or(status.common.message).unwrap_or_default(),
         ]);
     }
@@ -44,6 +49,7 @@ pub(super) async fn run(machine: &OnMachine, client: &Client, out: &Output) -> O
         out.line("");
     }
     storage.drives.iter().flat_map(describe).for_each(|line| out.line(&line));
+    print_safety(&safety, client, out);
     if storage.drives.iter().any(|drive| drive.obstacle.is_none()) {
         let flag = machine.flag();
         out.note(&format!("keep the files on a drive with `hearth disk add NAME DEVICE{flag}`, or erase it with `hearth disk erase NAME DEVICE{flag}`"));

@@ -15,6 +15,7 @@ use serde_json::json;
 
 use super::{Install, PULL_TIMEOUT, dialog, parse_app, progress_output, read_compose};
 use crate::client::{Client, JSON, parse_answer};
+use crate::commands::backup::Placement;
 use crate::commands::package::offline;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, one_line, prompt};
@@ -38,6 +39,9 @@ pub(super) async fn install(args: &Install, client: &Client, data: &Output) -> O
     }
     dialog::print_plan(&plan, &request, out);
     reject_problems(&plan.problems, "nothing was installed")?;
+    if args.disk.is_some() {
+        Placement { disk: args.disk.as_deref(), item: None }.warn(needs_approval, client, out).await?;
+    }
     if args.show {
         data.data(&yaml::to_string(&json!(plan.app)));
     }

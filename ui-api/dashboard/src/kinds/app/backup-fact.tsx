@@ -1,31 +1,32 @@
 import { itemOf, useTargets } from '../../api/backup-targets';
 import type { App } from '../../api/resources';
+import { findItem, useSafety } from '../../api/safety';
+import { ItemVerdict } from '../../components/item-verdict';
+import { describeHardware } from '../../components/safety-words';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Fact } from '../../ui/facts';
 
 const texts = t.backups;
 
-/** Whether backups include the app, and the way to them. Only admins may read that. */
+/** Whether the app would come back, and the way to its backups. Only admins may read that. */
 export function BackupFact({ app }: { app: App }) {
-  const { items, isComplete, denial } = useTargets();
-  if (!isComplete || denial) return null;
-  const item = itemOf('app', app.metadata);
-  const connected = items.filter(({ status }) => status?.repositoryId);
-  const including = connected.filter(({ spec }) => !spec.exclude?.includes(item));
-  const successTime = ({ status }: (typeof items)[number]) => Date.parse(status?.lastSuccess?.time ?? '') || 0;
-  const [best] = including.toSorted((a, b) => successTime(b) - successTime(a));
+  const { items, denial } = useTargets();
+  const { safety, isLoading } = useSafety();
+  if (isLoading || denial) return null;
+  const name = itemOf('app', app.metadata);
+  const item = findItem(safety, name);
   // Older backups may hold an app that is left out now.
-  const source = best ?? connected[0];
+  const source =
+    item?.backups.find(({ backup }) => backup)?.target ??
+    items.find(({ status }) => status?.repositoryId)?.metadata.name;
   const action = (
-    <a href={source ? paths.restore(source.metadata.name, item) : paths.backups}>
-      {source ? texts.ofApp.see : texts.setUp}
-    </a>
+    <a href={source ? paths.restore(source, name) : paths.backups}>{source ? texts.seeOfApp : texts.setUp}</a>
   );
-  const isSaved = best && successTime(best) >= Date.parse(app.metadata.creationTimestamp ?? '');
+  const note = item && item.hardware.length > 0 && t.safety.dataOn(describeHardware(item.hardware));
   return (
-    <Fact label={texts.title} action={action}>
-      {best ? (isSaved ? texts.ofApp.included : texts.ofApp.next) : source ? texts.ofApp.excluded : texts.ofApp.none}
+    <Fact label={texts.title} {...{ action, note }}>
+      <ItemVerdict item={item} />
     </Fact>
   );
 }

@@ -2,6 +2,7 @@
 import { type Objects, useObjects } from '../../api/live';
 import { type Issue, type Link, type Subject, useOverview } from '../../api/overview';
 import { type App, isRestoreTest, refKey, refOf } from '../../api/resources';
+import { isAboutSafety } from '../../components/issue-words';
 import { memoizeLast } from '../../lib/memoize-last';
 
 export interface Home {
@@ -31,10 +32,12 @@ export function useTrouble(app: App): { issues: Issue[]; chain: Link[] } {
   const { issues: all = [], work = [] } = useOverview() ?? {};
   const isApp = ({ object }: Subject) => refKey(object) === refKey(refOf(app));
   const isOfCheck = ({ reason }: Issue) => reason === 'CheckFailed';
-  // A flaw of the whole machine is on Home. It must not take the place of the app's own state.
+  // A flaw of the whole machine or of the backups is on Home. It must not take the place of the app's own state.
   const issues = all.filter(
     (issue) =>
-      issue.affected.some(isApp) && (!issue.isMachineWide || (issue.severity !== 'Degraded' && !isOfCheck(issue))),
+      issue.affected.some(isApp) &&
+      !isAboutSafety(issue) &&
+      (!issue.isMachineWide || (issue.severity !== 'Degraded' && !isOfCheck(issue))),
   );
   return { issues, chain: (issues[0]?.affected ?? work).find(isApp)?.chain ?? [] };
 }

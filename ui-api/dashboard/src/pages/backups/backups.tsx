@@ -2,20 +2,24 @@
 import { useLocation, useNavigate } from '@tanstack/react-router';
 import { useBackups, useTargets } from '../../api/backup-targets';
 import { openedBundle } from '../../api/bundle';
+import { useSafety } from '../../api/safety';
+import { describeSafety } from '../../components/safety-words';
 import { useConnectionReason } from '../../components/use-action';
 import { useTitle } from '../../components/use-title';
 import { useNow } from '../../lib/clock';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
-import { Forbidden, Loading } from '../../ui/states';
+import { Failure, Forbidden, Loading } from '../../ui/states';
 import { NotificationsLine } from '../notifications/notifications-line';
+import { ItemList } from './item-list';
 import { PlaceSheet } from './place-sheet';
 import { RestoreList } from './restore-list';
 import { SetUpSteps } from './set-up-steps';
 import { Spaces } from './spaces';
-import { freshest, hasProblem, lastBackupSentence } from './status';
+import { hasProblem } from './status';
 import { TargetCard } from './target-card';
+import { useItems } from './use-items';
 import './backups.css';
 
 const texts = t.backups;
@@ -31,29 +35,33 @@ export default function BackupsPage() {
   const navigate = useNavigate();
   const unavailable = useConnectionReason();
   const now = useNow();
+  const { safety, isLoading, error } = useSafety();
+  const { nameOf } = useItems();
   useTitle(texts.title);
   if (denial) return <Forbidden denial={denial} />;
   if (!isComplete) return <Loading lines={6} />;
-  const best = freshest(targets);
   const isEmpty = targets.length === 0;
+  const { sentence, notes } = describeSafety(safety, nameOf, now);
   const show = (href: string) => void navigate({ href, replace: true, resetScroll: false });
   const close = () => show(paths.backups);
   const added = targets.find(({ metadata }) => metadata.name === query.get('added'));
   if (added) return <SetUpSteps target={added} onEnd={close} />;
+  if (isLoading && !isEmpty) return <Loading lines={6} />;
   return (
     <div className="backups">
       <h1>
-        <span>{best ? lastBackupSentence(best, now) : texts.nothing}</span>{' '}
+        <span>{isEmpty ? texts.nothing : sentence}</span>{' '}
         {targets.some(hasProblem) && (
           <span>{targets.filter(hasProblem).every(isBeingSetUp) ? texts.nextStep : texts.needsYou}</span>
         )}
       </h1>
-      <p className="soft lead">{isEmpty ? `${texts.nothingHint} ${texts.lead}` : texts.lead}</p>
+      <p className="soft lead">{isEmpty ? `${texts.nothingHint} ${texts.lead}` : notes.join(' ') || texts.lead}</p>
+      {error && !isEmpty && <Failure title={t.shell.loadFailed(t.safety.listTitle)} error={error} />}
       <RestoreList />
       {targets.map((target) => (
         <TargetCard
           key={target.metadata.uid}
-          target={target}
+          {...{ target, safety }}
           backups={backups.filter(({ spec }) => spec.target === target.metadata.name)}
         />
       ))}
@@ -61,6 +69,7 @@ export default function BackupsPage() {
         {isEmpty ? texts.setUp : texts.addPlace}
       </Button>
       {!isEmpty && !openedBundle() && <NotificationsLine />}
+      {!isEmpty && safety && <ItemList items={safety.items} targets={targets} />}
       <Spaces />
       <nav className="manual-links small" aria-label={texts.manual.title}>
         <span className="soft">{texts.manual.title}</span>

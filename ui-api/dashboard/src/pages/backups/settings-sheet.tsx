@@ -13,7 +13,8 @@ import { useItems } from './use-items';
 
 const texts = t.backups.settings;
 /** The server's defaults. */
-const DEFAULTS = { at: '03:30', keep: { daily: 7, weekly: 4, monthly: 12 }, testEveryDays: 7 };
+const DEFAULTS = { at: '03:30', keep: { daily: 30, weekly: 4, monthly: 12 }, testEveryDays: 7 };
+const KILOBITS_PER_MEGABIT = 1000;
 const PERIODS = ['daily', 'weekly', 'monthly'] as const;
 
 interface SettingsProps {
@@ -26,13 +27,14 @@ export function SettingsSheet({ target, onClose }: SettingsProps) {
   const form = useId();
   const [isRemoving, setRemoving] = useState(false);
   const [changes, setChanges] = useState<Partial<BackupTarget['spec']>>({});
-  const { exclude, appendOnly, suspend, restoreTest } = { ...spec, ...changes };
+  const { exclude, expectChanges, appendOnly, suspend, restoreTest } = { ...spec, ...changes };
   const change = (more: typeof changes) => setChanges({ ...changes, ...more });
   const save = useAction((data: FormData) => {
     const number = (name: string) => (data.has(name) ? Number(data.get(name)) : null);
     const schedule = { at: data.get('at'), everyHours: number('everyHours') };
     const keep = Object.fromEntries(PERIODS.map((period) => [period, number(period)]));
-    return patchTarget(target, { spec: { ...changes, schedule, keep } });
+    const limit = Math.round(Number(data.get('uploadLimit')) * KILOBITS_PER_MEGABIT);
+    return patchTarget(target, { spec: { ...changes, schedule, keep, uploadLimitKilobitsPerSecond: limit || null } });
   }, onClose);
   const submit = (event: FormEvent<HTMLFormElement>) => {
     event.preventDefault();
@@ -73,6 +75,21 @@ export function SettingsSheet({ target, onClose }: SettingsProps) {
           </div>
         </fieldset>
         <IncludedItems saved={spec.exclude ?? []} exclude={exclude ?? []} onChange={(exclude) => change({ exclude })} />
+        <ExpectedChanges
+          saved={spec.expectChanges ?? []}
+          expected={expectChanges ?? []}
+          onChange={(expectChanges) => change({ expectChanges })}
+        />
+        <Field
+          name="uploadLimit"
+          type="number"
+          step="any"
+          min={0.1}
+          max={100_000}
+          label={t.safety.settings.limit}
+          hint={t.safety.settings.limitHint}
+          defaultValue={(spec.uploadLimitKilobitsPerSecond ?? 0) / KILOBITS_PER_MEGABIT || ''}
+        />
         <Tick
           label={texts.tests}
           hint={texts.testsHint}
@@ -152,6 +169,33 @@ function IncludedItems({ saved, exclude, onChange }: IncludedItemsProps) {
         ))}
       </div>
     </fieldset>
+  );
+}
+
+interface ExpectedChangesProps {
+  /** Listed too, although they may no longer exist. */
+  saved: string[];
+  expected: string[];
+  onChange: (expected: string[]) => void;
+}
+
+function ExpectedChanges({ saved, expected, onChange }: ExpectedChangesProps) {
+  const { items, nameOf } = useItems();
+  return (
+    <details open={saved.length > 0}>
+      <summary>{t.safety.settings.expected}</summary>
+      <p className="small soft">{t.safety.settings.expectedHint}</p>
+      <div className="included">
+        {[...new Set([...items, ...saved])].map((item) => (
+          <Tick
+            key={item}
+            label={nameOf(item)}
+            checked={expected.includes(item)}
+            onChange={(isOn) => onChange(isOn ? [...expected, item] : expected.filter((other) => other !== item))}
+          />
+        ))}
+      </div>
+    </details>
   );
 }
 

@@ -1,9 +1,8 @@
 /** The state of targets and runs in words. Pure. */
 import { type Backup, type BackupTarget, DISPLAY_NAME, type Restore } from '../../api/resources';
-import { ago, bytes, day } from '../../lib/format';
+import { bytes, day } from '../../lib/format';
 import { readableName } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
-import type { MarkName } from '../../ui/mark';
 
 export type Run = Backup | Restore;
 /** Gives an item, such as `app/immich`, the name that people know. */
@@ -15,39 +14,21 @@ export function targetName({ metadata }: BackupTarget): string {
   return metadata.annotations?.[DISPLAY_NAME]?.trim() || readableName(metadata.name);
 }
 
+export function nameOfTarget(name: string, targets: BackupTarget[]): string {
+  const target = targets.find(({ metadata }) => metadata.name === name);
+  return target ? targetName(target) : readableName(name);
+}
+
 /** `today`, `on Sunday`. */
 export const dayOf = (time: string, now: Date) => day(new Date(time), now, texts.onDay);
-
-/** The target with the newest complete backup. */
-export function freshest(targets: BackupTarget[]): BackupTarget | undefined {
-  const time = ({ status }: BackupTarget) => Date.parse(status?.lastSuccess?.time ?? '') || 0;
-  return targets.filter(time).sort((a, b) => time(b) - time(a))[0];
-}
-
-export function lastBackupSentence({ status }: BackupTarget, now: Date): string {
-  return status?.lastSuccess ? texts.last(ago(new Date(status.lastSuccess.time), now)) : texts.target.noBackup;
-}
 
 export function testSentence({ status }: BackupTarget, nameOf: ItemNames, now: Date): string | undefined {
   const test = status?.lastRestoreTest;
   return test ? texts.tests[test.result](nameOf(test.item ?? 'home'), dayOf(test.time, now)) : undefined;
 }
 
-/** `Last backup 3 hours ago. Immich was restored and started on Sunday.` */
-export function targetSentence(target: BackupTarget, nameOf: ItemNames, now: Date): string {
-  return [lastBackupSentence(target, now), testSentence(target, nameOf, now)].filter(Boolean).join(' ');
-}
-
 export const hasProblem = ({ status }: BackupTarget) =>
   ['NeedsYou', 'Degraded', 'Failed'].includes(status?.summary ?? '');
-
-/** A tick only if the last attempt and the last test were good too, and more backups will follow. */
-export function targetMark(target: BackupTarget): MarkName {
-  const { lastSuccess, lastAttempt, lastRestoreTest } = target.status ?? {};
-  if (hasProblem(target) || lastAttempt?.failure || lastRestoreTest?.result === 'Failed') return 'flaw';
-  if (target.spec.suspend) return 'paused';
-  return lastSuccess ? 'ready' : 'wait';
-}
 
 export const isFinished = ({ status }: Run) => status?.phase === 'Succeeded' || status?.phase === 'Failed';
 export const isWholeHome = ({ spec }: Restore) => spec.item === 'home' && !spec.test;

@@ -2,7 +2,9 @@
 import { useId } from 'react';
 import { startBackup } from '../../api/backup-targets';
 import type { Backup, BackupTarget } from '../../api/resources';
+import type { Safety } from '../../api/safety';
 import { list } from '../../components/issue-words';
+import { describeHardware, describeSafety, narrowToTarget } from '../../components/safety-words';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
 import { useNow } from '../../lib/clock';
@@ -14,11 +16,12 @@ import { Button } from '../../ui/button';
 import { Fact, Facts } from '../../ui/facts';
 import { Mark } from '../../ui/mark';
 import { Failure } from '../../ui/states';
+import { Findings } from './findings';
 import { describeLocation } from './location';
 import { PlaceSheet } from './place-sheet';
 import { RunRow } from './run-row';
 import { SettingsSheet } from './settings-sheet';
-import { dayOf, isFinished, leftOutOf, targetMark, targetName, targetSentence, testSentence } from './status';
+import { dayOf, isFinished, leftOutOf, targetName, testSentence } from './status';
 import { TargetNotices } from './target-notices';
 import { useItems } from './use-items';
 
@@ -30,20 +33,23 @@ interface TargetProps {
   backups: Backup[];
 }
 
-export function TargetCard({ target, backups }: TargetProps) {
+export function TargetCard({ target, backups, safety }: TargetProps & { safety?: Safety }) {
   const heading = useId();
   const { nameOf } = useItems();
   const now = useNow();
   const backUp = useAction(() => startBackup(target));
   const running = backups.filter((backup) => !isFinished(backup));
+  const { mark, sentence, notes } = describeSafety(narrowToTarget(safety, target.metadata.name), nameOf, now);
+  const { hardware = [], isUnplugged } = safety?.targets.find(({ name }) => name === target.metadata.name) ?? {};
   return (
     <section aria-labelledby={heading}>
       <header>
         <div>
           <h2 id={heading}>{targetName(target)}</h2>
           <p>
-            <Mark name={targetMark(target)}>{targetSentence(target, nameOf, now)}</Mark>
+            <Mark name={mark}>{sentence}</Mark>
           </p>
+          {notes.length > 0 && <p className="small soft">{notes.join(' ')}</p>}
         </div>
         <div className="acts">
           {target.status?.repositoryId && (
@@ -66,6 +72,7 @@ export function TargetCard({ target, backups }: TargetProps) {
       </header>
       {backUp.error && <Failure title={t.backups.failed} error={backUp.error} />}
       <ul className="updates">
+        <Findings target={target} isBusy={running.length > 0} />
         <TargetNotices target={target} />
         {running.map((backup) => (
           <RunRow key={backup.metadata.uid} run={backup} title={t.backups.run.backingUp} />
@@ -83,6 +90,11 @@ export function TargetCard({ target, backups }: TargetProps) {
         >
           {describeLocation(target.spec)}
         </Fact>
+        {hardware.length > 0 && (
+          <Fact label={t.safety.drive} note={isUnplugged && t.safety.unplugged}>
+            {describeHardware(hardware)}
+          </Fact>
+        )}
         {target.status?.repositoryId && <History {...{ target, backups }} />}
       </Facts>
     </section>
@@ -93,7 +105,7 @@ function History({ target, backups }: TargetProps) {
   const { nameOf } = useItems();
   const now = useNow();
   const { spec, status } = target;
-  const { lastSuccess, lastAttempt, lastRestoreTest, nextBackupAt, keyConfirmedAt } = status ?? {};
+  const { lastAttempt, lastRestoreTest, nextBackupAt, keyConfirmedAt } = status ?? {};
   const last = backups.find(({ metadata }) => metadata.name === lastAttempt?.backup);
   const excluded = spec.exclude ?? [];
   // The run names the excluded items too, in the server's words.
@@ -103,11 +115,7 @@ function History({ target, backups }: TargetProps) {
   const leftOut = excluded.length > 0 ? [texts.byChoice(list(excluded.map(nameOf))), ...unasked] : unasked;
   return (
     <>
-      {lastSuccess && (
-        <Fact label={texts.lastSuccess} note={status?.bytes ? bytes(status.bytes) : undefined}>
-          {dayAndTime(new Date(lastSuccess.time))}
-        </Fact>
-      )}
+      {!!status?.bytes && <Fact label={t.safety.size}>{bytes(status.bytes)}</Fact>}
       {lastAttempt?.failure && (
         <Fact label={texts.lastAttempt} note={capitalise(lastAttempt.failure)}>
           <Mark name="fault">{texts.attemptFailed(ago(new Date(lastAttempt.time), now))}</Mark>

@@ -31,7 +31,7 @@ interface NoticesProps extends TargetProps {
 }
 
 export function TargetNotices({ target, asksAtOnce }: NoticesProps) {
-  const { repositoryId, keyConfirmedAt, reason, onDataDisk } = target.status ?? {};
+  const { repositoryId, keyConfirmedAt, reason } = target.status ?? {};
   // A target has one reason at a time, and a failed backup must not hide that the key is not saved.
   const needsKeySaved = repositoryId && (!keyConfirmedAt || reason === 'BackupKeyUnconfirmed');
   return (
@@ -44,11 +44,6 @@ export function TargetNotices({ target, asksAtOnce }: NoticesProps) {
           </a>
         </ReasonRow>
       )}
-      {onDataDisk && (
-        <Row icon={<Mark name="flaw" />} title={texts.target.onDataDisk}>
-          <p>{texts.target.onDataDiskHint}</p>
-        </Row>
-      )}
     </>
   );
 }
@@ -59,7 +54,11 @@ function MainNotice({ target, asksAtOnce }: NoticesProps) {
     return repositoryId ? null : <Row icon={<Mark name="busy" />} title={texts.target.testing} />;
   }
   switch (reason) {
+    // These have rows of their own, whichever reason comes first.
     case 'BackupKeyUnconfirmed':
+    case 'BackupDamaged':
+    case 'BackupsVanished':
+    case 'FilesChanged':
       return null;
     case 'ApprovalRequired':
       return (

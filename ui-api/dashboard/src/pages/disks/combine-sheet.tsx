@@ -1,6 +1,7 @@
 import { use, useState } from 'react';
 import { ShownMachine } from '../../api/machines';
 import type { Disk } from '../../api/resources';
+import { findDiskSafety, useSafety } from '../../api/safety';
 import { changeDisk, createDisk } from '../../api/storage';
 import { t } from '../../texts/texts';
 import { Tick } from '../../ui/field';
@@ -22,6 +23,7 @@ export function CombineSheet({ disks, whole, onClose }: { disks: Disk[]; whole?:
   const [chosen, setChosen] = useState<string[]>([]);
   const combine = [...(whole?.spec.combine ?? []), ...chosen];
   const machine = use(ShownMachine);
+  const { safety } = useSafety();
   const send = async (value: (name: string) => string) => {
     if (combine.length < 2) throw new Error(texts.choose);
     await (whole ? changeDisk(whole, { combine }) : createDisk(machine, value('name').trim(), { combine }));
@@ -38,6 +40,7 @@ export function CombineSheet({ disks, whole, onClose }: { disks: Disk[]; whole?:
               <Tick
                 key={name}
                 label={name}
+                hint={!!findDiskSafety(safety, machine, name)?.targets.length && t.safety.disks.partHint}
                 checked={chosen.includes(name)}
                 onChange={(isOn) => setChosen(isOn ? [...chosen, name] : chosen.filter((other) => other !== name))}
               />

@@ -1,7 +1,9 @@
 /** One Disk: its state, its space, and what can be done with it. */
+import { useTargets } from '../../api/backup-targets';
 import { useObjects } from '../../api/live';
 import type { Disk, Erasure } from '../../api/resources';
 import { changeDisk, type Drive, type MountedDisk, removeDisk, unlockDisk } from '../../api/storage';
+import { list } from '../../components/issue-words';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
 import { capitalise } from '../../lib/field-name';
@@ -16,6 +18,7 @@ import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
 import { Time } from '../../ui/time';
 import { ApprovalButton } from '../backups/run-row';
+import { nameOfTarget } from '../backups/status';
 import { CredentialForm } from '../sign-in/credential-form';
 import { CombineSheet, freeParts } from './combine-sheet';
 import { EraseSheet } from './erase-sheet';
@@ -37,7 +40,9 @@ interface DiskRowProps {
   mounted?: MountedDisk;
 }
 
-export function DiskRow(props: DiskRowProps) {
+/** `targets` are the names of those that share a drive with it. */
+export function DiskRow({ targets, ...props }: DiskRowProps & { targets: string[] }) {
+  const allTargets = useTargets().items;
   const { disk, mounted } = props;
   const { name } = disk.metadata;
   const erasure = useObjects<Erasure>('erasures').items.find(
@@ -54,6 +59,11 @@ export function DiskRow(props: DiskRowProps) {
       <Mark name={mark} label={t.app.marks[mark]} />
       <div>
         <h2>{name}</h2>
+        {targets.length > 0 && (
+          <p>
+            <b>{t.safety.disks.holds(list(targets.map((target) => nameOfTarget(target, allTargets))))}</b>
+          </p>
+        )}
         <p className="soft">{summarize(disk, mounted)}</p>
         <p role="status">{upkeep ? texts.upkeep[upkeep.task] : state && capitalise(state)}</p>
         {typeof upkeep?.percent === 'number' ? (

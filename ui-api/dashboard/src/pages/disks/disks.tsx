@@ -1,5 +1,6 @@
 import { use } from 'react';
 import { MAIN, ShownMachine, useFurtherMachines } from '../../api/machines';
+import { findDiskSafety, useSafety } from '../../api/safety';
 import { useDisks, useStorage } from '../../api/storage';
 import { MachineTabs } from '../../components/machine-tabs';
 import { SheetButton } from '../../components/sheet-button';
@@ -28,6 +29,7 @@ function Disks() {
   const machine = use(ShownMachine);
   const { items: disks, isComplete, denial } = useDisks(machine);
   const { data, error, refetch, isLoading } = useStorage(disks, machine);
+  const { safety } = useSafety();
   const isMain = machine === MAIN;
   const isOnly = useFurtherMachines().length === 0 && isMain;
   useTitle(texts.title);
@@ -44,6 +46,7 @@ function Disks() {
           <DiskRow
             key={disk.metadata.uid}
             {...{ disk, disks, drives }}
+            targets={findDiskSafety(safety, machine, disk.metadata.name)?.targets ?? []}
             mounted={data?.disks.find(({ name }) => name === disk.metadata.name)}
           />
         ))}
@@ -73,7 +76,7 @@ function Disks() {
           ))}
         </ul>
       </section>
-      {(disks.length > 0 || !isMain) && <Places disks={disks} />}
+      {(disks.length > 0 || !isMain) && <Places {...{ disks, safety }} />}
     </div>
   );
 }

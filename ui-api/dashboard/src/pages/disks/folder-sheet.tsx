@@ -3,8 +3,10 @@
 import { use } from 'react';
 import { MAIN, nodeField, ShownMachine } from '../../api/machines';
 import { DISPLAY_NAME, type Disk } from '../../api/resources';
+import { endangers, useSafety } from '../../api/safety';
 import { createFolder } from '../../api/shares';
 import type { MountedDisk } from '../../api/storage';
+import { SameDriveWarning } from '../../components/disk-select';
 import { t } from '../../texts/texts';
 import { Field, Select } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
@@ -18,6 +20,7 @@ export function FolderSheet({ disk, mounted, onClose }: { disk?: Disk; mounted?:
   const machine = use(ShownMachine);
   const top = disk?.status?.mountPoint ?? '';
   const { entries } = useEntries();
+  const isRisky = endangers(useSafety().safety, machine, mounted?.name ?? '');
   const send = async (value: (name: string) => string) => {
     const [title, path] = [value('title').trim(), value('path')];
     if (!title) throw new Error(t.shares.create.nameEmpty);
@@ -53,6 +56,7 @@ export function FolderSheet({ disk, mounted, onClose }: { disk?: Disk; mounted?:
                 <option value={top}>{texts.whole}</option>
               </Select>
             )}
+            {isRisky && <SameDriveWarning />}
           </>
         )}
       </CredentialForm>

@@ -1,25 +1,26 @@
 /** On which disk each folder and each app's data is, and moving them. */
 import type { ReactNode } from 'react';
 import { use } from 'react';
+import { itemOf } from '../../api/backup-targets';
 import { useObjects } from '../../api/live';
 import { isOn, machineOf, ShownMachine } from '../../api/machines';
 import { type App, type Disk, type Folder, isRestoreTest } from '../../api/resources';
+import { findItem, type Safety } from '../../api/safety';
 import { listMounted, moveApp, moveAppFiles, moveFolder, ownDiskName } from '../../api/storage';
+import { ItemVerdict } from '../../components/item-verdict';
 import { SheetButton } from '../../components/sheet-button';
 import { appName } from '../../kinds/app/status';
 import { capitalise } from '../../lib/field-name';
 import { t } from '../../texts/texts';
-import { Select } from '../../ui/field';
 import { ProgressBar } from '../../ui/progress';
-import { Sheet } from '../../ui/sheet';
 import { useEntries } from '../shares/use-entries';
-import { CredentialForm } from '../sign-in/credential-form';
+import { type MovableData, MoveSheet } from './move-sheet';
 
 const texts = t.storage.places;
 /** The empty name means the disk of Hearth's data. */
 const diskName = (name: string, machine: string) => name || ownDiskName(machine);
 
-export function Places({ disks }: { disks: Disk[] }) {
+export function Places({ disks, safety }: { disks: Disk[]; safety?: Safety }) {
   const machine = use(ShownMachine);
   const { entries } = useEntries();
   const folders = useObjects<Folder>('folders').items.filter(isOn(machine));
@@ -44,6 +45,8 @@ export function Places({ disks }: { disks: Disk[] }) {
             key={folder.metadata.uid}
             title={titleOf(folder) ?? folder.metadata.name}
             object={folder}
+            item={itemOf('folder', folder.metadata)}
+            safety={safety}
             path={folder.spec.path}
             choices={choices}
             move={(disk) => moveFolder(folder, disk)}
@@ -56,6 +59,8 @@ export function Places({ disks }: { disks: Disk[] }) {
               key={app.metadata.uid}
               title={texts.appData(appName(app))}
               object={app}
+              item={itemOf('app', app.metadata)}
+              safety={safety}
               choices={forApps}
               move={(disk) => moveApp(app, disk)}
             />
@@ -65,6 +70,7 @@ export function Places({ disks }: { disks: Disk[] }) {
             key={`${app.metadata.uid} ${path}`}
             title={texts.appFiles(appName(app), path)}
             lead={texts.appLead}
+            item={itemOf('app', app.metadata)}
             choices={choices}
             move={(disk) => moveAppFiles(app, path, disk, texts.description(appName(app)))}
           >
@@ -76,21 +82,25 @@ export function Places({ disks }: { disks: Disk[] }) {
   );
 }
 
-interface MovableRowProps extends Pick<PlaceRowProps, 'title' | 'choices' | 'move'> {
+interface MovableRowProps extends Pick<PlaceRowProps, 'title' | 'item' | 'choices' | 'move'> {
+  safety?: Safety;
   object: Folder | App;
   /** That of a folder whose files Hearth never moves. */
   path?: string | null;
 }
 
-function MovableRow({ object: { spec, status }, path, title, choices, move }: MovableRowProps) {
+function MovableRow({ object: { spec, status }, path, safety, choices, ...data }: MovableRowProps) {
   const machine = use(ShownMachine);
   const [desired, place] = [spec.storage ?? '', status?.storage ?? ''];
   const { done, of } = status?.progress ?? {};
   const moving = texts.moving(diskName(desired, machine));
   const others = path ? [] : choices.filter((disk) => disk !== desired);
   return (
-    <PlaceRow title={title} lead={texts.moveLead} choices={others} move={move}>
+    <PlaceRow {...data} lead={texts.moveLead} choices={others}>
       <p className="soft">{path ?? diskName(place, machine)}</p>
+      <p className="small">
+        <ItemVerdict item={findItem(safety, data.item)} />
+      </p>
       {desired !== place && <p>{moving}</p>}
       {status?.message && !['Progressing', 'Ready'].includes(status.summary ?? '') && (
         <p>{capitalise(status.message)}</p>
@@ -100,32 +110,13 @@ function MovableRow({ object: { spec, status }, path, title, choices, move }: Mo
   );
 }
 
-interface PlaceRowProps {
-  title: string;
-  lead: string;
-  /** The names of the disks that it can move to. */
-  choices: string[];
-  move: (disk: string) => Promise<unknown>;
+interface PlaceRowProps extends MovableData {
   children: ReactNode;
 }
 
-function PlaceRow({ title, lead, choices, move, children }: PlaceRowProps) {
-  const machine = use(ShownMachine);
-  const sheet = (onClose: () => void) => (
-    <Sheet isOpen onClose={onClose} title={texts.moveTitle(title)} subtitle={lead}>
-      <CredentialForm button={texts.move} send={(value) => move(value('disk')).then(onClose)}>
-        {() => (
-          <Select name="disk" label={texts.to}>
-            {choices.map((disk) => (
-              <option key={disk} value={disk}>
-                {diskName(disk, machine)}
-              </option>
-            ))}
-          </Select>
-        )}
-      </CredentialForm>
-    </Sheet>
-  );
+function PlaceRow({ children, ...data }: PlaceRowProps) {
+  const { title, choices } = data;
+  const sheet = (onClose: () => void) => <MoveSheet {...data} onClose={onClose} />;
   return (
     <li>
       <div>

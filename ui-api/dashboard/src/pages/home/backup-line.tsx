@@ -1,20 +1,23 @@
 import type { ReactNode } from 'react';
 import { useBackups, useRestores, useTargets } from '../../api/backup-targets';
+import { useSafety } from '../../api/safety';
+import { describeSafety } from '../../components/safety-words';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Mark, type MarkName } from '../../ui/mark';
 import { ProgressBar } from '../../ui/progress';
-import { freshest, isFinished, isWholeHome, runProgress, targetMark, targetSentence } from '../backups/status';
+import { isFinished, isWholeHome, runProgress, testSentence } from '../backups/status';
 import { useItems } from '../backups/use-items';
 
 const texts = t.backups;
 
-/** For admins: the last backup, or that there is none. While the home is being restored, how far that is. */
+/** For admins: whether everything would come back. While the home is being restored, how far that is. */
 export function BackupLine({ now }: { now: Date }) {
   const { items: targets, isComplete, denial } = useTargets();
   const restore = useRestores().items.find((restore) => isWholeHome(restore) && !isFinished(restore));
   const isBackingUp = useBackups().items.some((backup) => !isFinished(backup));
   const { nameOf } = useItems();
+  const { safety, isLoading } = useSafety();
   if (denial) return null;
   // Keeps its height, so that the tiles do not move when it arrives.
   if (!isComplete) return <div className="backup-line" />;
@@ -28,11 +31,23 @@ export function BackupLine({ now }: { now: Date }) {
       </Line>
     );
   }
-  const best = freshest(targets);
-  if (best) return <Line mark={targetMark(best)}>{targetSentence(best, nameOf, now)}</Line>;
+  if (targets.length === 0) {
+    return (
+      <Line mark="flaw" offersSetUp>
+        <b>{texts.nothing}</b> <span className="soft">{texts.nothingHint}</span>
+      </Line>
+    );
+  }
+  if (isLoading) return <div className="backup-line" />;
+  const { mark, sentence, notes } = describeSafety(safety, nameOf, now);
+  if (safety?.verdict === 'Pending' && isBackingUp) return <Line mark="busy">{texts.firstRunning}</Line>;
+  // A test that has failed is an issue of its own.
+  const tested = targets.find(({ status }) => status?.lastRestoreTest && status.lastRestoreTest.result !== 'Failed');
+  const test = mark === 'ready' && tested && testSentence(tested, nameOf, now);
   return (
-    <Line mark={isBackingUp ? 'busy' : 'flaw'} offersSetUp={targets.length === 0}>
-      <b>{texts.nothing}</b> <span className="soft">{isBackingUp ? texts.firstRunning : texts.nothingHint}</span>
+    <Line mark={mark}>
+      {mark === 'ready' || mark === 'wait' ? sentence : <b>{sentence}</b>}{' '}
+      <span className="soft">{[...notes, test].filter(Boolean).join(' ')}</span>
     </Line>
   );
 }

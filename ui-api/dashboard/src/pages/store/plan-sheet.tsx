@@ -32,6 +32,7 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
   const [changes, setChanges] = useState<PlanRequest>({});
   const navigate = useNavigate();
   const copyOf = useCopies();
+  const [lacksDisk, setLacksDisk] = useState(false);
   const [installed, setInstalled] = useState<InstallPlan>();
   // Not a new plan for every letter of an answer.
   const [answers] = useDebouncedValue(changes.answers, 300);
@@ -70,7 +71,11 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
         {granted > 0 && texts.granted(granted)} {texts.undo}
       </p>
       <AskAdmin name={wanted.package} />
-      <Button look="main" unavailable={action.unavailable || obstacle} onClick={() => plan && action.run(plan)}>
+      <Button
+        look="main"
+        unavailable={action.unavailable || obstacle || (lacksDisk && t.safety.disks.choose)}
+        onClick={() => plan && action.run(plan)}
+      >
         {wanted.import ? t.add.bring.confirm : t.add.installNamed(name)}
       </Button>
     </>
@@ -130,6 +135,7 @@ export function PlanSheet({ wanted, onClose }: { wanted: PlanRequest; onClose: (
           machine={plannedMachine(plan)}
           disk={changes.storage ?? plan.app.spec.storage}
           onChange={(storage) => setChanges({ ...changes, storage })}
+          onUndecided={setLacksDisk}
         />
       )}
     </Sheet>

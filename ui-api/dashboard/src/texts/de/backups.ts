@@ -36,13 +36,7 @@ export const backups: Translation['backups'] = {
     folder: (name) => `Ordner ${name}`,
     owned: (name, person) => `${name} von ${person}`,
   },
-  ofApp: {
-    none: 'Nicht gesichert',
-    excluded: 'Von den Sicherungen ausgenommen',
-    included: 'In den Sicherungen enthalten',
-    next: 'Ab der nächsten Sicherung enthalten',
-    see: 'Sicherungen ansehen',
-  },
+  seeOfApp: 'Sicherungen ansehen',
   tests: {
     Started: (app, day) => `${app} wurde ${day} wiederhergestellt und gestartet.`,
     NotStarted: (app, day) => `${app} wurde ${day} wiederhergestellt, aber nicht gestartet.`,
@@ -51,7 +45,6 @@ export const backups: Translation['backups'] = {
   },
   onDay: (day) => `am ${day}`,
   target: {
-    noBackup: 'Noch keine vollständige Sicherung.',
     testing: 'Hearth testet diesen Ort',
     backUpNow: 'Jetzt sichern',
     busy: 'Eine Sicherung läuft',
@@ -59,7 +52,6 @@ export const backups: Translation['backups'] = {
     settings: 'Einstellungen',
     place: 'Ort',
     changePlace: 'Ort ändern',
-    lastSuccess: 'Letzter Erfolg',
     lastAttempt: 'Letzter Versuch',
     attemptFailed: (time) => `Fehlgeschlagen, ${time}`,
     next: 'Nächste Sicherung',
@@ -74,9 +66,6 @@ export const backups: Translation['backups'] = {
     keyConfirmed: (day) => `Du hast ${day} gezeigt, dass du ihn hast`,
     showKey: 'Schlüssel anzeigen',
     saveKey: 'Schlüssel aufbewahren',
-    onDataDisk: 'Diese Sicherungen liegen auf derselben Festplatte wie deine Daten',
-    onDataDiskHint:
-      'Sie helfen nach einem Versehen, gehen aber mit der Festplatte verloren. Füge eine USB-Festplatte oder einen anderen Server hinzu.',
     sshKey:
       'Damit Hearth ohne Passwort hineinkommt, trage diese Zeile auf dem anderen Server in die Datei ~/.ssh/authorized_keys ein:',
     sshKeyName: 'die Zeile für den SFTP-Server',

@@ -273,6 +273,24 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Die Sicherung auf ${name} ist überfällig`,
     advice: 'Sichere jetzt und prüfe, ob der Server zur geplanten Zeit eingeschaltet ist.',
   },
+  BackupDamaged: {
+    state: 'hat beschädigte Sicherungen',
+    title: (name) => `Sicherungen auf ${name} sind beschädigt`,
+    advice:
+      'Repariere sie unter „Sicherungen“ und prüfe das Laufwerk. Bis dahin lassen sich manche Dateien nicht wiederherstellen.',
+  },
+  BackupsVanished: {
+    state: 'hat Sicherungen verloren',
+    title: (name) => `Sicherungen sind von ${name} verschwunden`,
+    advice:
+      'Hearth hat sie nicht entfernt. Finde heraus, wer oder was es war, und akzeptiere es dann unter „Sicherungen“.',
+  },
+  FilesChanged: {
+    state: 'hat viele geänderte Dateien',
+    title: (name) => `Die meisten Dateien von ${name} sind geändert oder verschwunden`,
+    advice:
+      'Prüfe, ob sich deine Dateien noch öffnen lassen. Hearth behält die Sicherung von davor, bis du unter „Sicherungen“ antwortest.',
+  },
   RestoreFailed: {
     state: 'konnte nicht wiederhergestellt werden',
     title: () => 'Eine Wiederherstellung hat nicht geklappt',

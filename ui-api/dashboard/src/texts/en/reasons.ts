@@ -259,6 +259,21 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `The backup to ${name} is overdue`,
     advice: 'Make a backup now, and check that the server is switched on at the planned time.',
   },
+  BackupDamaged: {
+    state: 'has damaged backups',
+    title: (name) => `Backups on ${name} are damaged`,
+    advice: 'Repair them under Backups, and check the drive. Until then, some files cannot be restored.',
+  },
+  BackupsVanished: {
+    state: 'has lost backups',
+    title: (name) => `Backups have vanished from ${name}`,
+    advice: 'Hearth has not removed them. Find out who or what did, then accept it under Backups.',
+  },
+  FilesChanged: {
+    state: 'has many changed files',
+    title: (name) => `Most files of ${name} have changed or vanished`,
+    advice: 'Check that your files still open. Hearth keeps the backup from before until you answer under Backups.',
+  },
   RestoreFailed: {
     state: 'could not be restored',
     title: () => 'A restore did not work',

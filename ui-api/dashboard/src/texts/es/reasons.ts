@@ -265,6 +265,23 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `La copia de seguridad en ${name} está atrasada`,
     advice: 'Haz una copia ahora y comprueba que el servidor está encendido a la hora prevista.',
   },
+  BackupDamaged: {
+    state: 'tiene copias dañadas',
+    title: (name) => `Hay copias dañadas en ${name}`,
+    advice:
+      'Repáralas en Copias de seguridad y revisa la unidad. Hasta entonces, algunos archivos no se pueden restaurar.',
+  },
+  BackupsVanished: {
+    state: 'ha perdido copias',
+    title: (name) => `Han desaparecido copias de ${name}`,
+    advice: 'Hearth no las ha quitado. Averigua quién o qué lo hizo y luego acéptalo en Copias de seguridad.',
+  },
+  FilesChanged: {
+    state: 'tiene muchos archivos cambiados',
+    title: (name) => `La mayoría de los archivos de ${name} cambió o desapareció`,
+    advice:
+      'Comprueba que tus archivos aún se abren. Hearth conserva la copia anterior hasta que respondas en Copias de seguridad.',
+  },
   RestoreFailed: {
     state: 'no se pudo restaurar',
     title: () => 'Una restauración no funcionó',

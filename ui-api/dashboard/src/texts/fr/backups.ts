@@ -40,13 +40,7 @@ export const backups: Translation['backups'] = {
     folder: (name) => `${name} (dossier)`,
     owned: (name, person) => `${name} ${de(person)}`,
   },
-  ofApp: {
-    none: 'Pas de sauvegarde',
-    excluded: 'Exclue des sauvegardes',
-    included: 'Incluse dans les sauvegardes',
-    next: 'Incluse dès la prochaine sauvegarde',
-    see: 'Voir ses sauvegardes',
-  },
+  seeOfApp: 'Voir ses sauvegardes',
   tests: {
     Started: (app, day) => `L’appli ${app} a été restaurée et démarrée ${day}.`,
     NotStarted: (app, day) => `L’appli ${app} a été restaurée ${day}, sans être démarrée.`,
@@ -56,7 +50,6 @@ export const backups: Translation['backups'] = {
   // A date takes the article, but "le lundi" would mean every Monday.
   onDay: (day) => (/^\d/.test(day) ? `le ${day}` : day),
   target: {
-    noBackup: 'Pas encore de sauvegarde complète.',
     testing: 'Hearth teste cet emplacement',
     backUpNow: 'Sauvegarder maintenant',
     busy: 'Une sauvegarde est en cours',
@@ -64,7 +57,6 @@ export const backups: Translation['backups'] = {
     settings: 'Réglages',
     place: 'Emplacement',
     changePlace: 'Changer d’emplacement',
-    lastSuccess: 'Dernière réussite',
     lastAttempt: 'Dernière tentative',
     attemptFailed: (time) => `Échec ${time}`,
     next: 'Prochaine sauvegarde',
@@ -79,9 +71,6 @@ export const backups: Translation['backups'] = {
     keyConfirmed: (day) => `Vous avez confirmé ${day} que vous l’avez`,
     showKey: 'Afficher la clé',
     saveKey: 'Mettre la clé à l’abri',
-    onDataDisk: 'Ces sauvegardes sont sur le même disque que vos données',
-    onDataDiskHint:
-      'Elles sont utiles après une erreur, mais seraient perdues avec le disque. Ajoutez un disque USB ou un autre serveur.',
     sshKey:
       'Pour que Hearth se connecte sans mot de passe, ajoutez cette ligne au fichier ~/.ssh/authorized_keys de ce serveur distant :',
     sshKeyName: 'la ligne pour le serveur SFTP',

@@ -269,6 +269,23 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `La sauvegarde sur ${name} est en retard`,
     advice: 'Faites une sauvegarde maintenant, et vérifiez que le serveur est allumé à l’heure prévue.',
   },
+  BackupDamaged: {
+    state: 'a des sauvegardes endommagées',
+    title: (name) => `Des sauvegardes sur ${name} sont endommagées`,
+    advice:
+      'Réparez-les dans Sauvegardes, et vérifiez le disque. D’ici là, certains fichiers ne peuvent pas être restaurés.',
+  },
+  BackupsVanished: {
+    state: 'a perdu des sauvegardes',
+    title: (name) => `Des sauvegardes ont disparu sur ${name}`,
+    advice: 'Hearth ne les a pas supprimées. Cherchez qui ou quoi l’a fait, puis acceptez dans Sauvegardes.',
+  },
+  FilesChanged: {
+    state: 'a beaucoup de fichiers modifiés',
+    title: (name) => `Dans ${name}, la plupart des fichiers ont changé ou disparu`,
+    advice:
+      'Vérifiez que vos fichiers s’ouvrent encore. Hearth conserve la sauvegarde précédente jusqu’à votre réponse dans Sauvegardes.',
+  },
   RestoreFailed: {
     state: 'n’a pas abouti',
     title: () => 'Une restauration n’a pas fonctionné',

@@ -1,27 +1,37 @@
 /** The choice of the disk for an app's data, once a machine has more than its own. */
-import { listMounted, ownDiskName, useDisks } from '../../../api/storage';
+import { useEffect, useState } from 'react';
+import { endangers, useSafety } from '../../../api/safety';
+import { listMounted, useDisks } from '../../../api/storage';
+import { DiskSelect } from '../../../components/disk-select';
 import { t } from '../../../texts/texts';
-import { Select } from '../../../ui/field';
 
 interface DiskChoiceProps {
   machine: string;
+  /** That of an app that exists already. */
+  item?: string;
   disk?: string | null;
   onChange: (disk?: string) => void;
+  /** Reports whether a person still has to choose, because the usual disk holds the only backup. */
+  onUndecided: (isUndecided: boolean) => void;
 }
 
-export function DiskChoice({ machine, disk, onChange }: DiskChoiceProps) {
+export function DiskChoice({ machine, item, disk, onChange, onUndecided }: DiskChoiceProps) {
   const disks = listMounted(useDisks(machine).items, 'apps');
+  const answer = useSafety();
+  const [isChosen, setChosen] = useState(false);
+  const isUndecided = disks.length > 0 && !disk && !isChosen && endangers(answer.safety, machine, '', item);
+  useEffect(() => onUndecided(isUndecided), [isUndecided, onUndecided]);
   if (disks.length === 0) return null;
   return (
-    <Select
+    <DiskSelect
+      {...{ answer, machine, item }}
       label={t.storage.places.forApp}
-      value={disk ?? ''}
-      onChange={({ target }) => onChange(target.value || undefined)}
-    >
-      <option value="">{ownDiskName(machine)}</option>
-      {disks.map((name) => (
-        <option key={name}>{name}</option>
-      ))}
-    </Select>
+      choices={['', ...disks]}
+      disk={isUndecided ? undefined : (disk ?? '')}
+      onChange={(chosen) => {
+        setChosen(true);
+        onChange(chosen || undefined);
+      }}
+    />
   );
 }

@@ -1,5 +1,6 @@
 /** Where an app runs, and moving it. */
 import { useState } from 'react';
+import { itemOf } from '../../../api/backup-targets';
 import { useObjects } from '../../../api/live';
 import { ANY, machineOf, useDestinations, useFurtherMachine } from '../../../api/machines';
 import type { App, Move } from '../../../api/resources';
@@ -56,12 +57,17 @@ function MoveSheet({ app, destinations, onClose }: { app: App; destinations: str
   const action = useAction(() => patchApp(app, { spec: { node, storage: disk ?? null } }), onClose);
   const folders = (app.spec.permissions?.folders ?? []).map(({ folder }) => readableName(folder));
   const obstacle = folders.length > 0 && texts.folders(list([...new Set(folders)]));
+  const [isUndecided, setUndecided] = useState(false);
   const foot = (
     <>
       <Button look="plain" onClick={onClose}>
         {texts.keep(machineOf(app))}
       </Button>
-      <Button look="main" unavailable={action.unavailable || obstacle} onClick={() => action.run()}>
+      <Button
+        look="main"
+        unavailable={action.unavailable || obstacle || (isUndecided && t.safety.disks.choose)}
+        onClick={() => action.run()}
+      >
         {texts.confirm(node)}
       </Button>
     </>
@@ -74,7 +80,14 @@ function MoveSheet({ app, destinations, onClose }: { app: App; destinations: str
           <option key={name}>{name}</option>
         ))}
       </Select>
-      <DiskChoice machine={node} disk={disk} onChange={(disk) => choose({ node, disk })} />
+      <DiskChoice
+        key={node}
+        machine={node}
+        item={itemOf('app', app.metadata)}
+        onUndecided={setUndecided}
+        disk={disk}
+        onChange={(disk) => choose({ node, disk })}
+      />
       <p>{texts.how}</p>
       <p className="soft">
         {texts.noUndo} {hasOwnPorts(app) && texts.ports}

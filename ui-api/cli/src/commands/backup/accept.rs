@@ -1,0 +1,143 @@
+//! `hearth backup accept`: answers that changed files or vanished backups were intended.
+
+use std::time::Duration;
+
+use clap::Args;
+use hearth_kinds::BackupTarget;
+use hearth_kinds::backup::Item;
+use hearth_meta::labels::ACCEPTED;
+use serde::Serialize;
+use serde_json::json;
+
+use super::{TargetChoice, list_targets, parse_item};
+use crate::client::Client;
+use crate::exit::{Exit, Failure, Outcome};
+use crate::output::Output;
+use crate::resource::parse_one;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(250);
+/// The target may first have to wake up.
+const TIMEOUT: Duration = Duration::from_secs(180);
+
+/// Accept that most files of an item have changed, or that backups have vanished.
+///
+/// Hearth ends its warning, and keeps the backup from before the change no longer than any other. Look at the files
+/// first. It applies to all targets, unless --target names one.
+#[derive(Debug, Args)]
+#[command(after_help = "Examples:\n  hearth backup accept --dry-run\n  hearth backup accept folder/photos")]
+pub(super) struct Accept {
+    /// Only what concerns these items [default: everything].
+    #[arg(value_name = "ITEM", value_parser = parse_item)]
+    items: Vec<Item>,
+    #[command(flatten)]
+    target: TargetChoice,
+    /// Only show what would be accepted.
+    #[arg(long)]
+    dry_run: bool,
+}
+
+/// Something in the status of a target that waits for an admin's answer.
+#[derive(Serialize)]
+pub(super) struct Finding {
+    target: String,
+    id: String,
+    items: Vec<String>,
+    #[serde(rename = "message")]
+    pub(super) text: String,
+}
+
+pub(super) fn list_findings(target: &BackupTarget) -> Vec<Finding> {
+    let (Some(status), Some(name)) = (&target.status, &target.metadata.name) else { return Vec::new() };
+    let changes = status.mass_changes.iter().map(|change| Finding {
+        target: name.clone(),
+        id: change.id.clone(),
+        items: vec![change.item.clone()],
+        text: format!(
+            "{} of {} files of {}{} have changed or vanished since the backup {}",
+            change.files,
+            change.files_before,
+            change.item,
+            change.directory.as_ref().map(|directory| format!(" in {directory}")).unwrap_or_default(),
+            change.kept_backup
+        ),
+    });
+    let vanished = status.vanished.iter().map(|vanished| Finding {
+        target: name.clone(),
+        id: vanished.id.clone(),
+        items: vanished.items.clone(),
+        text: format!(
+            "Backups of {} have vanished ({} in all)",
+            vanished.items.join(", "),
+            vanished.snapshots
+        ),
+    });
+    changes.chain(vanished).collect()
+}
+
+pub(super) async fn run(args: Accept, client: &Client, out: &Output) -> Outcome {
+    let mut targets = list_targets(client).await?;
+    if args.target.target.is_some() {
+        let name = args.target.resolve(client).await?;
+        targets.retain(|target| target.metadata.name.as_ref() == Some(&name));
+    }
+    let findings = select(targets.iter().flat_map(list_findings).collect(), &args.items)?;
+    out.answer(json!({ "items": findings }));
+    if findings.is_empty() {
+        out.note("there is nothing to accept");
+        return Ok(Exit::Done);
+    }
+    findings.iter().for_each(|finding| out.line(&format!("{}: {}", finding.target, finding.text)));
+    if args.dry_run {
+        out.line("nothing was accepted (dry run)");
+        return Ok(Exit::Done);
+    }
+    for target in &targets {
+        annotate(target, &findings, client).await?;
+    }
+    let dropped = tokio::time::timeout(client.wait_timeout(TIMEOUT), wait_until_dropped(&findings, client));
+    dropped.await.map_err(|_| {
+        Failure::new(Exit::TimedOut, "the answer is recorded, but a target still reports the finding")
+            .hint("check that its disk is plugged in; Hearth continues by itself")
+    })??;
+    out.line("accepted");
+    Ok(Exit::Done)
+}
+
+/// A finding about several items is accepted only if all of them are named.
+fn select(mut findings: Vec<Finding>, items: &[Item]) -> Result<Vec<Finding>, Failure> {
+    let names = Vec::from_iter(items.iter().map(Item::to_string));
+    if !names.is_empty() {
+        findings.retain(|it| !it.items.is_empty() && it.items.iter().all(|item| names.contains(item)));
+    }
+    match names.iter().find(|name| !findings.iter().any(|finding| finding.items.contains(name))) {
+        Some(name) => {
+            Err(Failure::new(Exit::NotFound, format!("there is nothing to accept for {name} alone"))
+                .hint("`hearth backup accept --dry-run` lists all that waits for an answer"))
+        }
+        None => Ok(findings),
+    }
+}
+
+async fn annotate(target: &BackupTarget, accepted: &[Finding], client: &Client) -> Result<(), Failure> {
+    let name = target.metadata.name.as_deref().unwrap_or_default();
+    let new = Vec::from_iter(accepted.iter().filter(|it| it.target == name).map(|it| it.id.as_str()));
+    if new.is_empty() {
+        return Ok(());
+    }
+    // An earlier answer stays until Hearth has acted on it.
+    let annotation = target.metadata.annotations.as_ref().and_then(|all| all.get(ACCEPTED));
+    let earlier = Vec::from_iter(annotation.into_iter().flat_map(|ids| ids.split(',')));
+    let mut ids = Vec::from_iter(list_findings(target).into_iter().map(|finding| finding.id));
+    ids.retain(|id| new.contains(&id.as_str()) || earlier.contains(&id.as_str()));
+    let object = parse_one(&[format!("backuptarget/{name}")], client.namespace())?;
+    client.patch(&object, &json!({ "metadata": { "annotations": { ACCEPTED: ids.join(",") } } })).await?;
+    Ok(())
+}
+
+async fn wait_until_dropped(accepted: &[Finding], client: &Client) -> Result<(), Failure> {
+    let is_accepted = |open: Finding| accepted.iter().any(|it| it.target == open.target && it.id == open.id);
+    while list_targets(client).await?.iter().flat_map(list_findings).any(is_accepted) {
+        tokio::time::sleep(POLL_INTERVAL).await;
+    }
+    Ok(())
+}

@@ -1,0 +1,175 @@
+/** A tick means that data comes back: what the screens show when it would not. */
+import type { Page } from '@playwright/test';
+import { expectAccessible, expectToFit } from './accessibility';
+import { expect, heading, PHONE, test } from './browser';
+import { type Server, webApp } from './server';
+
+/** The file system on `/dev/sdb`, and the disk that only ever holds backups. */
+const FILMS = { disk: { uuid: '9b2e61d4-30c7-4f58-a1e9-6d04c8b7f253' } };
+const PORTABLE = { disk: { uuid: '3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13' } };
+const NOTES = { manifests: webApp('notes'), ready: ['notes'] };
+const LONG = { tag: '@long' };
+
+const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
+const line = (page: Page) => page.getByRole('region', { name: 'Backups' });
+const ticks = (page: Page) => page.getByRole('main').locator('.v.ready');
+const row = (page: Page, text: string | RegExp) => page.getByRole('listitem').filter({ hasText: text });
+const readSpec = async (server: Server) => JSON.parse(await server.cli('get', 'backuptarget/usb', '-o', 'json')).spec;
+
+/** Returns when its first backup is complete. */
+async function addTarget(server: Server, name: string, spec: object): Promise<void> {
+  await server.apply(JSON.stringify({ apiVersion: 'hearth.dev/v1', kind: 'BackupTarget', metadata: { name }, spec }));
+  await expect.poll(() => server.cli('get', `backuptarget/${name}`, '-o', 'yaml')).toContain('lastSuccess');
+}
+
+test('photos beside their only backup are not green, nor after that drive is pulled', async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  await server.cli('disk', 'add', 'safe', '/dev/sdb');
+  await addTarget(server, 'usb', FILMS);
+  await expect(line(page).locator('.ready')).toBeVisible();
+
+  await page.goto('/disks');
+  await expect(row(page, 'Its drive holds your backups')).toContainText('safe');
+  await expect(row(page, /^Photos/)).toContainText('Backed up just now');
+  await press(page, 'Move Photos');
+  await expect(page.getByLabel('Move to')).toHaveValue('');
+  await page.getByLabel('Move to').selectOption('safe (holds backups)');
+  await expect(page.getByRole('alert')).toContainText('The only backup of this data');
+  await expectAccessible(page);
+  await press(page, 'Move it anyway');
+  await expect(row(page, /^Photos/)).toContainText('Backup on the same drive');
+  await server.cli('backup', 'now');
+  await page.goto('/');
+  await expect(line(page)).toContainText('Data and its backup are on the same drive. It affects Photos folder.');
+  await expect(line(page).locator('.ready')).toHaveCount(0);
+
+  await server.editMachine(({ storage, backups }) => {
+    storage.drives['FAKE-7F2K'].device = null;
+    backups.disks = [];
+  });
+  await expect(line(page)).toContainText('A backup is missing.');
+  await page.goto('/backups');
+  await expect(heading(page)).toContainText('A backup is missing.');
+  await expect(row(page, /^Photos folder/)).toContainText('Backup missing');
+  await expect(ticks(page)).toHaveCount(0);
+  await expectAccessible(page);
+});
+
+test('a tick names what is left out, and goes when the answer does', LONG, async ({ ownHome }) => {
+  const { page, server } = await ownHome(NOTES);
+  await addTarget(server, 'usb', { ...PORTABLE, exclude: ['folder/photos'] });
+  await expect(line(page)).toContainText('Last backup just now. Left out of the backups: Photos folder.');
+  await page.goto('/apps/household/notes');
+  await expect(page.getByText('Backed up just now')).toBeVisible();
+  await page.clock.install();
+  await page.goto('/backups');
+  await expect(heading(page)).toContainText('Last backup');
+  await page.route('**/hearth/v1/safety', (route) => route.fulfill({ status: 503, body: 'the agent is away' }));
+  await page.clock.fastForward(31_000);
+  await expect(heading(page)).toContainText('does not know right now');
+  await expect(ticks(page)).toHaveCount(0);
+  await page.unrouteAll();
+  await expect(heading(page)).toContainText('Last backup');
+  await server.kill();
+  await expect(ticks(page)).toHaveCount(0);
+});
+
+test('a new app is not put beside the only backup by default', LONG, async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  await server.cli('disk', 'add', 'tank', '/dev/sdb');
+  await addTarget(server, 'inside', { folder: '/srv/backups' });
+  await row(page, 'Data and its only backup are on the same drive')
+    .getByRole('link', { name: 'Open Backups' })
+    .click({ timeout: 150_000 });
+  await expect(heading(page)).toContainText('on the same drive');
+  await page.goto('/store');
+  await press(page, 'Install Navidrome');
+  const [disk, install] = [
+    page.getByLabel('Keep its data on'),
+    page.getByRole('dialog').getByRole('button', { name: 'Install Navidrome' }),
+  ];
+  await expect(disk).toHaveValue('');
+  await expect(install).toBeDisabled();
+  await disk.selectOption('The server’s own disk (holds backups)');
+  await expect(page.getByRole('alert')).toContainText('The only backup');
+  await disk.selectOption('tank');
+  await expect(page.getByRole('alert')).toHaveCount(0);
+  await expect(install).toBeEnabled();
+});
+
+test('changed files are looked at, and accepted on every target', LONG, async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  await addTarget(server, 'usb', PORTABLE);
+  await addTarget(server, 'nas', { rest: { url: 'https://nas.example/family' } });
+  const scramble = async (target: string) => {
+    await server.editMachine(({ backups }) => backups.scrambled.push('folder/photos'));
+    await server.cli('backup', 'now', '--target', target);
+  };
+  await scramble('usb');
+  await scramble('nas');
+  const issue = row(page, 'Most files of Photos have changed or vanished').first();
+  await expect(issue).toContainText('200 of 200 files');
+  await issue.getByRole('link', { name: 'Open Backups' }).click();
+  await page.setViewportSize(PHONE);
+  const answer = (name: string) => page.getByRole('region', { name: 'Usb' }).getByRole('button', { name }).click();
+  await answer('Look at the kept backup');
+  await expect(page.getByRole('dialog', { name: 'Files of Photos folder' })).toBeVisible();
+  await page.keyboard.press('Escape');
+  await answer('Restore the kept backup');
+  await expect(page.getByRole('dialog', { name: 'Restore Photos folder?' })).toBeVisible();
+  await page.keyboard.press('Escape');
+  await expectToFit(page);
+  await expectAccessible(page);
+  await answer('This was intended');
+  await expect(row(page, '200 of 200 files')).toHaveCount(0);
+  await expect(heading(page)).toContainText('Last backup');
+  expect((await readSpec(server)).expectChanges).toBeUndefined();
+
+  await scramble('usb');
+  await answer('This happens here all the time');
+  await expect(row(page, '200 of 200 files')).toHaveCount(0);
+  await answer('Settings');
+  await expect(page.getByLabel('Days')).toHaveValue('30');
+  await page.getByLabel('Upload limit in Mbit/s').fill('2.5');
+  await expectAccessible(page);
+  await press(page, 'Save');
+  await expect
+    .poll(() => readSpec(server))
+    .toMatchObject({ expectChanges: ['folder/photos'], uploadLimitKilobitsPerSecond: 2500 });
+});
+
+test('damage is named and repaired, and vanished backups are accepted', LONG, async ({ ownHome }) => {
+  const { page, server } = await ownHome(NOTES);
+  await addTarget(server, 'usb', PORTABLE);
+  const editRepository = (change: object) =>
+    server.editMachine(({ backups }) => Object.assign(Object.values(backups.repositories)[0] as object, change));
+  await editRepository({ is_damaged: true });
+  await expect(server.cli('backup', 'restore', 'app/notes', '--test')).rejects.toThrow('damaged');
+  await row(page, 'Backups on Usb are damaged').getByRole('link', { name: 'Open Backups' }).click();
+  const damage = row(page, 'Backups on Usb are damaged');
+  await expect(damage).toContainText('app/notes/note');
+  await expect(ticks(page)).toHaveCount(0);
+  await expectAccessible(page);
+  await server.cli('set', 'backuptarget/usb', 'spec.appendOnly=true');
+  await expect(damage).toContainText('cannot repair it');
+  await server.cli('set', 'backuptarget/usb', 'spec.appendOnly=false');
+  await press(page, 'Repair');
+  await expect(damage).toHaveCount(0);
+  await expect(heading(page)).toContainText('Last backup');
+
+  await editRepository({ items: [] });
+  await press(page, 'Back up now');
+  await expect(row(page, 'Backups have vanished from Usb')).toContainText('Hearth has not removed them');
+  await press(page, 'Accept');
+  await expect(row(page, 'Backups have vanished from Usb')).toHaveCount(0);
+});
+
+test('a support bundle has the answer of its time', LONG, async ({ ownHome }) => {
+  const { page, server } = await ownHome();
+  await addTarget(server, 'inside', { folder: '/srv/backups' });
+  await page.goto('/advanced/support');
+  const [file] = await Promise.all([page.waitForEvent('download'), press(page, 'Download a support bundle')]);
+  await page.locator('input[type=file]').setInputFiles(await file.path());
+  await expect(page.getByRole('region', { name: 'Support bundle' })).toBeVisible();
+  await expect(line(page)).toContainText('Data and its backup are on the same drive.');
+});

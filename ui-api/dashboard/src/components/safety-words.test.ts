@@ -1,0 +1,65 @@
+import { expect, test } from 'vitest';
+import { endangers, type Safety, type Verdict } from '../api/safety';
+import { describeSafety, narrowToTarget, VERDICT_MARKS } from './safety-words';
+
+const now = new Date('2026-03-04T12:00:00Z');
+const time = '2026-03-04T09:00:00Z';
+const item = (item: string, verdict: Verdict, hardware: object[] = []) => {
+  const hasBackup = !['NoBackup', 'Pending', 'Missing', 'Excluded'].includes(verdict);
+  return { item, verdict, hardware, backups: [{ target: 'usb', verdict, time: hasBackup ? time : undefined }] };
+};
+const answer = (verdict: Verdict, items: object[], more = {}) =>
+  ({
+    verdict,
+    items,
+    backedUpAt: time,
+    targets: [{ name: 'usb', verdict, hardware: [] }],
+    ...more,
+  }) as unknown as Safety;
+const read = (safety: Parameters<typeof describeSafety>[0]) => {
+  const { mark, sentence, notes } = describeSafety(safety, (name) => name, now);
+  return [mark, sentence, ...notes].join(' ');
+};
+const home = item('home', 'Safe');
+
+test.each([
+  [undefined, 'wait Hearth does not know right now whether your data is backed up.'],
+  [answer('NoBackup', [item('home', 'NoBackup')]), 'flaw Nothing is backed up.'],
+  [answer('Safe', [home, item('films', 'Excluded')]), 'ready Last backup 3 hours ago. Left out of the backups: films.'],
+  [answer('Missing', [item('photos', 'Missing'), home]), 'fault A backup is missing. It affects photos.'],
+  [
+    answer('Pending', [item('notes', 'Pending'), item('home', 'Overdue')]),
+    'wait Not everything has its first backup yet. It affects notes. Backup overdue: home.',
+  ],
+  [
+    answer('UnknownHardware', [item('home', 'UnknownHardware', [{ class: 'Unknown', name: 'overlay' }])]),
+    'flaw Hearth cannot tell whether the backup is on another drive. It affects home. Unknown drive (overlay).',
+  ],
+])('the answer %# reads "%s"', (safety, text) => {
+  expect(read(safety)).toBe(text);
+  expect(read(narrowToTarget(safety, 'usb'))).toBe(text);
+});
+
+test('only what is safe gets a tick', () => {
+  expect(Object.entries(VERDICT_MARKS).filter(([, mark]) => mark === 'ready')).toEqual([['Safe', 'ready']]);
+});
+
+test('a target does not borrow the tick of another', () => {
+  const backups = [...home.backups, { target: 'nas', verdict: 'Damaged' }];
+  const safety = answer('Safe', [{ ...home, backups }], { targets: [{ name: 'nas', verdict: 'Damaged' }] });
+  expect(read(narrowToTarget(safety, 'nas'))).toBe('fault A backup is damaged. It affects home.');
+});
+
+test.each([
+  ['main', '', 'folder/photos', true],
+  ['main', '', 'folder/films', false],
+  ['main', '', undefined, true],
+  ['attic', '', 'folder/photos', false],
+  ['main', 'tank', undefined, false],
+])('on %s, the disk "%s" endangers %s: %s', (machine, disk, item, expected) => {
+  const disks = [
+    { targets: ['usb'], endangers: ['folder/photos'] },
+    { disk: 'tank', targets: [], endangers: [] },
+  ];
+  expect(endangers(answer('Safe', [], { disks }), machine, disk, item)).toBe(expected);
+});

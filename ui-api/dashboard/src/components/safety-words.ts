@@ -1,0 +1,76 @@
+/** The server's answer about backups in the language of this person. Pure. */
+import type { Hardware, ItemSafety, Safety, Verdict } from '../api/safety';
+import { ago } from '../lib/format';
+import { t } from '../texts/texts';
+import type { MarkName } from '../ui/mark';
+import { list } from './issue-words';
+
+const texts = t.safety;
+
+export const VERDICT_MARKS: Record<Verdict, MarkName> = {
+  Safe: 'ready',
+  UnknownHardware: 'flaw',
+  Overdue: 'flaw',
+  Changed: 'need',
+  Pending: 'wait',
+  SameHardware: 'flaw',
+  Missing: 'fault',
+  Damaged: 'fault',
+  NoBackup: 'flaw',
+  Excluded: 'stopped',
+};
+
+export interface SafetyWords {
+  mark: MarkName;
+  sentence: string;
+  /** Names every item that is not safe. */
+  notes: string[];
+}
+
+type Subject = Pick<Safety, 'verdict' | 'items' | 'backedUpAt'> & { targets: { hardware: Hardware[] }[] };
+
+export function describeHardware(hardware: Hardware[]): string {
+  const names = hardware.map(({ class: sort, name }) => texts.hardware[sort]?.(name) ?? name);
+  return [...new Set(names)].join(', ');
+}
+
+/** The time of an item's best backup. */
+export const backupTime = ({ backups }: ItemSafety) => backups.find(({ time }) => time)?.time;
+
+/** `Backed up 3 hours ago`, or what is wrong. */
+export function describeVerdict(verdict: Verdict, time: string | null | undefined, now: Date): string {
+  return verdict === 'Safe' && time ? texts.backedUp(ago(new Date(time), now)) : texts.verdicts[verdict];
+}
+
+export function describeSafety(safety: Subject | undefined, nameOf: (item: string) => string, now: Date): SafetyWords {
+  if (!safety) return { mark: 'wait', sentence: texts.unknown, notes: [] };
+  const { verdict, items, targets, backedUpAt } = safety;
+  const isEmpty = verdict === 'Excluded' || (['NoBackup', 'Pending'].includes(verdict) && !items.some(backupTime));
+  if (isEmpty) return { mark: verdict === 'Pending' ? 'wait' : 'flaw', sentence: t.backups.nothing, notes: [] };
+  const unsafe = new Set([verdict, ...items.map((item) => item.verdict)].filter((other) => other !== 'Safe'));
+  const notes = [...unsafe].flatMap((other) => {
+    const names = list(items.filter((item) => item.verdict === other).map(({ item }) => nameOf(item)));
+    if (!names) return [];
+    return other === verdict ? t.issues.affects(names) : `${texts.pair(texts.verdicts[other], names)}.`;
+  });
+  const doubtful = items.filter((item) => item.verdict === 'UnknownHardware');
+  const hardware = doubtful.length > 0 ? [...doubtful, ...targets].flatMap((holder) => holder.hardware) : [];
+  const unknown = hardware.filter((part) => part.class === 'Unknown' || part.class === 'Virtual');
+  if (unknown.length > 0) notes.push(`${describeHardware(unknown)}.`);
+  const last = verdict === 'Safe' && backedUpAt && t.backups.last(ago(new Date(backedUpAt), now));
+  return { mark: VERDICT_MARKS[verdict], sentence: last || texts.sentences[verdict], notes };
+}
+
+/** The answer as if there were only this target. */
+export function narrowToTarget(safety: Safety | undefined, name: string): Subject | undefined {
+  const target = safety?.targets.find((target) => target.name === name);
+  if (!safety || !target) return undefined;
+  const items = safety.items.flatMap((item) =>
+    item.backups
+      .filter((backup) => backup.target === name)
+      .map((backup) => ({ ...item, verdict: backup.verdict, backups: [backup] })),
+  );
+  const times = items.filter(({ verdict }) => verdict !== 'Excluded').flatMap((item) => backupTime(item) ?? []);
+  const [backedUpAt] = times.toSorted((a, b) => Date.parse(a) - Date.parse(b));
+  return { verdict: target.verdict, items, targets: [target], backedUpAt: backedUpAt ?? null };
+}

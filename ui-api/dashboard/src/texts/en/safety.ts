@@ -1,0 +1,99 @@
+const count = (value: number) => value.toLocaleString('en-GB');
+
+/** Whether data would come back, on every page that says so. */
+export const safety = {
+  unknown: 'Hearth does not know right now whether your data is backed up.',
+  itemUnknown: 'Backup not known right now',
+  /** About the whole home, or one place for backups. */
+  sentences: {
+    Safe: 'Everything is backed up.',
+    UnknownHardware: 'Hearth cannot tell whether the backup is on another drive.',
+    Overdue: 'A backup is overdue.',
+    Changed: 'Unusually many files have changed or vanished.',
+    Pending: 'Not everything has its first backup yet.',
+    SameHardware: 'Data and its backup are on the same drive.',
+    Missing: 'A backup is missing.',
+    Damaged: 'A backup is damaged.',
+    NoBackup: 'Not everything is backed up.',
+  },
+  /** About one app or folder. */
+  verdicts: {
+    Safe: 'Backed up',
+    UnknownHardware: 'Backup perhaps on the same drive',
+    Overdue: 'Backup overdue',
+    Changed: 'Most files changed or vanished',
+    Pending: 'Waiting for the first backup',
+    SameHardware: 'Backup on the same drive',
+    Missing: 'Backup missing',
+    Damaged: 'Backup damaged',
+    NoBackup: 'Not backed up',
+    Excluded: 'Left out of the backups',
+  },
+  backedUp: (ago: string) => `Backed up ${ago}`,
+  pair: (label: string, value: string) => `${label}: ${value}`,
+  listTitle: 'What would come back',
+  dataOn: (drives: string) => `Data on: ${drives}`,
+  noDrive: 'Its drive is not found',
+  drive: 'Drive',
+  unplugged: 'Not plugged in. Plug it in before the next backup.',
+  size: 'Size',
+  /** By its class. Other hardware goes by its name. */
+  hardware: {
+    Unknown: (name: string) => `Unknown drive (${name})`,
+    Virtual: (name: string) => `Virtual drive (${name})`,
+  } as Record<string, (name: string) => string>,
+  see: 'See what is backed up, and where.',
+  /** By the name of the check that has found the issue. */
+  checks: {
+    'backup-drive': {
+      title: 'Data and its only backup are on the same drive',
+      advice: 'If that drive fails, both are lost. Move the data, or add a place for backups on another drive.',
+    },
+    'backup-hardware': {
+      title: 'Hearth cannot tell whether the backup is on another drive',
+      advice: 'Check that yourself, or add a USB disk or another computer as a place for backups.',
+    },
+    'backup-missing': {
+      title: 'A backup is missing',
+      advice: 'Connect the drive that holds the backups. If it is lost, add another place for backups.',
+    },
+    'backup-overdue': {
+      title: 'A backup is overdue',
+      advice: 'Plug in the disk for backups if it is away, and make a backup now.',
+    },
+  } as Record<string, { title: string; advice: string }>,
+  disks: {
+    choose: 'Choose a disk',
+    withBackups: (disk: string) => `${disk} (holds backups)`,
+    holds: (places: string) => `Its drive holds your backups: ${places}`,
+    partHint: 'Its drive holds backups. They do not protect the files that end up on it.',
+    warning: 'The only backup of this data would be on the same drive',
+    warningHint:
+      'If that drive fails, you lose the data and its backup together. Choose another disk, or first add a place for backups on another drive.',
+    unknown: 'Hearth does not know right now which disks hold backups.',
+    moveAnyway: 'Move it anyway',
+  },
+  findings: {
+    unusable: (place: string) => `The backups on ${place} cannot be opened`,
+    unusableHint: 'None of them counts until they open again.',
+    damagedFiles: 'These files cannot be restored from some backups:',
+    allDamaged: 'Hearth cannot tell which files it affects, so no backup there counts.',
+    repair: 'Repair',
+    repairHint: 'A repair removes the damaged parts, and backs up the files again that you still have.',
+    cannotRepair: 'This place refuses deletions, so Hearth cannot repair it. Add another place.',
+    vanishedHint: 'Hearth has not removed them. Find out who or what did, before you accept it.',
+    accept: 'Accept',
+    changed: (files: number, before: number) => `${count(files)} of ${count(before)} files have changed or vanished.`,
+    keptHint: 'Check that your files still open. Hearth keeps the backup from before until you answer.',
+    look: 'Look at the kept backup',
+    restore: 'Restore the kept backup',
+    intended: 'This was intended',
+    expected: 'This happens here all the time',
+  },
+  settings: {
+    limit: 'Upload limit in Mbit/s',
+    limitHint: 'Leave it empty for no limit. A limit keeps your internet usable during a backup.',
+    expected: 'Where most files change all the time',
+    expectedHint: 'Hearth warns when most files change or vanish at once, except in those that you tick here.',
+  },
+};

@@ -1,0 +1,97 @@
+import type { Translation } from '../translation';
+
+const count = (value: number) => value.toLocaleString('es-ES');
+
+export const safety: Translation['safety'] = {
+  unknown: 'Ahora mismo Hearth no sabe si tus datos tienen copia de seguridad.',
+  itemUnknown: 'Copia desconocida por ahora',
+  sentences: {
+    Safe: 'Todo tiene copia de seguridad.',
+    UnknownHardware: 'Hearth no puede saber si la copia está en otra unidad.',
+    Overdue: 'Una copia de seguridad está atrasada.',
+    Changed: 'Han cambiado o desaparecido muchos más archivos de lo normal.',
+    Pending: 'Aún no todo tiene su primera copia.',
+    SameHardware: 'Hay datos en la misma unidad que su copia.',
+    Missing: 'Falta una copia de seguridad.',
+    Damaged: 'Una copia de seguridad está dañada.',
+    NoBackup: 'No todo tiene copia de seguridad.',
+  },
+  verdicts: {
+    Safe: 'Con copia de seguridad',
+    UnknownHardware: 'Copia quizá en la misma unidad',
+    Overdue: 'Copia atrasada',
+    Changed: 'La mayoría de los archivos cambió o desapareció',
+    Pending: 'A la espera de la primera copia',
+    SameHardware: 'Copia en la misma unidad',
+    Missing: 'Falta la copia',
+    Damaged: 'Copia dañada',
+    NoBackup: 'Sin copia de seguridad',
+    Excluded: 'Fuera de las copias de seguridad',
+  },
+  backedUp: (ago) => `Copia hecha ${ago}`,
+  pair: (label, value) => `${label}: ${value}`,
+  listTitle: 'Qué se podría recuperar',
+  dataOn: (drives) => `Datos en: ${drives}`,
+  noDrive: 'No se encuentra su unidad',
+  drive: 'Unidad',
+  unplugged: 'No está conectada. Conéctala antes de la próxima copia.',
+  size: 'Tamaño',
+  hardware: {
+    Unknown: (name) => `Unidad desconocida (${name})`,
+    Virtual: (name) => `Unidad virtual (${name})`,
+  },
+  see: 'Mira qué tiene copia de seguridad, y dónde.',
+  checks: {
+    'backup-drive': {
+      title: 'Hay datos en la misma unidad que su única copia',
+      advice: 'Si esa unidad falla, se pierde todo. Mueve los datos, o añade un destino de copias en otra unidad.',
+    },
+    'backup-hardware': {
+      title: 'Hearth no puede saber si la copia está en otra unidad',
+      advice: 'Compruébalo tú, o añade un disco USB u otro ordenador como destino de copias.',
+    },
+    'backup-missing': {
+      title: 'Falta una copia de seguridad',
+      advice: 'Conecta la unidad de las copias. Si se ha perdido, añade otro destino de copias.',
+    },
+    'backup-overdue': {
+      title: 'Una copia de seguridad está atrasada',
+      advice: 'Conecta el disco de las copias si no lo está y haz una copia ahora.',
+    },
+  },
+  disks: {
+    choose: 'Elige un disco',
+    withBackups: (disk) => `${disk} (contiene copias)`,
+    holds: (places) => `Su unidad contiene tus copias de seguridad: ${places}`,
+    partHint: 'Su unidad contiene copias de seguridad. No protegen los archivos que acaben en ella.',
+    warning: 'La única copia de estos datos quedaría en la misma unidad',
+    warningHint:
+      'Si esa unidad falla, pierdes a la vez los datos y su copia. Elige otro disco, o añade antes un destino de copias en otra unidad.',
+    unknown: 'Ahora mismo Hearth no sabe qué discos contienen copias.',
+    moveAnyway: 'Mover de todos modos',
+  },
+  findings: {
+    unusable: (place) => `Las copias de ${place} no se pueden abrir`,
+    unusableHint: 'Ninguna cuenta hasta que se puedan abrir de nuevo.',
+    damagedFiles: 'Estos archivos no se pueden restaurar desde algunas copias:',
+    allDamaged: 'Hearth no puede saber a qué archivos afecta, así que ninguna copia de allí cuenta.',
+    repair: 'Reparar',
+    repairHint: 'La reparación quita las partes dañadas y vuelve a copiar los archivos que aún tienes.',
+    cannotRepair: 'Este destino no permite borrar, así que Hearth no puede repararlo. Añade otro destino.',
+    vanishedHint: 'Hearth no las ha quitado. Averigua quién o qué lo hizo antes de aceptarlo.',
+    accept: 'Aceptar',
+    changed: (files, before) => `Han cambiado o desaparecido ${count(files)} de ${count(before)} archivos.`,
+    keptHint: 'Comprueba que tus archivos aún se abren. Hearth conserva la copia anterior hasta que respondas.',
+    look: 'Ver la copia conservada',
+    restore: 'Restaurar la copia conservada',
+    intended: 'Fue a propósito',
+    expected: 'Aquí pasa continuamente',
+  },
+  settings: {
+    limit: 'Límite de subida en Mbit/s',
+    limitHint: 'Déjalo vacío para no poner límite. Con un límite puedes seguir usando internet durante una copia.',
+    expected: 'Dónde cambia continuamente la mayoría de los archivos',
+    expectedHint:
+      'Hearth avisa si la mayoría de los archivos cambia o desaparece de golpe, salvo en lo que marques aquí.',
+  },
+};
