@@ -9,7 +9,10 @@ use std::{env, fs, io};
 const GZIP: &str = ".gz";
 
 fn main() -> io::Result<()> {
-    let dist = Path::new(env!("CARGO_MANIFEST_DIR")).join("../dashboard/dist");
+    // It is read at run time, since the compiled script may be reused after the sources have moved.
+    let package =
+        env::var_os("CARGO_MANIFEST_DIR").ok_or_else(|| io::Error::other("Cargo sets CARGO_MANIFEST_DIR"))?;
+    let dist = Path::new(&package).join("../dashboard/dist");
     // Cargo would run this for every build if the folder did not exist. Sources may be read-only.
     let _ = fs::create_dir_all(&dist);
     println!("cargo::rerun-if-changed={}", dist.display());
