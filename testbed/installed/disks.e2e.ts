@@ -137,7 +137,7 @@ test('an old disk is adopted, and an app’s photos move to a new one', LONG, ({
 
     await installAlbum(server, 900);
     const before = await checksums(server, '/var/lib/hearth/instances/*/data/library');
-    const moved = `${ROOT}/new/hearth/folders/household/album-library`;
+    const moved = `${ROOT}/new/hearth-data/folders/household/album-library`;
     await timed('the power fails while the photos of a running app are copied', async () => {
       const moving = server.start('hearth disk move app/album new --path library');
       await server.run(`timeout 200 sh -c 'until [ $(ls ${moved} 2>/dev/null | wc -l) -gt 300 ]; do sleep 0.05; done'
@@ -154,7 +154,7 @@ test('an old disk is adopted, and an app’s photos move to a new one', LONG, ({
     await timed('its State follows, and is backed up and restored there', async () => {
       await server.run('hearth disk move app/album new');
       await expectUploads(server);
-      await server.run(`ls ${ROOT}/new/hearth/apps/*/data/state/last; ! ls /var/lib/hearth/instances/*/data/state`);
+      await server.run(`ls ${ROOT}/new/hearth-data/apps/*/data/state/last; ! ls /var/lib/hearth/instances/*/data/state`);
       expect(await server.run('hearth disk')).toContain('household/album, on the disk new');
       await apply(server, 'BackupTarget', 'usb', { folder: '/srv/backups', suspend: true });
       await server.run('hearth agent approve backuptarget/usb --yes');

@@ -5,6 +5,9 @@ ensure_disk_programs() {
     local missing=()
     has mkfs.btrfs || missing+=(btrfs-progs)
     has mergerfs || missing+=(mergerfs)
+    has ntfs-3g || missing+=(ntfs-3g)
+    has mkfs.exfat || missing+=(exfatprogs)
+    has mount.exfat-fuse || missing+=(exfat-fuse)
     install_debian "${missing[@]}"
 }
 

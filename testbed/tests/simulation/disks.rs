@@ -19,7 +19,7 @@ use crate::simulation::Simulation;
 
 type Running = hearth_simulation::Simulation;
 
-const ON_TANK: &str = "/mnt/hearth-disks/tank/hearth/folders/household/photos";
+const ON_TANK: &str = "/mnt/hearth-disks/tank/hearth-data/folders/household/photos";
 /// Drives are read once a minute.
 const NOTICE: Duration = Duration::from_secs(90);
 

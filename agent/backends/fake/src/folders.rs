@@ -114,7 +114,8 @@ impl SharedFolders {
 }
 
 pub(crate) fn own_path(folder: &FolderRef, place: &Place) -> String {
-    let top = place.disk().map_or("/var/lib/hearth".into(), |disk| format!("{}/hearth", mount_point(disk)));
+    let top =
+        place.disk().map_or("/var/lib/hearth".into(), |disk| format!("{}/hearth-data", mount_point(disk)));
     format!("{top}/folders/{}/{}", folder.namespace, folder.name)
 }
 

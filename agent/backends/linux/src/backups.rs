@@ -6,6 +6,7 @@
 //!
 //! - `restic` runs the program, and `diagnosis` names the cause of its failures.
 //! - `keys` is what the machine remembers of a target, `target` reaches it, and `disks` finds disks.
+//! - `creation` makes a new repository, and `hardware` records what holds one.
 //! - `catalog` reads a repository, `upload` adds to it, and `download` and `merge` restore from it.
 //! - `record` is what the machine knows about the backups. `survey` keeps it current with an `inventory`, and prunes.
 //! - `changes` compares an upload with the one before. `damage` checks the `samples`, and `repair` heals what it finds.
@@ -29,6 +30,7 @@ use crate::{LinuxFolders, LinuxVolumes};
 
 mod catalog;
 mod changes;
+mod creation;
 mod damage;
 mod diagnosis;
 mod disks;

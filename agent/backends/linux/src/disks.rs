@@ -10,7 +10,8 @@
 //! ```
 //!
 //! `devices` lists what is plugged in. `mounting` mounts one file system, with `encryption` below it and the
-//! upkeep of a `mirror` above it. `combined` joins several, and `erase` creates them.
+//! upkeep of a `mirror` above it. `combined` joins several, `parts` finds what one of those hides, and `erase` creates
+//! them. `fuse` mounts what the kernel cannot, and `layout` names Hearth's directories on a disk.
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
@@ -33,8 +34,11 @@ pub(crate) mod devices;
 mod drive_errors;
 mod encryption;
 mod erase;
+pub(crate) mod fuse;
+pub(crate) mod layout;
 mod mirror;
 mod mounting;
+pub(crate) mod parts;
 mod record;
 
 pub(crate) use mounting::open_top;

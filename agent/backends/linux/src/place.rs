@@ -4,11 +4,12 @@
 //! DATA/folders/NAMESPACE/NAME                  the directory, unless the next line exists
 //!                        .place.NAME           -> the name of its Disk
 //!                        .copy.NAME.PLACE      -> a random token
-//! DISK/hearth/folders/NAMESPACE/NAME           the directory on a Disk; `combined` instead of `folders` on a combined one
+//! DISK/hearth-data/folders/NAMESPACE/NAME      the directory on a Disk; `combined` instead of `folders` on a combined one
 //!                               .token.NAME    -> the same token, if this is a copy
 //! ```
 //!
-//! For an app the two parents are `DATA/instances/INSTANCE` and `DISK/hearth/apps/INSTANCE`, and the name is `data`.
+//! For an app the two parents are `DATA/instances/INSTANCE` and `DISK/hearth-data/apps/INSTANCE`, and the name is `data`.
+//! What an earlier release has put into `DISK/hearth` stays there until it moves away.
 //!
 //! A directory is overwritten or deleted only if both tokens agree, so another disk of the same name is safe, and so are
 //! the files of another installation. The records are symbolic links, which can be written on a full disk.
@@ -24,6 +25,7 @@ use hearth_kinds::disk::mount_point;
 use rustix::fs::AtFlags;
 use rustix::io::Errno;
 
+use crate::disks::layout::{APPS, COMBINED, DATA, FOLDERS, FORMER_DATA};
 use crate::folders::{FUSE, file_system_type, has_files};
 use crate::volumes::create_root;
 use crate::volumes::directory::{Directory, Lookup};
@@ -33,8 +35,6 @@ use crate::{disks, private_files};
 
 /// Represents the data directory in a file name. No Disk can have this name.
 const DATA_DIRECTORY: &str = "-";
-const FOLDERS: &str = "folders";
-const APPS: &str = "apps";
 
 type Enter = fn(&Directory, &str) -> Result<Lookup, BackendError>;
 
@@ -46,7 +46,7 @@ pub(crate) type Closed = Arc<Mutex<BTreeMap<PathBuf, Place>>>;
 pub(crate) struct Movable {
     /// Its parent in the data directory, which has the records.
     records: PathBuf,
-    /// Its parent on a Disk, below `hearth`.
+    /// Its parent on a Disk, below `hearth-data`.
     area: &'static str,
     group: String,
     pub(crate) name: String,
@@ -87,11 +87,6 @@ pub(crate) fn flush(directory: &Directory) -> Result<(), BackendError> {
     rustix::fs::syncfs(directory.fd()).map_write_error("sync", directory.path())
 }
 
-/// The directory with a subdirectory for each app on a Disk; `None` if the Disk is not mounted.
-pub(crate) fn find_apps(disk: &str) -> Result<Option<Directory>, BackendError> {
-    descend(disks::open_top(disk)?, &["hearth", APPS], Directory::find)
-}
-
 /// The names in this directory of records that are on a Disk.
 pub(crate) fn list_moved(records: &Path) -> Vec<String> {
     let entries = std::fs::read_dir(records).into_iter().flatten().flatten();
@@ -100,7 +95,11 @@ pub(crate) fn list_moved(records: &Path) -> Vec<String> {
         .collect()
 }
 
-fn descend(top: Option<Directory>, names: &[&str], enter: Enter) -> Result<Option<Directory>, BackendError> {
+pub(crate) fn descend(
+    top: Option<Directory>,
+    names: &[&str],
+    enter: Enter,
+) -> Result<Option<Directory>, BackendError> {
     names.iter().try_fold(top, |parent, name| {
         Ok(parent.map(|it| enter(&it, name)).transpose()?.and_then(Lookup::into_directory))
     })
@@ -226,7 +225,7 @@ impl Movable {
 
     /// Where the directory is or would be, for messages.
     pub(crate) fn path_in(&self, place: &Place) -> PathBuf {
-        let on_disk = |disk| Path::new(&mount_point(disk)).join("hearth").join(self.area).join(&self.group);
+        let on_disk = |disk| Path::new(&mount_point(disk)).join(DATA).join(self.area).join(&self.group);
         place.disk().map_or_else(|| self.records.clone(), on_disk).join(&self.name)
     }
 
@@ -240,17 +239,55 @@ impl Movable {
         let Some(disk) = place.disk() else { return self.find_records() };
         let Some(top) = disks::open_top(disk)? else { return Ok(None) };
         // A combined disk shows what its parts hold, and a folder may move from a part to the whole.
-        let area = if file_system_type(&top)? == FUSE { "combined" } else { self.area };
+        let area = if file_system_type(&top)? == FUSE { COMBINED } else { self.area };
         if self.is_app() && area != APPS {
             return Ok(None);
         }
-        descend(Some(top), &["hearth", area, &self.group], enter)
+        let names = [self.choose_top_directory(&top, area, place)?, area, &self.group];
+        descend(Some(top), &names, enter)
+    }
+
+    /// The directory on its Disk in which an app has a subdirectory; `None` if the Disk is not mounted.
+    pub(crate) fn find_apps(&self, disk: &str) -> Result<Option<Directory>, BackendError> {
+        let Some(top) = disks::open_top(disk)? else { return Ok(None) };
+        let find = |name| descend(top.find(name)?.into_directory(), &[APPS], Directory::find);
+        match find(self.choose_top_directory(&top, APPS, &Place::Disk(disk.into()))?)? {
+            // Its last directory there was removed, and the Disk is still the same.
+            None => find(FORMER_DATA),
+            found => Ok(found),
+        }
+    }
+
+    /// The former one may hold backups, so it is chosen only for what is in it already.
+    fn choose_top_directory(
+        &self,
+        top: &Directory,
+        area: &str,
+        place: &Place,
+    ) -> Result<&'static str, BackendError> {
+        let find = |name| descend(top.find(name)?.into_directory(), &[area, &self.group], Directory::find);
+        let Some(former) = find(FORMER_DATA)? else { return Ok(DATA) };
+        let present = find(DATA)?;
+        if let Some(parent) = &present
+            && (self.has_token(parent)? || parent.find(&self.name)?.into_directory().is_some())
+        {
+            return Ok(DATA);
+        }
+        let is_here = self.find_place()? == *place;
+        let is_in_former = match former.find(&self.name)?.into_directory() {
+            Some(directory) => is_here || has_files(&directory)?,
+            // A deleted app may have left only its snapshots.
+            None => is_here && self.is_app() && present.is_none(),
+        };
+        let is_copied_there =
+            || Ok::<_, BackendError>(self.has_token(&former)? && self.list_copies()?.contains(place));
+        Ok(if is_in_former || is_copied_there()? { FORMER_DATA } else { DATA })
     }
 
     pub(crate) fn ensure_parent(&self, place: &Place) -> Result<Directory, BackendError> {
         self.ensure_records()?;
         let missing =
-            || BackendError::NotFound(format!("{place} is not mounted, or has a file named hearth"));
+            || BackendError::NotFound(format!("{place} is not mounted, or has a file named {DATA}"));
         self.find_parent(place, Directory::find_or_create)?.ok_or_else(missing)
     }
 

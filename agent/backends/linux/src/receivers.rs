@@ -2,7 +2,7 @@
 //!
 //! ```text
 //! DATA/spaces/NAME
-//! DISK/hearth/spaces/NAME
+//! DISK/hearth-data/spaces/NAME    or in `hearth`, if an earlier release has created it
 //! ```
 //!
 //! A receiver reads its settings from standard input, and ends when that is closed. It answers with lines of JSON. It
@@ -21,12 +21,13 @@ use hearth_backends::{BackendError, Receivers};
 use hearth_meta::name::check_dns_label;
 
 use crate::disks;
+use crate::disks::layout::{DATA, FORMER_DATA, SPACES};
 use crate::file_systems::run_blocking;
+use crate::place::descend;
 use crate::program::new_command;
 use crate::volumes::directory::Directory;
 use crate::volumes::error::ReadResultExt as _;
 
-const SPACES: &str = "spaces";
 const MAX_LINE_BYTES: u64 = 4096;
 
 /// Clones share their processes.
@@ -90,8 +91,12 @@ impl LinuxReceivers {
         run_blocking(move || work(&this, &name)).await
     }
 
-    /// The top of the disk, and the path from there to the directory of all spaces.
-    fn open_top(&self, disk: Option<&str>) -> Result<(Directory, &'static [&'static str]), BackendError> {
+    /// The top of the disk, and the path from there to the directory that has this space or would get it.
+    fn open_top(
+        &self,
+        disk: Option<&str>,
+        name: &str,
+    ) -> Result<(Directory, &'static [&'static str]), BackendError> {
         let Some(disk) = disk else {
             return Ok((
                 Directory::open_root(&self.data_dir).map_read_error("open", &self.data_dir)?,
@@ -99,15 +104,18 @@ impl LinuxReceivers {
             ));
         };
         let missing = || BackendError::NotFound(format!("the disk {disk} is not mounted"));
-        Ok((disks::open_top(disk)?.ok_or_else(missing)?, &["hearth", SPACES]))
+        let top = disks::open_top(disk)?.ok_or_else(missing)?;
+        let former = descend(top.find(FORMER_DATA)?.into_directory(), &[SPACES, name], Directory::find)?;
+        Ok((top, if former.is_some() { &[FORMER_DATA, SPACES] } else { &[DATA, SPACES] }))
     }
 
-    /// The directory of all spaces, or with a name that of one.
-    fn find(&self, disk: Option<&str>, name: Option<&str>) -> Result<Option<Directory>, BackendError> {
-        let (top, path) = self.open_top(disk)?;
-        path.iter().copied().chain(name).try_fold(Some(top), |parent, name| {
-            Ok(parent.map(|parent| parent.find(name)).transpose()?.and_then(|found| found.into_directory()))
-        })
+    fn find_parent(&self, disk: Option<&str>, name: &str) -> Result<Option<Directory>, BackendError> {
+        let (top, path) = self.open_top(disk, name)?;
+        descend(Some(top), path, Directory::find)
+    }
+
+    fn find(&self, disk: Option<&str>, name: &str) -> Result<Option<Directory>, BackendError> {
+        descend(self.find_parent(disk, name)?, &[name], Directory::find)
     }
 
     fn end(&self, name: &str) {
@@ -118,7 +126,7 @@ impl LinuxReceivers {
 
     fn spawn(&self, name: &str, settings: ReceiverSettings) -> Result<(), BackendError> {
         self.end(name);
-        let (top, path) = self.open_top(settings.disk.as_deref())?;
+        let (top, path) = self.open_top(settings.disk.as_deref(), name)?;
         let directory = path.iter().chain([&name]).try_fold(top, |parent, name| parent.ensure_own(name))?;
         let failed = |error| BackendError::Failed(format!("cannot start the receiver: {error}"));
         let mut command = new_command(&self.program);
@@ -150,7 +158,7 @@ impl LinuxReceivers {
                 .then(|| (receiver.settings.clone(), receiver.directory, lock(&receiver.report).clone()))
         });
         let Some((settings, directory, report)) = running else { return Ok(None) };
-        let found = match self.find(settings.disk.as_deref(), Some(name)) {
+        let found = match self.find(settings.disk.as_deref(), name) {
             Err(BackendError::NotFound(_)) => None,
             found => found?.as_ref().map(identify).transpose()?,
         };
@@ -179,14 +187,14 @@ impl Receivers for LinuxReceivers {
 
     async fn has_files(&self, name: &str, disk: Option<&str>) -> Result<bool, BackendError> {
         let disk = disk.map(str::to_owned);
-        self.run(name, move |this, name| Ok(this.find(disk.as_deref(), Some(name))?.is_some())).await
+        self.run(name, move |this, name| Ok(this.find(disk.as_deref(), name)?.is_some())).await
     }
 
     async fn remove_files(&self, name: &str, disk: Option<&str>) -> Result<(), BackendError> {
         let disk = disk.map(str::to_owned);
         self.run(name, move |this, name| {
             this.end(name);
-            this.find(disk.as_deref(), None)?.map_or(Ok(()), |spaces| spaces.delete(name))
+            this.find_parent(disk.as_deref(), name)?.map_or(Ok(()), |spaces| spaces.delete(name))
         })
         .await
     }

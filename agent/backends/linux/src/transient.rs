@@ -55,6 +55,12 @@ pub(crate) const DISKS: Unit = Unit {
     ],
 };
 
+/// Starts a program that serves a file system. Its child stays in the background until that is unmounted.
+pub(crate) const FILE_SYSTEM_PROGRAMS: Unit = Unit {
+    name: "file-system",
+    properties: &["NoNewPrivileges=yes", "RestrictAddressFamilies=AF_UNIX", "KillMode=process"],
+};
+
 impl Unit {
     /// The command line that runs `command` in this unit, with the caller's standard streams but not its environment.
     pub fn command(&self, command: &[&str]) -> Vec<String> {

@@ -204,7 +204,9 @@ pub async fn files_of_an_earlier_installation_are_kept(fixture: &dyn DiskFixture
             move_photos(backends, &place).await;
         }
         assert!(has_photo(fixture, name).await);
-        assert!(fixture.exists(&format!("{}/hearth/folders/household/photos/old", mount_point("earlier"))));
+        assert!(
+            fixture.exists(&format!("{}/hearth-data/folders/household/photos/old", mount_point("earlier")))
+        );
     }
 }
 

@@ -42,7 +42,7 @@ pub(super) async fn place(
     if home.backends.volumes.list().await?.iter().any(|it| it.data_dir.instance == instance) {
         phase.item.message = Some(format!(
             "Its files on the disk {disk} were kept. The State that was there stays for 7 days in \
-             hearth/apps/{instance}/snapshots on that disk"
+             hearth-data/apps/{instance}/snapshots on that disk"
         ));
     }
     Ok(())

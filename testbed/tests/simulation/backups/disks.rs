@@ -83,5 +83,8 @@ fn restore_during_move(seconds_per_part: u64) {
     succeed(&mut simulation, &restore("back", json!({ "item": "folder/photos" })));
     wait_until(&mut simulation, "the move", |it| status(it, "Folder", "photos")["summary"] == "Ready");
     let files = simulation.machine.folder_files();
-    assert_eq!(files["/mnt/hearth-disks/tank/hearth/folders/household/photos/beach"], "sand", "{files:?}");
+    assert_eq!(
+        files["/mnt/hearth-disks/tank/hearth-data/folders/household/photos/beach"], "sand",
+        "{files:?}"
+    );
 }

@@ -6,6 +6,7 @@ use std::sync::atomic::{AtomicUsize, Ordering};
 use hearth_backends::Backends;
 use hearth_backends::contract::disks::{self, DiskFixture};
 use hearth_backends::folders::FolderRef;
+use hearth_backends::repositories::{Connection, Target};
 use hearth_backends::volumes::DataDir;
 use hearth_engine::SystemClock;
 use hearth_fake::{Latency, Machine};
@@ -65,4 +66,29 @@ async fn disks_and_moves_keep_their_contracts() {
     disks::mirror_survives_a_drive_and_gets_a_new_one(&fixture()).await;
     disks::app_data_moves_and_waits_for_its_disk(&fixture()).await;
     disks::data_directory_becomes_a_folder(&fixture()).await;
+}
+
+#[tokio::test]
+async fn disk_holds_backups_on_the_drive_of_its_mount() {
+    let fixture = fixture();
+    let (backends, device) = (&fixture.backends, fixture.plug_in());
+    disks::create(backends, "safe", &[&device]).await;
+    let uuid = backends.repositories.list_disks().await.unwrap().remove(1).uuid;
+    let location = serde_json::from_value(serde_json::json!({ "disk": { "uuid": uuid } })).unwrap();
+    let target = Target {
+        uid: "usb".into(),
+        location,
+        username: None,
+        password: None,
+        may_create: true,
+        upload_limit: None,
+    };
+    assert_eq!(backends.repositories.connect(&target, None).await, Ok(Connection::Open));
+    let hardware = backends.repositories.inspect("usb").await.unwrap().hardware;
+    let mounts = backends.sensors.mounts().await.unwrap();
+    let shared = mounts.iter().filter(|mount| mount.hardware.iter().any(|it| it.is_same(&hardware[0])));
+    assert_eq!(Vec::from_iter(shared.map(|mount| &mount.point)), ["/mnt/hearth-disks/safe"]);
+
+    fixture.pull(&device);
+    assert!(backends.repositories.list(&target).await.unwrap_err().message().contains("is not attached"));
 }

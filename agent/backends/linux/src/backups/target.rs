@@ -16,7 +16,8 @@ use super::diagnosis::Failure;
 use super::keys::{CERTIFICATE, SSH_KEY, TargetFiles, generate_key};
 use super::restic::{self, Call, Restic};
 use super::view::{Access, View};
-use super::{Machine, disks};
+use super::{Machine, creation, disks};
+use crate::disks::layout;
 use crate::hardware::table::MountTable;
 use crate::program;
 use crate::transient::host_path;
@@ -25,8 +26,6 @@ use crate::volumes::error::ReadResultExt;
 use crate::volumes::snapshots::job::Job;
 
 const PROBE_TIME: Duration = Duration::from_secs(25);
-/// An S3 service may take a while to create a bucket, and a file system to create 256 directories.
-const CREATE_TIME: Duration = Duration::from_secs(120);
 
 impl Machine {
     pub(super) fn connect(&self, target: &Target, entered: Option<&str>) -> Result<Connection, Failure> {
@@ -38,6 +37,9 @@ impl Machine {
         let known_id = files.load_state()?.id;
         let may_create = target.may_create && known_id.is_none() && entered.is_none();
         let mut restic = self.reach(target, &files, may_create, &job)?;
+        if may_create {
+            creation::remove_unfinished(&restic)?;
+        }
         let keys = match (entered.filter(|_| known_id.is_none()), files.find_key()?) {
             (Some(entered), _) => Vec::from_iter(tidy_key(entered).into_iter().chain([entered.to_owned()])),
             (None, Some(own)) => vec![own],
@@ -48,9 +50,10 @@ impl Machine {
             let id = match read_id(&restic) {
                 Err(Failure::WrongKey) if known_id.is_none() => continue,
                 Err(Failure::NoRepository) if may_create => {
-                    check_empty(restic.local_path.as_deref())?;
+                    check_writable(&restic)?;
+                    creation::check_place(target, &restic)?;
                     files.save_key(&key)?;
-                    restic.output(&Call::new(&["init"]).within(CREATE_TIME))?;
+                    creation::create(&restic)?;
                     read_id(&restic)?
                 }
                 id => id?,
@@ -79,6 +82,7 @@ impl Machine {
     /// The same, after a check that it is still the same repository.
     pub(super) fn open_verified<'a>(&'a self, target: &Target, job: &'a Job) -> Result<Restic<'a>, Failure> {
         let restic = self.open(target, job)?;
+        check_writable(&restic)?;
         let verified = || self.verified.lock().unwrap_or_else(PoisonError::into_inner);
         // Each start of restic derives the key for most of a second.
         let stamp = restic.local_path.as_deref().and_then(find_stamp);
@@ -127,8 +131,9 @@ impl Machine {
         let repository = match place {
             Place::Disk(disk) => {
                 let view = self.mount_disk(disk)?;
-                let path = view.path().join(&disk.path);
-                restic.ancestors = identify(&view.path(), &disk.path);
+                let inner = layout::locate_repository(&view.path(), &disk.path);
+                let path = view.path().join(inner);
+                restic.ancestors = identify(&view.path(), inner);
                 restic.view = Some(view);
                 local_path.insert(path).clone().into_os_string()
             }
@@ -210,13 +215,16 @@ fn check_id(found: &str, known: Option<&str>) -> Result<(), Failure> {
     }
 }
 
-/// A repository among other files is easily deleted with them.
-fn check_empty(path: Option<&Path>) -> Result<(), Failure> {
-    let mut entries = path.and_then(|path| path.read_dir().ok()).into_iter().flatten().flatten();
-    match entries.any(|entry| entry.file_name() != "lost+found") {
-        true => Err(Failure::Target("The directory has other files; name a new directory in it".into())),
-        false => Ok(()),
+/// Restoring from such a disk still works.
+fn check_writable(restic: &Restic<'_>) -> Result<(), Failure> {
+    if restic.view.as_ref().is_some_and(|view| view.is_left_by_windows) {
+        return Err(Failure::Target(
+            "The disk can only be read, as when Windows has hibernated with it or has not ejected it; plug it into \
+             Windows, run `chkdsk /f` on it, and eject it there"
+                .into(),
+        ));
     }
+    Ok(())
 }
 
 /// The device and inode of a directory, and of each one on a path below it.

@@ -19,6 +19,7 @@ use super::record::{Record, RecordFile, name_uploader};
 use super::restic::{Call, Ending, Line, Message, Restic, Summary};
 use super::{Machine, catalog};
 use crate::accounts::hashes;
+use crate::disks::parts;
 use crate::folders::mounts::mount_points;
 use crate::volumes::directory::Directory;
 
@@ -86,6 +87,9 @@ impl Machine {
         if let Source::Kept { unreadable, .. } = source {
             report.unreadable.extend_from_slice(unreadable);
         }
+        report
+            .unreadable
+            .extend(directories.iter().flat_map(|(it, _)| parts::find_unreadable(it, restic.job)));
         report.bytes = summary.total_bytes_processed.saturating_sub(description.len() as u64);
         item.is_incomplete = !report.unreadable.is_empty();
         let paths = Vec::from_iter(directories.into_iter().map(|(_, path)| path));

@@ -3,15 +3,21 @@
 use std::path::PathBuf;
 use std::sync::atomic::{AtomicU64, Ordering::Relaxed};
 use std::sync::{Mutex, PoisonError};
+use std::time::Duration;
 
 use hearth_backends::BackendError;
+use rustix::fs::StatVfsMountFlags;
 
+use crate::disks::fuse;
 use crate::folders::mounts::Mounts;
 use crate::transient::host_path;
 use crate::volumes::directory::Directory;
 
 /// A link cannot lead restic out of such a mount, even if an app swaps it in at the right moment.
 pub(super) const CONFINED: &str = "nosuid,nodev,noexec,nosymfollow";
+/// A program has its device for itself, also while it starts and ends for another view.
+const FUSE_ATTEMPTS: usize = 4;
+const FUSE_PAUSE: Duration = Duration::from_millis(500);
 
 pub(super) struct Views {
     mounts: Mounts,
@@ -24,6 +30,8 @@ pub(super) struct Views {
 pub(super) struct View<'a> {
     views: &'a Views,
     name: String,
+    /// Whether it is NTFS that can only be read.
+    pub(super) is_left_by_windows: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -46,9 +54,32 @@ impl Views {
         self.bind(&view.name, directory, access).map(|()| view)
     }
 
-    pub(super) fn of_device(&self, device: &str, file_system: &str) -> Result<View<'_>, BackendError> {
-        let view = self.reserve(None)?;
-        self.mounts.mount(&view.name, &["--types", file_system, "--options", CONFINED, device]).map(|()| view)
+    pub(super) fn of_device(&self, device: &str, driver: &str) -> Result<View<'_>, BackendError> {
+        let mut view = self.reserve(None)?;
+        let attempts = if fuse::find_program(driver).is_some() { FUSE_ATTEMPTS } else { 1 };
+        (1..attempts).fold(self.mount_device(&view.name, device, driver), |result, _| {
+            result.or_else(|_| {
+                std::thread::sleep(FUSE_PAUSE);
+                self.mount_device(&view.name, device, driver)
+            })
+        })?;
+        view.is_left_by_windows = driver == "ntfs3"
+            && rustix::fs::statvfs(view.path()).is_ok_and(|it| it.f_flag.contains(StatVfsMountFlags::RDONLY));
+        Ok(view)
+    }
+
+    fn mount_device(&self, name: &str, device: &str, driver: &str) -> Result<(), BackendError> {
+        let mount = || {
+            self.mounts.mount(name, &["--internal-only", "--types", driver, "--options", CONFINED, device])
+        };
+        let Some(program) = fuse::find_program(driver) else { return mount() };
+        if let Some(top) = fuse::find_served(device)? {
+            return self.bind(name, &top, Access::Write);
+        }
+        mount().or_else(|refusal| {
+            program.mount(device, &self.mounts.path(name).to_string_lossy(), "nosuid,nodev", &refusal)?;
+            self.mounts.remount(name, CONFINED)
+        })
     }
 
     /// An empty directory in memory. restic recognizes unchanged files only if an item has the same name each time.
@@ -64,7 +95,8 @@ impl Views {
             self.mounts.list("")?.iter().try_for_each(|name| self.mounts.unbind(name))?;
             *is_clean = true;
         }
-        Ok(View { views: self, name: name.unwrap_or_else(|| self.created.fetch_add(1, Relaxed).to_string()) })
+        let name = name.unwrap_or_else(|| self.created.fetch_add(1, Relaxed).to_string());
+        Ok(View { views: self, name, is_left_by_windows: false })
     }
 
     fn bind(&self, name: &str, directory: &Directory, access: Access) -> Result<(), BackendError> {

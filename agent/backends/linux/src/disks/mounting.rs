@@ -13,8 +13,9 @@ use rustix::fs::FileType;
 use rustix::io::Errno;
 
 use super::devices::{Claim, Device, Devices, Member, driver};
+use super::layout::{BACKUPS_BESIDE_DATA, DATA, FORMER_DATA};
 use super::record::Record;
-use super::{Machine, encryption, mirror};
+use super::{Machine, encryption, fuse, mirror};
 use crate::folders::mounts::{Mount, list_mounts, mount_points};
 use crate::transient::{DISKS, host_path};
 use crate::volumes::directory::Directory;
@@ -24,7 +25,8 @@ use crate::{private_files, program};
 /// Reading a file writes nothing, so a disk can go to sleep.
 const OPTIONS: &str = "nosuid,nodev,noatime";
 const MAX_DIRECTORIES: usize = 200;
-const NOT_OF_PEOPLE: [&str; 4] = ["hearth", "lost+found", "System Volume Information", "$RECYCLE.BIN"];
+const NOT_OF_PEOPLE: [&str; 6] =
+    [DATA, FORMER_DATA, BACKUPS_BESIDE_DATA, "lost+found", "System Volume Information", "$RECYCLE.BIN"];
 
 /// The top of a mounted Disk, as the host has it.
 pub(crate) fn open_top(name: &str) -> Result<Option<Directory>, BackendError> {
@@ -180,12 +182,11 @@ impl Machine {
     ) -> Result<(), BackendError> {
         let driver = devices[0].fstype.as_deref().and_then(driver).unwrap_or_default();
         let mut options = vec![OPTIONS.to_owned()];
+        let owners = format!("uid={APP_USER},gid={APP_USER},umask=0");
         match driver {
             "btrfs" => options.extend(devices.iter().map(|device| format!("device={}", device.path))),
             // They store no owners. Only root may enter the directory above them.
-            "exfat" | "vfat" | "ntfs3" => {
-                options.push(format!("uid={APP_USER},gid={APP_USER},umask=0,iocharset=utf8"))
-            }
+            "exfat" | "vfat" | "ntfs3" => options.push(format!("{owners},iocharset=utf8")),
             _ => {}
         }
         options.extend(is_degraded.then(|| "degraded".to_owned()));
@@ -197,6 +198,7 @@ impl Machine {
         )?;
         let mount = [
             "mount",
+            "--internal-only",
             "--types",
             driver,
             "--options",
@@ -204,7 +206,15 @@ impl Machine {
             &devices[0].path,
             &point.to_string_lossy(),
         ];
-        program::run_long(&DISKS, &mount, "")
+        match (program::run_long(&DISKS, &mount, ""), fuse::find_program(driver)) {
+            (Err(refusal), Some(program)) => program.mount(
+                &devices[0].path,
+                &point.to_string_lossy(),
+                &format!("{OPTIONS},{owners}"),
+                &refusal,
+            ),
+            (result, _) => result,
+        }
     }
 
     pub(super) fn unmount(&self, name: &str, uuid: &str, forgets_key: bool) -> Result<(), BackendError> {

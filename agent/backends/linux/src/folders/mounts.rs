@@ -96,6 +96,10 @@ impl Mounts {
         run("mount", arguments, &self.prepare(name)?)
     }
 
+    pub(crate) fn remount(&self, name: &str, options: &str) -> Result<(), BackendError> {
+        run("mount", &["-o", &format!("remount,bind,{options}")], &self.path(name))
+    }
+
     /// Returns an empty mount point.
     pub(crate) fn prepare(&self, name: &str) -> Result<PathBuf, BackendError> {
         self.ensure_root()?;

@@ -60,7 +60,8 @@ impl MountTable {
         let fstab = std::fs::read_to_string("/etc/fstab").unwrap_or_default();
         let lines = fstab.lines().filter(|line| !line.trim_start().starts_with('#'));
         let mut expected = lines.filter_map(|line| line.split_whitespace().nth(1)).map(unescape);
-        expected.find(|point| path.starts_with(point) && self.0.iter().all(|it| it.point != Path::new(point)))
+        let is_covered = |point: &String| self.find(path).is_some_and(|mount| mount.point.starts_with(point));
+        expected.find(|point| path.starts_with(point) && !is_covered(point))
     }
 }
 

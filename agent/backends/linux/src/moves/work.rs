@@ -10,6 +10,7 @@ use rustix::fs::FlockOperation;
 
 use super::users;
 use super::verified::{self, Use};
+use crate::disks::parts;
 use crate::folders::{FUSE, file_system_type, has_files};
 use crate::place::{self, Movable};
 use crate::volumes::directory::{Directory, Lookup};
@@ -68,11 +69,14 @@ impl Move<'_> {
 
     fn check_file_system(&self, to: &Place) -> Result<(), BackendError> {
         let top = to.disk().map(disks::open_top).transpose()?.flatten();
-        let problem = match top.map(|top| file_system_type(&top)).transpose()? {
-            Some(found) if WITHOUT_OWNERS.contains(&found) => {
+        let Some(top) = top else { return Ok(()) };
+        // Unlike mergerfs, the programs that mount NTFS and exFAT have a device.
+        let has_device = rustix::fs::major(top.stat()?.st_dev) != 0;
+        let problem = match file_system_type(&top)? {
+            found if WITHOUT_OWNERS.contains(&found) || found == FUSE && has_device => {
                 "has a file system of Windows, which keeps no owners and no links; erase it, or choose another one"
             }
-            Some(FUSE) if self.movable.is_app() => {
+            FUSE if self.movable.is_app() => {
                 "is combined, which databases do not work on; choose a part of it, or move only the app's files"
             }
             _ => return Ok(()),
@@ -84,6 +88,8 @@ impl Move<'_> {
     fn prepare_copy(&self, to: &Place) -> Result<Vec<Pair>, BackendError> {
         self.check_file_system(to)?;
         let (movable, original) = (self.movable, self.open_original()?);
+        // First, or the pass would delete from the copy what a failing part no longer shows.
+        self.check_parts(&original, None)?;
         let parent = movable.ensure_parent(to)?;
         if let Lookup::Directory(existing) = parent.find(&movable.name)?
             && !movable.is_copy(to, &parent)?
@@ -110,6 +116,16 @@ impl Move<'_> {
             }
         }
         Ok(pairs)
+    }
+
+    /// A combined disk hides the files of a part that fails, and the original is deleted after the move.
+    fn check_parts(&self, tree: &Directory, copy: Option<&Directory>) -> Result<(), BackendError> {
+        match parts::find_missing(tree, copy, self.job).first() {
+            Some(first) => Err(BackendError::Failed(format!(
+                "Not all files can be read ({first}); check that drive. Nothing is deleted meanwhile"
+            ))),
+            None => Ok(()),
+        }
     }
 
     fn catch_up(&self, pairs: &[Pair], r#use: Use, to: &Place) -> Result<(), BackendError> {
@@ -183,6 +199,7 @@ impl Move<'_> {
         }
         let pairs = self.prepare_copy(to)?;
         self.catch_up(&pairs, Use::Ended, to)?;
+        pairs.iter().try_for_each(|(original, copy)| self.check_parts(original, Some(copy)))?;
         pairs.first().map_or(Ok(()), |(_, copy)| place::flush(copy))?;
         movable.mark_copy(&from, &movable.ensure_parent(&from)?)?;
         movable.set_place(to)?;
@@ -195,7 +212,7 @@ impl Move<'_> {
         let parent = movable.ensure_parent(place)?;
         let is_copy = movable.is_copy(place, &parent)?;
         if is_copy && *place != present {
-            self.open_original()?;
+            self.check_parts(&self.open_original()?, None)?;
             parent.delete(&movable.name)?;
             let beside = LEFT_BEHIND.iter().chain([&SNAPSHOTS_DIR]);
             beside.filter(|_| movable.is_app()).try_for_each(|name| parent.delete(name))?;

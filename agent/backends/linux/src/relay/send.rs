@@ -13,6 +13,7 @@ use rustix::io::Errno;
 
 use super::wire::{self, Wire};
 use super::{content, ledger};
+use crate::disks::parts;
 use crate::moves::verified::name_file;
 use crate::volumes::directory::Directory;
 use crate::volumes::snapshots::job::Job;
@@ -56,7 +57,7 @@ pub(super) fn run(top: &Directory, side: &Side, wire: &mut Wire, job: &Job) -> i
         (wire.read_number()? != 0).then(|| walk::survey(top.fd()).ok()).flatten().unwrap_or_default().0;
     job.set_total(size.content_bytes, 1);
     wire.write_numbers(&[wire::FORMAT, size.disk_bytes])?;
-    let top = &walk::open_dir(top.fd(), b".")?;
+    let (tree, top) = (top, &walk::open_dir(top.fd(), b".")?);
     let mut sender = Sender {
         top,
         side,
@@ -68,8 +69,13 @@ pub(super) fn run(top: &Directory, side: &Side, wire: &mut Wire, job: &Job) -> i
         job,
     };
     sender.offer_directory(top, b".", 0)?;
+    // Before the last batch, with which the receiver takes its copy for complete.
+    let hidden = parts::find_unreadable(tree, job);
+    if let Some(first) = hidden.first().filter(|_| !side.skips_unreadable()) {
+        return Err(io::Error::other(first.clone()));
+    }
     sender.send_batch()?;
-    Ok(sender.unreadable)
+    Ok(sender.unreadable.into_iter().chain(hidden).take(MAX_UNREADABLE).collect())
 }
 
 impl Sender<'_> {

@@ -122,7 +122,7 @@ fn refused_writes_differ_from_read_only_mounts() {
                  23 21 8:17 / /mnt/old\\040films ro - ext4 /dev/sdb1 ro\n\
                  24 21 8:33 / /mnt/tank rw - ext4 /dev/sdc1 rw,emergency_ro\n\
                  25 21 8:49 / /mnt/usb ro - ext4 /dev/sdd1 ro\n\
-                 26 21 8:49 /a /run/hearth-folders/a rw - ext4 /dev/sdd1 ro\n\
+                 26 21 8:49 /a /run/hearth-folders/hearth/a rw - ext4 /dev/sdd1 ro\n\
                  27 21 0:60 / /var/lib/docker/overlay2/a/merged rw - overlay overlay rw";
     let topology = Topology { table: MountTable::parse(table), sysfs: Sysfs::default() };
     let found =

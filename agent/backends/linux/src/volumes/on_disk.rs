@@ -15,7 +15,7 @@ use super::directory::Directory;
 use super::snapshots::{COPY_DIR, DOWNLOAD_DIR, RECEIVED_DIR, SNAPSHOTS_DIR};
 use super::{Disk, check_instance};
 use crate::folders::mounts::PROTECTED;
-use crate::place::{self, Movable};
+use crate::place::Movable;
 
 /// What is beside the data directories of an instance, and is created again in a new place.
 pub(crate) const LEFT_BEHIND: [&str; 5] =
@@ -41,9 +41,10 @@ impl Disk {
     }
 
     pub(super) fn find_data_root(&self, instance: &str) -> Result<DataRoot, BackendError> {
-        Ok(match self.movable(instance)?.find_place()? {
+        let movable = self.movable(instance)?;
+        Ok(match movable.find_place()? {
             Place::DataDirectory => DataRoot::Found(self.open()?),
-            Place::Disk(name) => place::find_apps(&name)?.map_or(DataRoot::Missing(name), DataRoot::Found),
+            Place::Disk(name) => movable.find_apps(&name)?.map_or(DataRoot::Missing(name), DataRoot::Found),
         })
     }
 
@@ -114,7 +115,7 @@ impl Disk {
         let movable = self.movable(instance)?;
         let Place::Disk(name) = movable.find_place()? else { return movable.forget() };
         self.unmount(instance)?;
-        let Some(root) = place::find_apps(&name)? else { return Ok(()) };
+        let Some(root) = movable.find_apps(&name)? else { return Ok(()) };
         if let Some(directory) = root.find(instance)?.into_directory() {
             LEFT_BEHIND.iter().try_for_each(|name| directory.delete(name))?;
             ["data", SNAPSHOTS_DIR].iter().try_for_each(|name| directory.remove_if_empty(name).map(drop))?;

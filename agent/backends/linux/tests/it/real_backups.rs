@@ -22,6 +22,7 @@ use serde_json::Value;
 use tempfile::TempDir;
 
 mod changes;
+mod creation;
 mod damage;
 mod files;
 mod joined;
@@ -194,7 +195,7 @@ fn prune(target: &Target, keep: Retention) -> Work {
     Work::Prune { target: target.clone(), series, keep, removes_waste: true }
 }
 
-fn upload_photos(target: &Target) -> Work {
+pub(crate) fn upload_photos(target: &Target) -> Work {
     Work::Upload {
         target: target.clone(),
         label: label("folder/photos"),

@@ -24,8 +24,11 @@ use crate::private_host;
 mod apps;
 mod encryption;
 mod hardware;
+mod layout;
 mod moving;
+mod parts;
 mod releases;
+mod windows;
 
 struct Fixture {
     directory: TempDir,

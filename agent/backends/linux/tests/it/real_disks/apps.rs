@@ -10,7 +10,7 @@ use hearth_meta::Time;
 
 use super::{Fixture, shell};
 
-const ON_DISK: &str = "/mnt/hearth-disks/apps/hearth/apps/app";
+const ON_DISK: &str = "/mnt/hearth-disks/apps/hearth-data/apps/app";
 
 fn id(uid: &str) -> SnapshotId {
     SnapshotId { instance: "app".into(), uid: uid.into() }

@@ -53,7 +53,7 @@ async fn keeps_everything_also_what_changes_meanwhile() {
     let moved = inspect_photos(backends).await.path;
     assert_eq!(
         (moved.as_str(), describe(&moved)),
-        ("/mnt/hearth-disks/exact/hearth/folders/household/photos", before)
+        ("/mnt/hearth-disks/exact/hearth-data/folders/household/photos", before)
     );
     assert_eq!(shell(&format!("du -k {moved}/sparse | cut -f 1")), "4");
 }
@@ -91,7 +91,7 @@ async fn forgotten_copy_is_kept_and_never_used() {
     let refusal = complete(backends, MoveWork::Copy(place.clone())).await.unwrap_err();
     assert!(refusal.message().contains("may be incomplete"), "{refusal}");
 
-    shell(&format!("rm -r /mnt/hearth-disks/lost/hearth {top}; mv {top}-saved {top}"));
+    shell(&format!("rm -r /mnt/hearth-disks/lost/hearth-data {top}; mv {top}-saved {top}"));
     move_photos(backends, &place).await;
     copy_and_forget(&Place::DataDirectory).await;
     shell(&format!("test ! -e {top}; test -f {top}_unfinished_*/linked"));

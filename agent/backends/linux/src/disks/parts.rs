@@ -1,0 +1,176 @@
+//! Finds the files that a file system has left out without an error.
+//!
+//! mergerfs skips a part that it cannot read, so the files on it just seem not to exist. FAT does the same with a directory
+//! on a drive that was pulled. Whoever has read a whole tree asks here before taking what it has for complete.
+
+use std::ffi::CStr;
+use std::fs::File;
+use std::io::{self, ErrorKind};
+use std::os::fd::AsFd as _;
+use std::os::unix::ffi::OsStrExt as _;
+use std::os::unix::fs::MetadataExt as _;
+use std::path::Path;
+
+use hearth_backends::relay::MAX_UNREADABLE;
+use hearth_kinds::disk::MOUNT_ROOT;
+use rustix::fs::FileType;
+
+use crate::folders::FUSE;
+use crate::hardware::table::format_device;
+use crate::hardware::{Branches, MERGERFS, Sysfs, Topology};
+use crate::transient::host_path;
+use crate::volumes::directory::Directory;
+use crate::volumes::snapshots::job::Job;
+use crate::volumes::snapshots::walk;
+
+/// Returns some of what cannot be read in this tree, each as `PATH: CAUSE`. Only a combined disk is walked for that.
+pub(crate) fn find_unreadable(tree: &Directory, job: &Job) -> Vec<String> {
+    find_missing(tree, None, job)
+}
+
+/// The same, and what a part has and the copy lacks, since a part may have failed only while it was copied.
+pub(crate) fn find_missing(tree: &Directory, copy: Option<&Directory>, job: &Job) -> Vec<String> {
+    let mut search = Search { part: String::new(), found: Vec::new(), job };
+    if let Err(error) = search.visit_tree(tree, copy) {
+        search.found.push(format!("{}: {}", tree.path().display(), describe(&error)));
+    }
+    search.found.truncate(MAX_UNREADABLE);
+    search.found
+}
+
+struct Search<'a> {
+    /// The name of the part that is being walked.
+    part: String,
+    found: Vec<String>,
+    job: &'a Job,
+}
+
+impl Search<'_> {
+    fn visit_tree(&mut self, tree: &Directory, copy: Option<&Directory>) -> io::Result<()> {
+        let device = format_device(rustix::fs::fstat(tree.fd())?.st_dev);
+        check_attached(&device)?;
+        if !device.starts_with("0:") || u32::try_from(rustix::fs::fstatfs(tree.fd())?.f_type) != Ok(FUSE) {
+            return Ok(());
+        }
+        let topology = Topology::load().map_err(io::Error::other)?;
+        let mut mounts = topology.table.entries().iter();
+        if mounts.any(|mount| mount.device == device && mount.file_system != MERGERFS) {
+            return Ok(());
+        }
+        let lost = || io::Error::other("its disk was unmounted meanwhile, or does not answer");
+        let path = tree.path().canonicalize().unwrap_or_else(|_| tree.path().to_owned());
+        let mount = topology.table.find(&path).filter(|mount| mount.device == device).ok_or_else(lost)?;
+        let inner = mount.root.join(path.strip_prefix(&mount.point).map_err(|_| lost())?);
+        let branches = match topology.find_branches(mount) {
+            Branches::Known(branches) => branches,
+            // Its hardware is unknown too, so no backup of it counts as safe.
+            Branches::Withheld => return Ok(()),
+            Branches::Unavailable => return Err(lost()),
+        };
+        let copy = copy.map(|copy| walk::open_dir(copy.fd(), b".")).transpose()?;
+        for branch in branches {
+            self.part = name_part(&branch);
+            let visited = match topology.table.find_unmounted(branch.as_ref()) {
+                Some(point) => Err(io::Error::other(format!("nothing is mounted at {point}"))),
+                None => self.visit_part(branch.as_ref(), &inner, copy.as_ref()),
+            };
+            self.note(b"all files", visited);
+        }
+        Ok(())
+    }
+
+    fn visit_part(&mut self, branch: &Path, inner: &Path, copy: Option<&File>) -> io::Result<()> {
+        let top = File::open(host_path(branch))?;
+        // What the kernel remembers of a pulled drive can still be listed.
+        check_attached(&format_device(top.metadata()?.dev()))?;
+        let mut names = inner.iter().map(|name| name.as_bytes()).filter(|name| *name != b"/");
+        match names.try_fold(top, walk::open_dir) {
+            Err(error) if is_absent(&error) => Ok(()),
+            directory => self.visit_directory(&directory?, copy, b"", 0),
+        }
+    }
+
+    fn visit_directory(
+        &mut self,
+        directory: &File,
+        copy: Option<&File>,
+        path: &[u8],
+        depth: usize,
+    ) -> io::Result<()> {
+        walk::check_depth(depth)?;
+        for name in walk::names(directory.as_fd())? {
+            if self.found.len() >= MAX_UNREADABLE {
+                break;
+            }
+            self.job.advance(0)?;
+            let path =
+                if path.is_empty() { name.to_bytes().to_vec() } else { [path, name.to_bytes()].join(&b'/') };
+            match self.visit_entry((directory, &name), copy, &path, depth) {
+                // An app has deleted or replaced it since it was listed.
+                Err(error) if is_absent(&error) => {}
+                visited => self.note(&path, visited),
+            }
+        }
+        Ok(())
+    }
+
+    fn visit_entry(
+        &mut self,
+        (parent, name): (&File, &CStr),
+        copy: Option<&File>,
+        path: &[u8],
+        depth: usize,
+    ) -> io::Result<()> {
+        let uncopied = |_| io::Error::other("it is missing in the copy");
+        match walk::file_type(&walk::stat(parent.as_fd(), name)?) {
+            FileType::Directory => {
+                let copy =
+                    copy.map(|copy| walk::open_dir(copy, name.to_bytes())).transpose().map_err(uncopied)?;
+                self.visit_directory(
+                    &walk::open_dir(parent, name.to_bytes())?,
+                    copy.as_ref(),
+                    path,
+                    depth + 1,
+                )
+            }
+            FileType::RegularFile | FileType::Symlink => {
+                copy.map_or(Ok(()), |copy| walk::stat(copy.as_fd(), name).map(drop).map_err(uncopied))
+            }
+            _ => Ok(()),
+        }
+    }
+
+    fn note(&mut self, path: &[u8], result: io::Result<()>) {
+        if let Err(error) = result {
+            let path = String::from_utf8_lossy(path).replace(char::is_control, " ");
+            self.found.push(format!("{path}: {} on the part {}", describe(&error), self.part));
+        }
+    }
+}
+
+fn check_attached(device: &str) -> io::Result<()> {
+    if Sysfs::default().is_detached(device) {
+        Err(io::Error::other("the drive was unplugged"))
+    } else {
+        Ok(())
+    }
+}
+
+fn is_absent(error: &io::Error) -> bool {
+    matches!(error.kind(), ErrorKind::NotFound | ErrorKind::NotADirectory)
+        || rustix::io::Errno::from_io_error(error) == Some(rustix::io::Errno::LOOP)
+}
+
+/// The name of a Disk, or else the path of the branch.
+fn name_part(branch: &str) -> String {
+    branch
+        .strip_prefix(MOUNT_ROOT)
+        .and_then(|rest| rest.rsplit(['.', '/']).next())
+        .unwrap_or(branch)
+        .to_owned()
+}
+
+fn describe(error: &io::Error) -> String {
+    let text = error.to_string();
+    text.split_once(" (os error").map_or(text.clone(), |(cause, _)| cause.to_lowercase())
+}

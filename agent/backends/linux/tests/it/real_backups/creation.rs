@@ -1,0 +1,43 @@
+//! A repository whose creation has ended halfway.
+
+use serde_json::json;
+
+use super::{Fixture, target};
+
+#[tokio::test]
+async fn long_full_disk_is_named_and_used_once_it_has_room() {
+    let Some(fixture) = Fixture::new() else { return };
+    fixture.shell("mkdir small; mount -t tmpfs -o nr_inodes=50 small small");
+    let target = target(&json!({ "folder": fixture.path("small/backups") }));
+    for _ in 0..2 {
+        let error = fixture.backends.repositories.connect(&target, None).await.unwrap_err();
+        assert!(error.message().starts_with("The target is full"), "{error}");
+    }
+    // As if a later attempt had come as far as its key, and the power had failed.
+    fixture.shell(
+        "mount -o remount,nr_inodes=5000 small; cd small/backups; mkdir -p keys
+         echo key >keys/$(sha256sum </dev/null | cut -c -64); touch config config-tmp-1234",
+    );
+    fixture.open(target).await;
+}
+
+#[tokio::test]
+async fn nothing_is_removed_from_a_directory_with_files() {
+    let Some(fixture) = Fixture::new() else { return };
+    let key = format!("keys/{}", "a".repeat(64));
+    for (index, (file, cause)) in [
+        ("snapshots/a", "lost their file `config`"),
+        ("data/00/a", "has other files"),
+        ("keys/house", "has other files"),
+        ("letter", "has other files"),
+    ]
+    .into_iter()
+    .enumerate()
+    {
+        fixture.shell(&format!("for it in {key} {file}; do install -D /dev/null {index}/$it; done"));
+        let target = target(&json!({ "folder": fixture.path(&index.to_string()) }));
+        let error = fixture.backends.repositories.connect(&target, None).await.unwrap_err();
+        assert!(error.message().contains(cause), "{error}");
+        fixture.shell(&format!("ls {index}/{key} {index}/{file}"));
+    }
+}
