@@ -70,7 +70,8 @@ impl Situation {
         let own = BTreeMap::from_iter(items.iter().map(|item| (item.item.clone(), item.verdict)));
         for (item, data) in items.iter_mut().zip(&self.items) {
             let of_folders = data.folders.iter().filter_map(|folder| own.get(folder).copied());
-            item.verdict = of_folders.fold(item.verdict, Verdict::max);
+            item.verdict =
+                of_folders.filter(|verdict| *verdict != Verdict::Excluded).fold(item.verdict, Verdict::max);
         }
         items.sort_by_key(|item| (item.verdict == Verdict::Excluded, std::cmp::Reverse(item.verdict)));
         let (verdict, names) = find_worst(items.iter().map(|item| (item.item.as_str(), item.verdict)));

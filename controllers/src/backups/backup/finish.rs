@@ -4,6 +4,7 @@ use hearth_backends::repositories::Target;
 use hearth_backends::transfers::{Lane, TARGET_FULL, Work};
 use hearth_engine::Query;
 use hearth_kinds::backup::{Item, ItemPhase, ItemStatus, RunPhase};
+use hearth_kinds::backup_target::MassChange;
 use hearth_kinds::{Backup, BackupTarget, Restore};
 
 use super::{has_begun, item_of, unfinished};
@@ -52,6 +53,7 @@ pub(super) async fn clean_up(
             result => result?,
         }
     }
+    note_findings(&target, phase).await?;
     // A restore takes no lock, so nothing may be removed meanwhile.
     if is_reachable && !settings.spec.append_only && !unfinished::<Restore>(store).any(|it| has_begun(&it)) {
         let is_due = |item: &&ItemStatus| is_full || item.snapshot.is_some();
@@ -62,6 +64,24 @@ pub(super) async fn clean_up(
         phase.complete(Work::Prune { target, series, keep: settings.spec.keep, removes_waste }).await?;
     }
     phase.run.phase = RunPhase::Succeeded;
+    Ok(())
+}
+
+/// An item whose new snapshot uses damaged data has failed, although its upload has worked.
+async fn note_findings(target: &Target, phase: &mut Phase<'_>) -> Result<(), Halt> {
+    let contents = phase.home.backends.repositories.inspect(&target.uid).await?.contents.unwrap_or_default();
+    for item in phase.run.items.iter_mut().filter(|item| item.phase == ItemPhase::Succeeded) {
+        let is_good = contents.newest.iter().any(|good| Some(&good.snapshot) == item.snapshot.as_ref());
+        let change = contents.mass_changes.iter().find(|change| change.item == item.item);
+        if contents.damage.is_some() && !is_good {
+            let message = "It uses data that is damaged on the target; run `hearth backup now --repair`";
+            (item.phase, item.message) = (ItemPhase::Failed, Some(message.into()));
+        } else if let Some(MassChange { kept_backup, .. }) = change {
+            let message =
+                format!("Most of its files have changed or vanished since {kept_backup}, which is kept");
+            item.message.get_or_insert(message);
+        }
+    }
     Ok(())
 }
 

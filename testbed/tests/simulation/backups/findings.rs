@@ -23,7 +23,7 @@ fn damage_outlasts_backups_until_a_repair() {
     succeed(&mut simulation, &backup("first"));
     simulation.machine.damage_backups();
     complete(&mut simulation, &restore("test", json!({ "item": "home", "test": true })));
-    succeed(&mut simulation, &backup("second"));
+    assert_eq!(complete(&mut simulation, &backup("second"))["phase"], "Failed");
     wait_until(&mut simulation, "the status", |it| {
         status(it, "BackupTarget", "/nas")["lastAttempt"]["backup"] == "second"
     });

@@ -41,7 +41,7 @@ pub(super) struct Listing {
     pub(super) items: Vec<SavedItem>,
     /// The ID and the home of each marker, by the ID of the incomplete snapshot.
     markers: BTreeMap<String, (String, String)>,
-    /// The copies that a repair has made, by the IDs of their originals.
+    /// The copies that a repair has made, by the IDs of their originals, where those still exist.
     pub(super) repaired: BTreeMap<String, String>,
 }
 
@@ -122,7 +122,8 @@ pub(super) fn list(restic: &Restic<'_>) -> Result<Listing, Failure> {
     let mut items = Vec::from_iter(snapshots.iter().filter_map(item));
     items.sort_by_key(|item| item.time.0);
     let copies = snapshots.iter().filter(|snapshot| snapshot.is_repaired());
-    let repaired = copies.filter_map(|copy| Some((copy.original.clone()?, copy.id.clone()))).collect();
+    let original = |copy: &Snapshot| copy.original.clone().filter(|id| sizes.contains_key(id));
+    let repaired = copies.filter_map(|copy| Some((original(copy)?, copy.id.clone()))).collect();
     Ok(Listing { items, markers, repaired })
 }
 

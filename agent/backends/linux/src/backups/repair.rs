@@ -136,7 +136,11 @@ fn forget_originals(restic: &Restic<'_>, file: &RecordFile) -> Result<Vec<String
     file.update(|record| {
         listing.repaired.iter().for_each(|(original, copy)| record.known.replace(original, copy))
     })?;
-    let (originals, others): (Vec<_>, _) =
-        listing.items.into_iter().map(|item| item.snapshot).partition(|id| listing.repaired.contains_key(id));
-    survey::forget(restic, file, &originals).map(|()| others)
+    survey::forget(restic, file, &Vec::from_iter(listing.repaired.keys().cloned()))?;
+    Ok(listing
+        .items
+        .into_iter()
+        .map(|item| item.snapshot)
+        .filter(|id| !listing.repaired.contains_key(id))
+        .collect())
 }

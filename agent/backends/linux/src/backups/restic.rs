@@ -137,8 +137,9 @@ impl Restic<'_> {
     }
 
     fn note_suspect(&self, error: &str) {
-        let named =
-            ["from pack ", "Load(<data/", "ReadFull(<data/"].iter().find_map(|it| error.split_once(it));
+        let named = ["from pack ", "Load(<data/", "ReadFull(<data/", "LoadRaw(<data/"]
+            .iter()
+            .find_map(|it| error.split_once(it));
         let id = named.and_then(|(_, rest)| rest.get(..SHORT_ID_LENGTH));
         let mut suspects = self.suspects.borrow_mut();
         if suspects.len() < MAX_SUSPECTS && !diagnosis::is_passing(error) {

@@ -96,6 +96,8 @@ impl Machine {
         let upload = Upload { restic, live: &top.join("data"), paths: &paths, summary: &summary };
         let (change, is_undone) = upload.compare(&mut item, &before)?;
         file.update(|record| {
+            // The new snapshot may use a directory that restic could not read from the earlier one.
+            record.is_unverified |= restic.has_suspects();
             if is_undone {
                 record.before_change.remove(&label.item);
             }
