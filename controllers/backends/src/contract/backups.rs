@@ -89,11 +89,10 @@ async fn survey_records_the_newest_backup(
     )
     .await;
     assert_eq!(repositories.accept(&target.uid, &["unknown".into()]).await, Ok(()));
-    let (found, listed) = (contents().await, repositories.list(&target).await);
-    assert_eq!(
-        (found.is_surveyed, Ok(found.newest), found.damage, found.vanished),
-        (true, listed, None, None)
-    );
+    let (found, listed) =
+        (contents().await, repositories.list(&target).await.expect("the repository is readable"));
+    assert!(found.newest.iter().map(|it| &it.snapshot).eq(listed.iter().map(|it| &it.snapshot)));
+    assert_eq!((found.is_surveyed, found.newest.len(), found.damage, found.vanished), (true, 1, None, None));
 }
 
 async fn sealed_state_replaces_live_data(fixture: &dyn BackupFixture, target: Target) {

@@ -205,6 +205,11 @@ impl Restic<'_> {
             let is_message =
                 (is_error || call.raw_piece_bytes.is_none()) && line.starts_with(b"{\"message_type\"");
             match is_message.then(|| serde_json::from_slice::<Message>(&line).ok()).flatten() {
+                // A check wraps what other commands print as text.
+                Some(Message { message, .. }) if watch::is_about_retry(&message) => {
+                    self.note_suspect(&message);
+                    watch.note_text(&message)?;
+                }
                 Some(message) => {
                     watch.note_message(&message, self.job);
                     self.note_suspect(&message.error.message);

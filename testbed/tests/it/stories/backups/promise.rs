@@ -16,7 +16,6 @@ mod home;
 use home::{FOLDERS, Home, TARGETS};
 
 const KEPT_DAYS: usize = 3;
-const LONG_RUN: Duration = Duration::from_mins(20);
 
 /// What the test knows about a target without asking Hearth.
 #[derive(Default)]
@@ -50,8 +49,10 @@ fn real_what_is_called_backed_up_comes_back() {
 
 #[test]
 fn long_real_backups_come_back_with_new_seeds() {
+    let minutes = std::env::var("HEARTH_BACKUP_MINUTES").ok().and_then(|minutes| minutes.parse().ok());
+    let duration = Duration::from_mins(minutes.unwrap_or(20));
     let (began, mut seed) = (Instant::now(), SeededRandom::seed_from_env());
-    while began.elapsed() < LONG_RUN && std::env::var_os("HEARTH_REAL").is_some() {
+    while began.elapsed() < duration && std::env::var_os("HEARTH_REAL").is_some() {
         on_real(async |server| _ = live(server, seed, 25).await);
         seed = seed.wrapping_add(1);
     }

@@ -18,6 +18,12 @@ const START_TIME: Duration = Duration::from_secs(30);
 /// Less than this may be only restic's messages.
 const SIGNIFICANT_BYTES: u64 = 1 << 20;
 const MAX_MESSAGES: usize = 10;
+const RETRYING: &str = ", retrying after ";
+const RECOVERED: &str = "operation successful after";
+
+pub(super) fn is_about_retry(text: &str) -> bool {
+    text.contains(RETRYING) || text.contains(RECOVERED)
+}
 
 pub(super) struct Watch {
     /// restic's last words, oldest first.
@@ -67,13 +73,13 @@ impl Watch {
     }
 
     pub(super) fn note_text(&mut self, text: &str) -> Result<(), Failure> {
-        if text.contains("operation successful after") {
+        if text.contains(RECOVERED) {
             self.retrying_since = None;
             self.messages.clear();
         } else if !text.is_empty() {
             self.remember(text);
         }
-        if text.contains(", retrying after ") {
+        if text.contains(RETRYING) {
             self.is_under_way |= self.retrying_since.is_none() && self.started_at.elapsed() > START_TIME;
             self.retrying_since.get_or_insert_with(Instant::now);
             if diagnosis::is_final(text) {

@@ -218,7 +218,7 @@ impl<'a> Home<'a> {
     pub(super) fn restore(&self, target: usize, snapshot: &str) -> Result<String, String> {
         let out = format!("{}/restored", self.directory.path().display());
         let restore = format!(
-            "RESTIC_PASSWORD={KEY} restic -q -r . --no-cache --no-lock restore {snapshot} --target {out}"
+            "RESTIC_PASSWORD={KEY} restic -q -r . --no-cache --no-lock restore {snapshot} --target {out} > /dev/null"
         );
         self.in_repository(target, &format!("rm -rf {out}; {restore}; cd {out}/data; {CHECKSUMS}"))
     }
