@@ -24,6 +24,7 @@ mod description;
 mod home;
 mod joined;
 mod lost;
+pub mod personal;
 mod procedure;
 mod relay;
 mod restore;

@@ -12,8 +12,8 @@ use async_trait::async_trait;
 use hearth_backends::Disks;
 use hearth_backends::disks::ErasureState;
 use hearth_engine::controller::{
-    Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
-    StepError, Unavailable,
+    Blocked, Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step,
+    StepContext, StepError, Unavailable,
 };
 use hearth_engine::{Query, Store};
 use hearth_kinds::{BackupTarget, Disk, Erasure, ErasureStatus};
@@ -52,6 +52,18 @@ pub fn needed_file_systems(store: &Store, repaired: Option<&str>) -> Vec<String>
         .chain(targets.iter().filter_map(|it| it.spec()["disk"]["uuid"].as_str()))
         .map(str::to_owned)
         .collect()
+}
+
+/// Why a new target cannot be opened yet. Its Erasure says more, also if that has failed.
+pub(crate) fn find_awaited(store: &Store, target: &BackupTarget) -> Option<Blocked> {
+    let is_new = target.status.as_ref().is_none_or(|status| status.repository_id.is_none());
+    let uuid = target.spec.location.disk.as_ref().filter(|_| is_new)?.uuid.as_str();
+    let erasures = store.list(&Query::of::<Erasure>()).items;
+    let mut own = erasures.iter().filter(|it| it.spec()["uuid"] == uuid);
+    own.any(|it| it.status()["reason"] != Reason::Completed.as_str()).then(|| Blocked {
+        reason: Reason::DependencyNotReady,
+        message: "Waiting for its drive to be erased".into(),
+    })
 }
 
 #[async_trait]

@@ -114,9 +114,8 @@ test('an old disk is adopted, and an app’s photos move to a new one', LONG, ({
       await anna.getByRole('button', { name: 'Use with its files' }).click();
       await anna.getByLabel('Name of the disk').fill('old');
       await anna.getByRole('button', { name: 'Add the disk' }).click();
-      await anna.getByRole('main').getByRole('button', { name: 'Approve' }).click();
+      await anna.getByLabel('Admin password').fill(APPROVAL);
       await server.run(`[ ! -e ${ROOT}/old ]`);
-      await anna.getByRole('dialog').getByRole('textbox').fill(APPROVAL);
       await anna.getByRole('dialog').getByRole('button', { name: 'Approve' }).click();
       await anna.getByRole('button', { name: 'Add a folder' }).click();
       await anna.getByRole('dialog').getByRole('textbox').fill('Films');

@@ -88,14 +88,14 @@ async function setUpBackups(anna: Walk): Promise<void> {
     await anna.press(button('Test and back up'));
     await anna.type(anna.field('Admin password'), passwordOf('anna'));
     await anna.press(anna.inSheet('Approve'));
-    await expect(heading(page)).toContainText('Print this key');
+    await expect(page.getByRole('dialog')).toContainText('Print this key');
   });
   await anna.task('save their key', async () => {
     const key = (await page.getByRole('code').textContent()) ?? '';
     await anna.press(button('I have saved it'));
     await anna.type(anna.field('Last two groups of the key'), key.split('-').slice(-2).join('-'));
     await anna.press(button('Confirm the key'));
-    await expect(button('Add a way to reach you')).toBeVisible();
+    await expect(button('Save and send a test')).toBeVisible();
   });
   await button('Finish later').click();
   await expect(heading(page)).toContainText('Last backup', { timeout: 120_000 });
@@ -187,8 +187,8 @@ async function findEarlierVersion(anna: Walk, { server }: Home): Promise<void> {
   await server.run('hearth backup now');
   await anna.page.goto(`/files/photos?path=/${anna.way}`);
   await anna.task('find an earlier version', async () => {
-    await anna.press(anna.link('Earlier versions'), anna.button(/^Browse files/).first());
-    await expect(anna.page.getByRole('checkbox', { name: 'Choose dunes.jpg' })).toBeVisible();
+    await anna.press(anna.button('Earlier versions'), anna.inSheet(/^Open /).first());
+    await expect(anna.inSheet('Restore dunes.jpg')).toBeVisible();
   });
 }
 

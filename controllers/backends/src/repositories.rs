@@ -56,6 +56,16 @@ pub trait Repositories: Send + Sync {
         snapshot: &str,
         path: &str,
     ) -> Result<Vec<SavedFile>, BackendError>;
+
+    /// The entry with this path in the data of each snapshot, in their order; `None` where it is absent or damaged. For a
+    /// large directory it answers only for the first few, and the caller asks again for the others.
+    #[read(FindInBackups, target = target.uid, needs_declaration, remote = SavedVersions)]
+    async fn find(
+        &self,
+        target: &Target,
+        snapshots: &[String],
+        path: &str,
+    ) -> Result<Vec<Option<SavedFile>>, BackendError>;
 }
 
 /// It holds a password, so it cannot be printed.
@@ -182,6 +192,9 @@ impl Series {
 pub struct SavedFile {
     pub name: String,
     pub is_directory: bool,
+    /// Whether it is a link, a pipe or a device.
+    #[serde(default)]
+    pub is_special: bool,
     pub bytes: u64,
     pub modified_at: Time,
 }

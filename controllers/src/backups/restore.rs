@@ -109,6 +109,7 @@ impl Procedure for RestoreProcedure {
             (_, ItemPhase::Starting) => return start::judge(&self.0.store, restore, phase),
             _ => {}
         }
+        super::personal::check_right(&self.0.store, restore)?;
         let (settings, target) =
             find_target(&self.0.store, &restore.spec.target).map_err(Halt::TargetFailed)?;
         if phase.run.phase == RunPhase::Pending {

@@ -133,9 +133,10 @@ impl Controller for TargetController {
         };
         let runs = [Watch::of::<Backup>(of_run), Watch::of::<Restore>(of_run)]
             .map(|watch| watch.if_changed(has_new_phase));
+        let erasures = Watch::of::<hearth_kinds::Erasure>(crate::disk::all_keys::<BackupTarget>);
         Watches {
             owned: Vec::new(),
-            related: runs.into_iter().chain([Watch::of::<Secret>(of_secret)]).collect(),
+            related: runs.into_iter().chain([Watch::of::<Secret>(of_secret), erasures]).collect(),
         }
     }
 
@@ -174,6 +175,7 @@ impl Controller for TargetController {
             (Err(error), _) => return Err(unavailable(error)),
             (Ok(()), found) => found.err().map(|message| Blocked { reason: Reason::SecretNotFound, message }),
         };
+        let obstacle = crate::erasure::find_awaited(store, &desired.object).or(obstacle);
         let repository = backends.repositories.inspect(desired.uid()).await.map_err(unavailable)?;
         let is_own = |run: &Object| run.spec()["target"] == desired.name();
         Ok(TargetObservation {

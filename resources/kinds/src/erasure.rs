@@ -1,4 +1,4 @@
-//! `Erasure`: one request to erase drives for a Disk.
+//! `Erasure`: one request to erase drives for a Disk or for backups.
 //!
 //! It names each drive by a fingerprint of what a person was shown, which no drive has after a change of its contents
 //! or a reboot. So the same request cannot erase anything else, wherever it is applied again.
@@ -13,7 +13,7 @@ use serde::{Deserialize, Serialize};
 use crate::disk::check_uuid;
 use crate::kind::{Kind, Locality, Placement, Rights};
 
-/// A request to erase drives and to create the file system of a Disk on them. It is tried once.
+/// A request to erase drives and to create the file system of a Disk or a BackupTarget on them. It is tried once.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[kube(
     group = "hearth.dev",
@@ -30,9 +30,9 @@ use crate::kind::{Kind, Locality, Placement, Rights};
 )]
 #[serde(rename_all = "camelCase")]
 pub struct ErasureSpec {
-    /// Name of the Disk that gets the drives.
+    /// Name of the Disk or the BackupTarget that gets the drives. It becomes the label of the file system.
     pub disk: String,
-    /// UUID of that Disk.
+    /// UUID of the file system.
     pub uuid: String,
     /// One drive for a single disk, or two for a mirror.
     pub drives: Vec<ErasedDrive>,

@@ -10,7 +10,7 @@ use crate::backup::{Item, Run};
 use crate::folder::is_file_name;
 use crate::kind::{Kind, Locality, Placement, Rights};
 
-const MAX_PATHS: usize = 1000;
+pub const MAX_PATHS: usize = 1000;
 
 /// A restore from a BackupTarget. It is carried out once.
 #[derive(CustomResource, Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]

@@ -26,6 +26,7 @@ pub mod shares;
 pub mod storage;
 pub mod update;
 pub mod usage;
+pub mod versions;
 
 /// The answer of an endpoint that lists something.
 #[derive(Debug, Serialize, Deserialize)]

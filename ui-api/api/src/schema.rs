@@ -31,6 +31,7 @@ pub fn schemas() -> Value {
     requests.subschema_for::<files::FileDeletion>();
     requests.subschema_for::<files::FileRequest>();
     requests.subschema_for::<files::FileTransfer>();
+    requests.subschema_for::<crate::versions::VersionRequest>();
     requests.subschema_for::<crate::joining::JoinTokenRequest>();
     requests.subschema_for::<machine::PowerRequest>();
     requests.subschema_for::<machine::ReleaseRequest>();
@@ -56,6 +57,9 @@ pub fn schemas() -> Value {
     responses.subschema_for::<files::FileShares>();
     responses.subschema_for::<files::FileUpload>();
     responses.subschema_for::<files::FoundFiles>();
+    responses.subschema_for::<crate::versions::EarlierFolder>();
+    responses.subschema_for::<crate::versions::FileVersions>();
+    responses.subschema_for::<crate::versions::VersionRestore>();
     responses.subschema_for::<crate::joining::JoinToken>();
     responses.subschema_for::<machine::MachineSettings>();
     responses.subschema_for::<machine::MachineUpdates>();

@@ -6,6 +6,11 @@ use serde::{Deserialize, Serialize};
 
 pub const PATH: &str = "/hearth/v1/storage";
 
+/// The name of the Erasure of a BackupTarget. That of a Disk has the Disk's name, which a target may have too.
+pub fn erasure_name(target: &str) -> String {
+    format!("backups-{target}")
+}
+
 /// `GET /hearth/v1/storage`
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -13,6 +18,9 @@ pub struct Storage {
     pub drives: Vec<Drive>,
     /// The Disks that are mounted and can be read.
     pub disks: Vec<MountedDisk>,
+    /// Whether erasing needs an approval that the `password` of the request can give.
+    #[serde(default)]
+    pub takes_password: bool,
 }
 
 #[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -73,11 +81,11 @@ pub struct MountedDisk {
     pub directories: Vec<String>,
 }
 
-/// The body of `POST /hearth/v1/storage/erase`, which creates an Erasure and, for new drives, their Disk.
-#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+/// The body of `POST /hearth/v1/storage/erase`, which creates an Erasure and, for new drives, their Disk or BackupTarget.
+#[derive(Default, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
 pub struct EraseRequest {
-    /// The name of the Disk.
+    /// The name of the Disk, or of the BackupTarget.
     pub disk: String,
     /// One drive, or two for a mirror.
     pub drives: Vec<ErasedDrive>,
@@ -89,6 +97,15 @@ pub struct EraseRequest {
     /// Name of the Machine that has the drives; by default `main`, or that of the mirror.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,
+    /// Whether the drive becomes a BackupTarget instead of a Disk, so that it may be unplugged between backups.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub for_backups: bool,
+    /// What the dashboard calls that BackupTarget.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub display_name: Option<String>,
+    /// An admin's password, which approves all that the request creates. After a wrong one, that waits for its approval.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub password: Option<String>,
 }
 
 /// The body of `POST /hearth/v1/storage/disks/NAME/unlock` and `…/key/confirm`, and the answer of `…/key/show`.

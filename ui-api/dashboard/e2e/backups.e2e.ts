@@ -20,13 +20,26 @@ const USB = {
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();
 const follow = (page: Page, name: string) => page.getByRole('main').getByRole('link', { name, exact: true }).click();
 
-test('a USB disk is set up from Home, with its key and notifications', async ({ ownHome }) => {
+test('a blank drive gets a backup in one sheet, with its key and a test message', async ({ ownHome }) => {
   const { page } = await ownHome(NOTES);
   await expect(page.getByRole('region', { name: 'Backups' })).toContainText('Nothing is backed up.');
   await follow(page, 'Set up backups');
-  await expect(page.getByLabel('Folder on the disk')).toHaveValue('hearth');
-  await press(page, 'Test and back up');
-  await expect(heading(page)).toContainText('Print this key');
+  const sheet = page.getByRole('dialog');
+  await expect(page.getByRole('radio', { name: /^Backup, Portable/ })).toBeChecked();
+  await page.getByRole('radio', { name: /^Erase .*sdb/ }).check();
+  await page.getByLabel('serial number of /dev/sdb').fill('91AA');
+  await press(page, 'Erase and use for backups');
+  await expect(sheet.getByText(/does not end in/)).toHaveCount(1);
+  await expectAccessible(page);
+  await page.getByRole('radio', { name: /^Erase .*sdc/ }).check();
+  await press(page, 'Erase and use for backups');
+  await expect(sheet).toContainText('Print this key');
+  await page.reload();
+  await expect(sheet).toContainText('Print this key');
+  await page.emulateMedia({ media: 'print' });
+  await expect(page.getByRole('main')).toBeHidden();
+  await expect(page.getByRole('code')).toBeInViewport();
+  await page.emulateMedia({ media: null });
   await expectAccessible(page);
 
   const key = (await page.getByRole('code').textContent()) ?? '';
@@ -38,13 +51,27 @@ test('a USB disk is set up from Home, with its key and notifications', async ({ 
   await expect(groups).toHaveAttribute('aria-invalid');
   await groups.fill(key.split('-').slice(-2).join('-'));
   await press(page, 'Confirm the key');
-  await press(page, 'Add a way to reach you');
+  await expect(sheet).toContainText('The first backup is complete');
   const ntfy = createServer((_, response) => response.end()).unref();
   await once(ntfy.listen(0, '127.0.0.1'), 'listening');
   await page.getByLabel('Address of the topic').fill(`http://127.0.0.1:${(ntfy.address() as AddressInfo).port}/family`);
-  await press(page, 'Save');
+  await press(page, 'Save and send a test');
+  await expect(sheet).toContainText('Sent. Check that it has arrived.');
+  await press(page, 'Done');
   await expect(heading(page)).toHaveText('Last backup just now.');
   await expect(page.getByText('Hearth has one way to reach people.')).toBeVisible();
+});
+
+test('a folder beside the data warns before it becomes a place', async ({ ownHome }) => {
+  const { page } = await ownHome();
+  await follow(page, 'Set up backups');
+  await page.getByRole('radio', { name: 'Folder', exact: true }).check();
+  await page.getByLabel('Folder on the server').fill('/srv/backups');
+  await press(page, 'Test and back up');
+  await expect(page.getByRole('dialog')).toContainText('lost together with their backups');
+  await page.getByLabel('Back up there anyway').check();
+  await press(page, 'Test and back up');
+  await expect(page.getByRole('dialog')).toContainText('Print this key');
 });
 
 test('an unreachable server names its cause, and is corrected', { tag: '@long' }, async ({ ownHome }) => {
@@ -55,11 +82,14 @@ test('an unreachable server names its cause, and is corrected', { tag: '@long' }
   await page.getByLabel('Server', { exact: true }).fill('unreachable.example');
   await page.getByLabel('User name').fill('anna');
   await press(page, 'Test and back up');
-  const notice = page.getByRole('listitem').filter({ hasText: 'Hearth cannot back up to unreachable.example' });
+  const notice = page
+    .getByRole('dialog')
+    .getByRole('listitem')
+    .filter({ hasText: 'Hearth cannot back up to unreachable.example' });
   await expect(notice).toContainText('cannot be reached');
   await expectToFit(page);
 
-  await press(page, 'Change the place');
+  await notice.getByRole('button', { name: 'Change the place' }).click();
   await page.getByLabel('Server', { exact: true }).fill('nas.example');
   await page.getByLabel('Password').fill('a secret');
   await press(page, 'Test and save');

@@ -8,16 +8,11 @@ test('two drives become an encrypted mirror, and the photos move there', async (
   await page.goto('/disks');
   await expect(page.getByRole('button', { name: 'Erase and use' })).toHaveCount(3);
   await press('Erase and use');
-  await page.getByLabel('Name of the disk').fill('safe');
+  await page.getByLabel('Name of the disk').fill('Safe');
   await page.getByLabel('Mirror it with').selectOption({ index: 2 });
   await page.getByLabel('Encrypt it').check();
   await expect(page.getByRole('dialog')).toContainText('serial number FAKE-91AA');
-  await page.getByLabel('serial number of /dev/sdd').fill('c40d');
-  await page.getByLabel('serial number of /dev/sdc').fill('7F2K');
-  await press('Erase');
-  await expect(page.getByLabel('serial number of /dev/sdc')).toHaveAccessibleDescription(/does not end in/);
   await expectAccessible(page);
-  await page.getByLabel('serial number of /dev/sdc').fill('91AA');
   await press('Erase');
 
   await page.getByRole('link', { name: 'Save the recovery key' }).click();

@@ -188,3 +188,29 @@ test('a member gives their app their own folder', { tag: '@long' }, async ({ own
   await page.getByRole('button', { name: /^Save/ }).click();
   await expect.poll(() => server.cli('get', 'app/notes', '-n', 'ben', '-o', 'yaml')).toContain('path: /mnt/files');
 });
+
+test('a member gets a deleted file back from a backup', async ({ ownHome, newPerson }) => {
+  const { server } = await ownHome();
+  const page = await newPerson(server, 'ben', 'Member');
+  const sheet = page.getByRole('dialog');
+  await page.setViewportSize(PHONE);
+  await openOwnFolder(page);
+  await upload(page, [file('notes.txt', 'Sun')]);
+  await expect(uploads(page)).toContainText('Uploaded 1 of 1.');
+  await server.cli('backup', 'add', 'usb', '--folder', '/mnt/usb/hearth');
+  await server.cli('backup', 'now');
+  await server.cli('files', 'delete', 'ben/notes.txt');
+  await page.reload();
+  await button(page, 'Earlier versions').click();
+  await sheet
+    .getByRole('button', { name: /^Open / })
+    .first()
+    .click();
+  await expect(sheet.getByRole('listitem')).toContainText('Deleted since.');
+  await expectToFit(page);
+  await expectAccessible(page);
+  await button(page, 'Restore notes.txt').click();
+  await expect(sheet).toContainText('“notes.txt” is back.');
+  await page.keyboard.press('Escape');
+  await expect(button(page, 'notes.txt')).toBeVisible();
+});

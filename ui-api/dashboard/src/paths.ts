@@ -48,6 +48,8 @@ export const paths = {
     `/files/${encode(share)}${path || trash ? `?path=${encode(`/${path}`)}` : ''}${trash ? '&trash=true' : ''}`,
   /** Usage or Disks, for one of several machines. */
   ofMachine: (page: string, machine?: string) => (machine ? `${page}?machine=${encode(machine)}` : page),
+  /** Continues the set-up of a target. */
+  addedBackupTarget: (target: string) => `/backups?added=${encode(target)}`,
   backupKey: (target: string) => `/backups/${encode(target)}/key`,
   diskKey: (disk: string) => `/disks/${encode(disk)}/key`,
   /** The backups on a target, or only those of one item, such as `app/immich`. */

@@ -72,7 +72,7 @@ impl OpenTarget {
     pub(crate) async fn browse(&self, snapshot: &str, path: &str) -> Result<SavedDirectory, BackendError> {
         let _turn = READERS.acquire().await;
         let files = self.repositories.browse(&self.target, snapshot, path.trim_matches('/')).await?;
-        let entry = |SavedFile { name, is_directory, bytes, modified_at }| SavedEntry {
+        let entry = |SavedFile { name, is_directory, bytes, modified_at, .. }| SavedEntry {
             name,
             is_directory,
             bytes,

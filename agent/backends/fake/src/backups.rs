@@ -19,6 +19,7 @@ use crate::machine::Machine;
 use crate::snapshots::SavedDir;
 use crate::state::{State, fingerprint};
 
+mod folders;
 pub(crate) mod relay;
 mod findings;
 mod transfers;
@@ -189,6 +190,7 @@ fn browse(item: &StoredItem, path: &str) -> Vec<SavedFile> {
     });
     let prefix = if path.is_empty() { String::new() } else { format!("{path}/") };
     let entries = BTreeSet::from_iter(files.filter_map(|(file, bytes)| {
+        let file = file.trim_start_matches('/');
         Some(match file.strip_prefix(&prefix).filter(|rest| !rest.is_empty())?.split_once('/') {
             Some((directory, _)) => (directory.to_owned(), true, 0),
             None => (file[prefix.len()..].to_owned(), false, bytes),
@@ -197,6 +199,7 @@ fn browse(item: &StoredItem, path: &str) -> Vec<SavedFile> {
     let file = |(name, is_directory, bytes)| SavedFile {
         name,
         is_directory,
+        is_special: false,
         bytes,
         modified_at: item.saved.time.clone(),
     };
@@ -256,6 +259,23 @@ impl Repositories for Machine {
     ) -> Result<Vec<SavedFile>, BackendError> {
         self.call(Op::BrowseBackup, &target.uid, |state| {
             Ok(browse(state.backups.open(target)?.find(snapshot)?, path))
+        })
+        .await
+    }
+
+    async fn find(
+        &self,
+        target: &Target,
+        snapshots: &[String],
+        path: &str,
+    ) -> Result<Vec<Option<SavedFile>>, BackendError> {
+        let (parent, name) = path.rsplit_once('/').unwrap_or(("", path));
+        self.call(Op::FindInBackups, &target.uid, |state| {
+            let repository = state.backups.open(target)?;
+            let find = |id: &String| {
+                browse(repository.find(id).ok()?, parent).into_iter().find(|it| it.name == name)
+            };
+            Ok(snapshots.iter().map(find).collect())
         })
         .await
     }

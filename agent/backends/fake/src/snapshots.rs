@@ -33,7 +33,7 @@ pub(crate) struct StoredSnapshot {
     is_damaged: bool,
 }
 
-#[derive(Clone, Serialize, Deserialize)]
+#[derive(Clone, Default, Serialize, Deserialize)]
 pub(crate) struct SavedDir {
     marker: Option<String>,
     owner: (u32, u32),

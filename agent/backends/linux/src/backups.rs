@@ -47,6 +47,7 @@ mod samples;
 mod survey;
 mod target;
 mod upload;
+mod versions;
 mod view;
 
 use diagnosis::Failure;
@@ -137,6 +138,17 @@ impl Repositories for LinuxBackups {
     ) -> Result<Vec<SavedFile>, BackendError> {
         let (target, snapshot, path) = (target.clone(), snapshot.to_owned(), path.to_owned());
         self.call(move |machine| catalog::browse(&machine.open(&target, &Job::default())?, &snapshot, &path))
+            .await
+    }
+
+    async fn find(
+        &self,
+        target: &Target,
+        snapshots: &[String],
+        path: &str,
+    ) -> Result<Vec<Option<SavedFile>>, BackendError> {
+        let (target, snapshots, path) = (target.clone(), snapshots.to_vec(), path.to_owned());
+        self.call(move |machine| versions::find(&machine.open(&target, &Job::default())?, &snapshots, &path))
             .await
     }
 }

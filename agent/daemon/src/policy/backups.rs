@@ -21,6 +21,7 @@ pub(super) async fn check_repositories(
     match request {
         RepositoriesRequest::ConnectRepository { target, .. }
         | RepositoriesRequest::SavedItems(target)
+        | RepositoriesRequest::SavedVersions { target, .. }
         | RepositoriesRequest::SavedFiles { target, .. } => check_target(agent, target).map(drop),
         RepositoriesRequest::ShowKey { uid, password } => {
             match (agent.backends.repositories.inspect(uid).await?.key_confirmed_at, password) {

@@ -127,6 +127,10 @@ async fn sealed_state_replaces_live_data(fixture: &dyn BackupFixture, target: Ta
         Vec::from_iter(files.iter().map(|it| (&*it.name, it.is_directory, it.bytes))),
         [("note", false, 5)]
     );
+    for (path, expected) in [("var/db/note", files.first()), ("var/db/n*", None)] {
+        let found = repositories.find(&target, std::slice::from_ref(&snapshot), path).await;
+        assert_eq!(found, Ok(vec![expected.cloned()]), "{path}");
+    }
 
     let (from, id) =
         (Saved { target, snapshot: snapshot.clone() }, SnapshotId { instance, uid: "replaced".into() });

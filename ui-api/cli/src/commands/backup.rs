@@ -12,6 +12,7 @@ use crate::wait::progress;
 
 mod accept;
 mod add;
+mod drive;
 mod key;
 mod run;
 mod show;
@@ -65,7 +66,7 @@ where
     let patient = |client: Client| client.with_minimum_timeout(TARGET_TIMEOUT);
     match args.command {
         BackupCommand::Store(command) => store_file::run(command, connect, out).await,
-        BackupCommand::Disks => show::disks(&connect().await?, out).await,
+        BackupCommand::Disks => drive::list(&connect().await?, out).await,
         BackupCommand::Add(args) => add::run(args, &patient(connect().await?), out).await,
         BackupCommand::Key(args) => key::run(args, &patient(connect().await?), out).await,
         BackupCommand::Offer(args) => space::offer(args, &connect().await?, out).await,

@@ -19,6 +19,8 @@ mod folders;
 mod follow;
 mod list;
 
+pub(super) use add::erase_for_backups;
+
 const KINDS_PATH: &str = "/apis/hearth.dev/v1";
 
 /// Show what takes up the space on the server's disk, add further disks, and move folders to them.

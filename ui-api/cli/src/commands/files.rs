@@ -16,6 +16,8 @@ use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
 use crate::resource::encode;
 
+mod versions;
+
 /// Small enough to arrive within the server's minute at 1.2 Mbit/s.
 const SMALLEST_PIECE: u64 = 8 << 20;
 /// The server flushes each piece, so a fast connection gets larger ones.
@@ -81,6 +83,7 @@ enum FilesCommand {
         /// A share and a path in its recycle bin.
         path: String,
     },
+    Versions(versions::Versions),
 }
 
 #[derive(Debug, Args)]
@@ -122,6 +125,7 @@ pub(super) async fn run(args: Files, client: &Client, out: &Output) -> Outcome {
             change("delete", &path, json!({ "permanently": permanently }), client, out).await?;
         }
         Some(FilesCommand::Restore { path }) => change("restore", &path, json!({}), client, out).await?,
+        Some(FilesCommand::Versions(args)) => versions::run(args, client, out).await?,
     }
     Ok(Exit::Done)
 }

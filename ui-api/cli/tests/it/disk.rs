@@ -24,3 +24,14 @@ async fn directory_becomes_a_folder_on_the_disk_of_its_app() {
     let fields = "jsonpath={.metadata.generation} {.status.storage}";
     assert_eq!(server.run(&["get", "folder/album-library", "-o", fields]).await.stdout.trim(), "1 tank");
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn backups_beside_the_data_warn_and_scripts_go_on() {
+    let server = FullServer::start().await;
+    let added = server.run(&["backup", "add", "near", "--folder", "/srv/backups"]).await;
+    assert_eq!(added.exit, Exit::Done, "{added:?}");
+    assert!(added.stderr.contains("warning: this place is on the same drive as"), "{added:?}");
+    for (name, device, exit) in [("near", "/dev/sdc", Exit::Conflict), ("usb", "/dev/sda", Exit::Usage)] {
+        assert_eq!(server.run(&["backup", "add", name, "--erase", device]).await.exit, exit, "{device}");
+    }
+}

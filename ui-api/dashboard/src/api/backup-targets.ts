@@ -56,6 +56,13 @@ export function itemOf(kind: 'app' | 'folder', { namespace = HOUSEHOLD, name }: 
 
 export const loadDisks = async () => (await request<{ items: BackupDisk[] }>('/hearth/v1/disks')).items;
 
+/** The items on the drive of a directory. The test of the target explains a path that is refused. */
+export const loadHeldItems = (folder: string): Promise<string[]> =>
+  request<Responses['PlaceSafety']>(`/hearth/v1/safety/place?${new URLSearchParams({ folder })}`).then(
+    ({ holds }) => holds,
+    (error) => ([400, 404, 409, 422].some((status) => isStatus(error, status)) ? [] : Promise.reject(error)),
+  );
+
 export async function createTarget(name: string, { title, location, credentials }: Place): Promise<void> {
   const body = {
     apiVersion: API_VERSION,

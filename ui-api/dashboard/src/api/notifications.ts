@@ -51,7 +51,8 @@ export async function removeChannel({ metadata, spec }: NotificationChannel): Pr
 }
 
 /** Fails with the reason if the channel's server has not accepted the message. */
-export async function testChannel({ metadata: { namespace = '', name } }: NotificationChannel): Promise<void> {
+export async function testChannel(channel: { metadata: { namespace?: string; name: string } }): Promise<void> {
+  const { namespace = '', name } = channel.metadata;
   const path = `/hearth/v1/notifications/${encodeURIComponent(namespace)}/${encodeURIComponent(name)}/test`;
   const { failure } = await request<Responses['TestResult']>(path, { method: 'POST', body: {} });
   if (failure) throw new Error(failure);

@@ -1,13 +1,14 @@
 /** Drives, the Disks on them, and the place of folders. */
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
+import { bytes } from '../lib/format';
 import { t } from '../texts/texts';
 import type { Requests, Responses } from './bodies';
 import { openedBundle } from './bundle';
 import { request } from './client';
-import { isStatus } from './errors';
+import { isStatus, RequestError } from './errors';
 import { useObjects } from './live';
 import { isOn, MAIN, machineOf, nodeField, onMachine } from './machines';
-import { type App, collectionPath, type Disk, type Folder, objectPath, type Resource } from './resources';
+import { type App, collectionPath, type Disk, type Erasure, type Folder, objectPath, type Resource } from './resources';
 
 export type Drive = Responses['Drive'];
 export type Partition = Responses['Partition'];
@@ -28,13 +29,13 @@ export function useDisks(machine?: string) {
 /** The disk of Hearth's own data, which is no Disk. */
 export const ownDiskName = (machine: string) => (machine === MAIN ? t.storage.ownDisk : t.machines.ownDisk(machine));
 
-export function useStorage(disks: Disk[], machine: string) {
+export function useStorage(disks: Disk[], machine: string, isNeeded = true) {
   return useQuery({
     queryKey: ['storage', machine, ...disks.map(({ metadata }) => metadata.resourceVersion)],
     queryFn: () => request<Responses['Storage']>(onMachine(PATH, machine)),
     refetchInterval: POLL_INTERVAL_MS,
     placeholderData: keepPreviousData,
-    enabled: !openedBundle(),
+    enabled: isNeeded && !openedBundle(),
   });
 }
 
@@ -55,7 +56,28 @@ export function createDisk(machine: string, name: string, spec: Disk['spec']): P
 
 export const changeDisk = (disk: Disk, spec: Disk['spec']) => patchSpec('disks', disk, spec);
 export const removeDisk = ({ metadata }: Disk) => request(objectPath('disks', metadata), { method: 'DELETE' });
-export const erase = (body: Requests['EraseRequest']) => request(`${PATH}/erase`, { method: 'POST', body });
+
+/** Returns what was wrong with the password, if anything. The request then exists, and waits for its approval. */
+export async function erase(body: Requests['EraseRequest']): Promise<string | undefined> {
+  try {
+    await request(`${PATH}/erase`, { method: 'POST', body });
+  } catch (error) {
+    const cause = error instanceof RequestError && error.causes.find(({ field }) => field === 'password');
+    if (!cause) throw error;
+    return cause.message.replaceAll('`', '"');
+  }
+}
+
+/** The Erasure that has yet to create this file system, also one that has failed. */
+export function usePendingErasure(uuid?: string | null): Erasure | undefined {
+  const { items } = useObjects<Erasure>('erasures');
+  return items.find(({ spec, status }) => spec.uuid === uuid && status?.reason !== 'Completed');
+}
+
+export const removeErasure = ({ metadata }: Erasure) => request(objectPath('erasures', metadata), { method: 'DELETE' });
+
+export const driveName = ({ model, bytes: size, device }: Drive) =>
+  `${model ?? t.storage.drives.unnamed}, ${bytes(size)} (${device})`;
 
 function postKey<T>(name: string, action: string, body: object): Promise<T> {
   return request(`${PATH}/disks/${encodeURIComponent(name)}/${action}`, { method: 'POST', body });

@@ -1,16 +1,14 @@
 /** Shows what an app or a folder asks for, and approves it with an admin's password. */
 import { useDisclosure } from '@mantine/hooks';
-import { useQuery } from '@tanstack/react-query';
 import { useId } from 'react';
-import { type BackupDisk, loadDisks } from '../api/backup-targets';
 import { RequestError } from '../api/errors';
 import { applyFix, type FixRequest } from '../api/overview';
-import { translate } from '../texts/server';
 import { t } from '../texts/texts';
 import { Button } from '../ui/button';
 import { PasswordField } from '../ui/password-field';
 import { Sheet } from '../ui/sheet';
 import { Failure } from '../ui/states';
+import { GrantList } from './grant-list';
 import { useAction } from './use-action';
 import './approve-button.css';
 
@@ -20,26 +18,12 @@ interface ApproveButtonProps {
   grants: string;
   title: string;
   look?: 'main' | 'plain';
-  /** Opens the sheet without a click, where approving is the next step of a task. */
-  asksAtOnce?: boolean;
 }
 
-const UUID = /\b[\da-f]{8}(-[\da-f]{4}){3}-[\da-f]{12}\b/;
-
-/** The start of its ID stays, because two disks can have one name. */
-const withDiskNames = (sentence: string, disks: BackupDisk[] = []) =>
-  sentence.replace(UUID, (uuid) => {
-    const disk = disks.find((each) => each.uuid === uuid);
-    return disk?.label || disk?.model
-      ? `${t.files.quoted(disk.label || disk.model || '')} (${uuid.slice(0, 4)}…)`
-      : uuid;
-  });
-
-export function ApproveButton({ request, grants, title, look, asksAtOnce }: ApproveButtonProps) {
+export function ApproveButton({ request, grants, title, look }: ApproveButtonProps) {
   const texts = t.issues.approval;
-  const [isOpen, sheet] = useDisclosure(asksAtOnce);
+  const [isOpen, sheet] = useDisclosure();
   const form = useId();
-  const disks = useQuery({ queryKey: ['approval disks'], queryFn: loadDisks, enabled: isOpen && UUID.test(grants) });
   const { run, error, unavailable, isAsked } = useAction(
     (data: FormData) => applyFix(request, String(data.get('password'))),
     sheet.close,
@@ -69,11 +53,7 @@ export function ApproveButton({ request, grants, title, look, asksAtOnce }: Appr
           }}
         >
           <p>{texts.why}</p>
-          <ul>
-            {[...new Set(grants.split('\n'))].map((sentence) => (
-              <li key={sentence}>{withDiskNames(translate(sentence), disks.data)}</li>
-            ))}
-          </ul>
+          <GrantList request={request} sentences={grants} />
           <PasswordField
             data-autofocus
             name="password"
@@ -82,9 +62,6 @@ export function ApproveButton({ request, grants, title, look, asksAtOnce }: Appr
             hint={texts.hint}
             problem={problem}
           />
-          <p className="sr" role="alert">
-            {problem}
-          </p>
           {error && !problem && <Failure title={texts.failed} error={error} />}
         </form>
       </Sheet>

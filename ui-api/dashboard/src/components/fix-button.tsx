@@ -18,8 +18,6 @@ interface FixButtonProps {
   /** Of the issue. */
   title: string;
   look?: 'main' | 'plain';
-  /** For an approval; see `ApproveButton`. */
-  asksAtOnce?: boolean;
 }
 
 export function FixButton(props: FixButtonProps) {

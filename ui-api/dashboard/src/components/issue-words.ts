@@ -38,6 +38,9 @@ export function sentenceOf({ sentence, work }: Overview): string[] {
 /** The general words for an approval are about the access of an app. */
 const isBackupApproval = ({ reason, cause }: Issue) => reason === 'ApprovalRequired' && isBackupKind(cause?.object);
 
+const isBackupErasure = ({ cause, affected }: Issue) =>
+  cause?.object.kind === 'Erasure' && isBackupKind(affected[0]?.object);
+
 const isNetworkApproval = ({ reason, cause }: Issue) =>
   reason === 'ApprovalRequired' && cause?.object.kind === 'NetworkChange';
 
@@ -65,8 +68,10 @@ export const isAboutMachines = (issue: Issue) =>
   isMachinesKind(issue.cause?.object) || (issue.params.machine !== undefined && isAboutSettings(issue));
 
 /** The name of the Disk that causes it. */
-export const findDisk = ({ cause }: Issue) =>
-  ['Disk', 'Erasure'].includes(cause?.object.kind ?? '') ? cause?.object.name : undefined;
+export function findDisk(issue: Issue): string | undefined {
+  const { kind = '', name } = issue.cause?.object ?? {};
+  return ['Disk', 'Erasure'].includes(kind) && !isBackupErasure(issue) ? name : undefined;
+}
 
 export function issueTitle(issue: Issue): string {
   const { machine } = issue.params;
@@ -85,6 +90,8 @@ function titleOf(issue: Issue): string {
   const first = cause?.object.kind === 'BackupTarget' ? { object: cause.object, chain: [cause] } : affected[0];
   const subject = first ? subjectName(first) : displayName(params.namespace ?? '');
   const name = reason === 'FilesChanged' && params.item ? itemName(params.item) : (findDisk(issue) ?? subject);
+  if (reason === 'ApprovalRequired' && cause?.object.kind === 'Erasure') return t.drives.approveErasure;
+  if (reason === 'ApprovalRequired' && findDisk(issue)) return t.drives.approveDisk(name);
   const words = t.reasons[reason];
   if (!words) return [name, message || reason].filter(Boolean).join(': ');
   return words.title?.(name) ?? t.issues.titled(name, words.state);
@@ -92,6 +99,7 @@ function titleOf(issue: Issue): string {
 
 export function issueAdvice(issue: Issue): string {
   if (isBackupApproval(issue)) return t.backups.approval.advice;
+  if (isBackupErasure(issue)) return t.drives.continueOnBackups;
   if (isNetworkApproval(issue)) return t.settings.network.approveAdvice;
   if (issue.reason === 'CheckFailed' && issue.message)
     return findBackupCheck(issue)?.advice ?? t.issues.checks[issue.params.check ?? ''] ?? issue.advice;

@@ -7,6 +7,7 @@ import { configuration } from './de/configuration';
 import { details } from './de/details';
 import { disk } from './de/disk';
 import { domain } from './de/domain';
+import { drives } from './de/drives';
 import { exposure } from './de/exposure';
 import { files } from './de/files';
 import { form } from './de/form';
@@ -35,6 +36,7 @@ import { storage } from './de/storage';
 import { update } from './de/update';
 import { ownBackup, support, tokens } from './de/upkeep';
 import { usage } from './de/usage';
+import { versions } from './de/versions';
 import type { Translation } from './translation';
 
 /**
@@ -64,6 +66,7 @@ export const de: Translation = {
   configuration,
   details,
   disk,
+  drives,
   exposure,
   files,
   form,
@@ -94,6 +97,7 @@ export const de: Translation = {
   remote,
   update,
   usage,
+  versions,
   support,
   tokens,
 };

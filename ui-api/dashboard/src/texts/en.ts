@@ -7,6 +7,7 @@ import { configuration } from './en/configuration';
 import { details } from './en/details';
 import { disk } from './en/disk';
 import { domain } from './en/domain';
+import { drives } from './en/drives';
 import { exposure } from './en/exposure';
 import { files } from './en/files';
 import { form } from './en/form';
@@ -35,6 +36,7 @@ import { storage } from './en/storage';
 import { update } from './en/update';
 import { ownBackup, support, tokens } from './en/upkeep';
 import { usage } from './en/usage';
+import { versions } from './en/versions';
 
 /** Every text of the dashboard. Another language is a `Translation` of it; `npm run texts` lists its gaps. */
 export const en = {
@@ -47,6 +49,7 @@ export const en = {
   configuration,
   details,
   disk,
+  drives,
   exposure,
   files,
   form,
@@ -77,6 +80,7 @@ export const en = {
   remote,
   update,
   usage,
+  versions,
   support,
   tokens,
 };

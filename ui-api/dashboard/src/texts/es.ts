@@ -7,6 +7,7 @@ import { configuration } from './es/configuration';
 import { details } from './es/details';
 import { disk } from './es/disk';
 import { domain } from './es/domain';
+import { drives } from './es/drives';
 import { exposure } from './es/exposure';
 import { files } from './es/files';
 import { form } from './es/form';
@@ -35,6 +36,7 @@ import { storage } from './es/storage';
 import { update } from './es/update';
 import { ownBackup, support, tokens } from './es/upkeep';
 import { usage } from './es/usage';
+import { versions } from './es/versions';
 import type { Translation } from './translation';
 
 /**
@@ -64,6 +66,7 @@ export const es: Translation = {
   configuration,
   details,
   disk,
+  drives,
   exposure,
   files,
   form,
@@ -94,6 +97,7 @@ export const es: Translation = {
   remote,
   update,
   usage,
+  versions,
   support,
   tokens,
 };

@@ -7,6 +7,7 @@ import { configuration } from './fr/configuration';
 import { details } from './fr/details';
 import { disk } from './fr/disk';
 import { domain } from './fr/domain';
+import { drives } from './fr/drives';
 import { exposure } from './fr/exposure';
 import { files } from './fr/files';
 import { form } from './fr/form';
@@ -35,6 +36,7 @@ import { storage } from './fr/storage';
 import { update } from './fr/update';
 import { ownBackup, support, tokens } from './fr/upkeep';
 import { usage } from './fr/usage';
+import { versions } from './fr/versions';
 import type { Translation } from './translation';
 
 /**
@@ -64,6 +66,7 @@ export const fr: Translation = {
   configuration,
   details,
   disk,
+  drives,
   exposure,
   files,
   form,
@@ -94,6 +97,7 @@ export const fr: Translation = {
   remote,
   update,
   usage,
+  versions,
   support,
   tokens,
 };

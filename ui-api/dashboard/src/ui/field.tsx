@@ -26,7 +26,7 @@ export function Labelled({ label, hint, problem, control }: Words & { control: (
 
 function About({ id, hint, problem }: Omit<Words, 'label'> & { id: string }) {
   return (
-    <p id={id} className={problem ? 'problem' : 'hint'}>
+    <p id={id} className={problem ? 'problem' : 'hint'} role={problem ? 'alert' : undefined}>
       {problem || hint}
     </p>
   );

@@ -131,6 +131,7 @@ fn is_routine(object: &Object, objects: &Objects) -> bool {
     let app = labels.and_then(|labels| objects.by_uid(labels.get(OWNER_UID)?)).unwrap_or(object);
     object.is::<Backup>()
         || object.is::<hearth_kinds::Disk>() && reason_of(object) == Some(Reason::DiskFull)
+        || hearth_controllers::backups::personal::is_personal(object)
         || object.is::<Restore>() && object.spec()["test"] == true
         || app.metadata.labels.as_ref().is_some_and(|labels| labels.contains_key(RESTORE_TEST))
 }

@@ -3,12 +3,12 @@
 use axum::Json;
 use axum::body::Bytes;
 use axum::http::StatusCode;
-use hearth_agent_client::approvals::{Approval, how_to_approve_on};
+use hearth_agent_client::approvals::{Approval, Grant, how_to_approve_on};
 use hearth_backends::BackendError;
 use hearth_meta::node::MAIN;
 use hearth_wire::ApiError;
 
-use super::state::Authorized;
+use super::state::{Authorized, ServerAccess};
 use crate::auth::sign_in::{invalid, unavailable};
 
 /// `POST /hearth/v1/approvals`. The fix `Approve` of the overview has the grants for its body.
@@ -16,6 +16,14 @@ pub(super) async fn create(Authorized(access): Authorized, body: Bytes) -> Resul
     let Ok(Json(Approval { grants, password: Some(password) })) = Json::from_bytes(&body) else {
         return Err(ApiError::bad_request("expected the fields grants and password"));
     };
+    approve(&access, grants, password).await.map(|()| StatusCode::NO_CONTENT)
+}
+
+pub(super) async fn approve(
+    access: &ServerAccess,
+    grants: Vec<Grant>,
+    password: String,
+) -> Result<(), ApiError> {
     let store = access.store();
     let elsewhere = grants
         .iter()
@@ -28,7 +36,7 @@ pub(super) async fn create(Authorized(access): Authorized, body: Bytes) -> Resul
         return Err(ApiError::bad_request("this server has no agent, so its grants need no approval"));
     };
     match mirror.approve(grants, password).await {
-        Ok(()) => Ok(StatusCode::NO_CONTENT),
+        Ok(()) => Ok(()),
         Err(BackendError::Rejected(message)) => Err(invalid("password", &message)),
         Err(BackendError::Conflict(message) | BackendError::ApprovalRequired(message)) => {
             Err(ApiError::new(StatusCode::CONFLICT, "Conflict", message))

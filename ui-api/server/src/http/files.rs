@@ -26,6 +26,7 @@ mod progress;
 mod share;
 mod thumbnails;
 mod upload;
+mod versions;
 
 use share::OpenShare;
 
@@ -44,7 +45,8 @@ pub(super) fn routes(tickets: Tickets, data_dir: &Path) -> Router<ServerAuthoriz
         .route("/move", post(changes::move_file))
         .route("/copy", post(changes::copy))
         .route("/delete", post(changes::delete))
-        .route("/restore", post(changes::restore));
+        .route("/restore", post(changes::restore))
+        .merge(versions::routes());
     Router::new()
         .route(PATH, get(list_shares).layer(Extension(tickets)))
         .nest(&format!("{PATH}/{{share}}"), of_share)

@@ -61,7 +61,8 @@ pub(super) async fn show(Authorized(access): Authorized, uri: Uri) -> Result<Jso
     };
     let mut drives = Vec::from_iter(drives.map_err(api_error)?.into_iter().map(describe));
     drives.sort_by(|one, other| one.device.cmp(&other.device));
-    Ok(Json(Storage { drives, disks: disks.into_iter().flatten().collect() }))
+    let takes_password = node == MAIN && access.state().mirror().is_some();
+    Ok(Json(Storage { drives, disks: disks.into_iter().flatten().collect(), takes_password }))
 }
 
 fn describe(drive: AttachedDrive, reading: Option<&sensors::Drive>, store: &Store) -> Drive {

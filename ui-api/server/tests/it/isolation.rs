@@ -36,6 +36,8 @@ async fn start_with_users() -> (TestServer, ApiClient) {
             "Route",
             json!({ "hosts": ["thing.local"], "mode": "Upstream", "upstream": { "container": "x", "port": 80 } }),
         ),
+        // Only a Share of the household may have any name.
+        json!({ "apiVersion": "hearth.dev/v1", "kind": "Share", "metadata": { "name": NAMES[0], "namespace": "household" }, "spec": { "folder": NAMES[0] } }),
         object("Revision", json!({ "app": "thing", "number": 1, "composeDigest": "x" })),
         json!({ "apiVersion": "v1", "kind": "Secret", "metadata": { "name": NAMES[0], "namespace": NAMESPACES[0] }, "stringData": { "k": "v" } }),
         json!({ "apiVersion": "hearth.dev/v1", "kind": "Image", "metadata": { "name": NAMES[0] }, "spec": { "reference": "x" } }),
@@ -154,6 +156,13 @@ fn tries(place: &str, kind: &Kind, namespace: &str, name: &str) -> Vec<Try> {
         tries.push(with(Method::POST, path, JSON, &json!({})));
     }
     tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/apps/{name}/oidc")));
+    if kind.kind == "Share" {
+        for route in ["versions?path=a", "versions/entries?version=a", "versions/restore?id=a"] {
+            tries.push(one(Method::GET, format!("/hearth/v1/files/{name}/{route}")));
+        }
+        let body = json!({ "path": "a", "version": "a" });
+        tries.push(with(Method::POST, format!("/hearth/v1/files/{name}/versions/restore"), JSON, &body));
+    }
     tries.push(one(Method::POST, format!("/hearth/v1/notifications/{namespace}/{name}/test")));
     tries.push(one(Method::GET, format!("/hearth/v1/usage/apps?namespace={namespace}&name={name}")));
     tries.push(with(Method::POST, "/hearth/v1/diff".into(), JSON, &whole));

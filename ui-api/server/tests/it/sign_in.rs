@@ -24,6 +24,8 @@ mod hosted;
 mod internet;
 mod personal;
 mod second_factor;
+mod versions;
+mod erase;
 
 const USERS: &str = "/apis/hearth.dev/v1/users";
 const WHO_AM_I: &str = "/hearth/v1/whoami";

@@ -1,4 +1,4 @@
-//! [`Transfers`] of the fake machine. Its folders have no files.
+//! [`Transfers`] of the fake machine.
 
 use async_trait::async_trait;
 use hearth_backends::repositories::{ItemLabel, SavedItem, Target};
@@ -6,7 +6,7 @@ use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::transfers::{Destination, Lane, Report, Saved, Selection, Source, Transfer, Work};
 use hearth_backends::{BackendError, Op, Transfers};
 
-use super::{Directories, StoredItem, findings, relay};
+use super::{Directories, StoredItem, findings, folders, relay};
 use crate::machine::Machine;
 use crate::snapshots::DIRECTORY_BYTES;
 use crate::state::State;
@@ -78,6 +78,9 @@ fn execute(state: &mut State, work: &Work) -> Result<Transfer, BackendError> {
         Work::RemoveDownload => {
             (state.backups.download, state.backups.description, state.backups.relayed) = (None, None, None)
         }
+        Work::RestoreFiles { from, into: Destination::Folder(folder), selection, keep_changed_as } => {
+            report = folders::restore(state, (from, folder), selection, keep_changed_as.as_deref())?
+        }
         Work::RestoreFiles { from, into, selection, keep_changed_as } => {
             let saved =
                 select(state, from, into.data_dir().map_or("", |it| &it.path), selection, &mut report)?;
@@ -116,9 +119,8 @@ fn upload(
     source: &Source,
 ) -> Result<Transfer, BackendError> {
     let (description, directories) = match source {
-        Source::Home { description } | Source::Folder { description, .. } => {
-            (description.clone(), Directories::new())
-        }
+        Source::Home { description } => (description.clone(), Directories::new()),
+        Source::Folder { folder, description, .. } => (description.clone(), folders::save(state, folder)),
         Source::LiveApp { instance, live_paths, description } => {
             (description.clone(), state.disk.copy_all(instance, live_paths)?)
         }

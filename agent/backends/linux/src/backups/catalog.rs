@@ -15,7 +15,7 @@ use super::restic::{Call, Line, Restic, Summary};
 use super::upload::{BACKUP_TAG, HOST_PREFIX, INCOMPLETE_TAG, ITEM_TAG, MACHINE_TAG, UID_TAG};
 
 /// The first call on a machine downloads the index of the repository.
-const READ_TIME: Duration = Duration::from_mins(10);
+pub(super) const READ_TIME: Duration = Duration::from_mins(10);
 /// restic gives it to what a repair has left of a snapshot.
 const REPAIRED_TAG: &str = "repaired";
 const MARKER_FILE: &str = "incomplete";
@@ -46,13 +46,24 @@ pub(super) struct Listing {
 }
 
 #[derive(Deserialize)]
-struct Node {
-    name: String,
-    path: String,
+pub(super) struct Node {
+    pub(super) path: String,
     r#type: String,
     #[serde(default)]
     size: u64,
     mtime: Time,
+}
+
+impl From<Node> for SavedFile {
+    fn from(node: Node) -> Self {
+        Self {
+            name: node.path.rsplit('/').next().unwrap_or_default().to_owned(),
+            is_directory: node.r#type == "dir",
+            is_special: !["dir", "file"].contains(&node.r#type.as_str()),
+            bytes: node.size,
+            modified_at: node.mtime,
+        }
+    }
 }
 
 pub(super) fn is_id(text: &str) -> bool {
@@ -186,13 +197,7 @@ pub(super) fn browse(restic: &Restic<'_>, snapshot: &str, path: &str) -> Result<
                 && node.path != "/"
                 && files.len() <= MAX_ENTRIES
             {
-                let is_directory = node.r#type == "dir";
-                files.push(SavedFile {
-                    name: node.name,
-                    is_directory,
-                    bytes: node.size,
-                    modified_at: node.mtime,
-                });
+                files.push(node.into());
             }
             Ok(())
         },

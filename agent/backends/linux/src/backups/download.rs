@@ -310,7 +310,7 @@ fn restore_call(source: &str, target: &Path, paths: &[String]) -> Call<'static> 
 }
 
 /// A pattern for exactly this path. restic's messages have a replacement character for each byte that is not UTF-8.
-fn pattern(path: &str) -> String {
+pub(super) fn pattern(path: &str) -> String {
     let escape = |letter: char| match letter {
         '*' | '?' | '[' | '\\' => format!("\\{letter}"),
         char::REPLACEMENT_CHARACTER => "?".into(),

@@ -106,6 +106,15 @@ async fn hashes_go_only_to_an_approved_place() {
                 .await,
             transfer(&agent, Work::Repair { target: target(folder) }).await,
             transfer(&agent, Work::Salvage { target: target(folder), home: "a".into() }).await,
+            ask(
+                &agent,
+                RepositoriesRequest::SavedVersions {
+                    target: target(folder),
+                    snapshots: Vec::new(),
+                    path: "a".into(),
+                },
+            )
+            .await,
         ];
         assert!(answers.iter().all(|answer| *answer == answers[0]), "{answers:?}");
         answers[0]

@@ -12,8 +12,9 @@ use hearth_meta::{Reason, Summary};
 use http::Method;
 use serde_json::{Value, json};
 
-use super::{KINDS_PATH, key};
+use super::{KINDS_PATH, drive, key};
 use crate::client::{Client, JSON, parse_answer};
+use crate::commands::disk::erase_for_backups;
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 
@@ -23,7 +24,7 @@ const TEST_TIME: Duration = Duration::from_secs(180);
 /// Add a place for backups. Hearth tests it, makes the first backup at once, and then one every night.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth backup add usb --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13\n  hearth backup add nas --sftp anna@nas.example.org:backups/hearth\n  hearth backup add cloud --s3 https://s3.example.org/family --username KEY_ID\n  hearth backup add parents --friend"
+    after_help = "Examples:\n  hearth backup add usb --erase /dev/sdb\n  hearth backup add usb --disk 3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13\n  hearth backup add nas --sftp anna@nas.example.org:backups/hearth\n  hearth backup add cloud --s3 https://s3.example.org/family --username KEY_ID\n  hearth backup add parents --friend"
 )]
 pub(super) struct Add {
     /// Name of the target.
@@ -34,6 +35,12 @@ pub(super) struct Add {
     /// Send backups no faster than this many megabits per second, such as 5 or 0.5.
     #[arg(long, value_name = "MBIT", value_parser = super::parse_kilobits)]
     upload_limit: Option<i32>,
+    /// A drive that is erased first. The end of its serial number is asked for, or read from a pipe.
+    #[arg(long, value_name = "DEVICE", group = "location", conflicts_with_all = ["username", "append_only", "upload_limit"])]
+    erase: Option<String>,
+    /// Only show what would be erased; change nothing.
+    #[arg(long, requires = "erase", conflicts_with_all = ["disk", "folder", "sftp", "s3", "rest", "friend"])]
+    dry_run: bool,
 }
 
 #[derive(Debug, Args)]
@@ -202,17 +209,26 @@ async fn remove(path: &str, client: &Client) -> Result<(), Failure> {
 }
 
 pub(super) async fn run(
-    Add { name, mut place, upload_limit }: Add,
+    Add { name, mut place, upload_limit, erase, dry_run }: Add,
     client: &Client,
     out: &Output,
 ) -> Outcome {
     let missing = || {
         Failure::usage("the target needs a place")
-            .hint("add --disk, --folder, --sftp, --s3, --rest or --friend")
+            .hint("add --disk, --erase, --folder, --sftp, --s3, --rest or --friend")
     };
-    let mut spec = place.spec(out).await?.ok_or_else(missing)?;
-    spec.upload_limit_kilobits_per_second = upload_limit;
-    place.create(&name, spec, client, out).await?;
+    match erase {
+        Some(device) if dry_run => {
+            return erase_for_backups((&name, &device), true, client, out).await.map(|()| Exit::Done);
+        }
+        Some(device) => drive::erase(&name, &device, client, out).await?,
+        None => {
+            let mut spec = place.spec(out).await?.ok_or_else(missing)?;
+            spec.upload_limit_kilobits_per_second = upload_limit;
+            drive::warn_about_data(&spec.location, client, out).await?;
+            place.create(&name, spec, client, out).await?;
+        }
+    }
     out.add_fields(json!({ "target": name }));
     if wait_until_tested(&name, client, out).await? == Tested::NeedsKey {
         key::enter(&name, client, out).await?;

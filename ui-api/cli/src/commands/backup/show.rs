@@ -1,8 +1,8 @@
-//! `hearth backup show` and `disks`: what a target holds, and which disks could be one.
+//! `hearth backup show`: what a target holds.
 
 use clap::Args;
 use hearth_api::List;
-use hearth_api::backups::{BackupDisk, SavedBackup, SavedDirectory};
+use hearth_api::backups::{SavedBackup, SavedDirectory};
 use hearth_kinds::backup::Item;
 use hearth_meta::Timestamp;
 use hearth_server::resource::encode;
@@ -89,21 +89,7 @@ pub(super) fn find_backup<'a>(
     })
 }
 
-pub(super) async fn disks(client: &Client, out: &Output) -> Outcome {
-    let List::<BackupDisk> { items } = parse_answer(&client.get("/hearth/v1/disks").await?)?;
-    out.answer(json!({ "items": items }));
-    if items.is_empty() {
-        out.note("no further disk with a file system was found; plug one in, or format it");
-        return Ok(Exit::Done);
-    }
-    let text = |value: Option<String>| value.unwrap_or_else(|| "-".into());
-    let rows = items.into_iter().map(|it| {
-        vec![it.uuid, size(it.bytes), it.file_system, text(it.label), text(it.model), text(it.mount_point)]
-    });
-    print(&["UUID", "SIZE", "TYPE", "LABEL", "MODEL", "MOUNTED AT"], rows, out)
-}
-
-fn print(headings: &[&str], rows: impl Iterator<Item = Vec<String>>, out: &Output) -> Outcome {
+pub(super) fn print(headings: &[&str], rows: impl Iterator<Item = Vec<String>>, out: &Output) -> Outcome {
     let mut table = Table::new(headings);
     rows.for_each(|row| table.push(row));
     match table.is_empty() {

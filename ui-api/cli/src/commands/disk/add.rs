@@ -183,6 +183,7 @@ pub(super) async fn erase(
             encrypted: encrypt,
             replacement: false,
             node: machine.node,
+            ..EraseRequest::default()
         },
         client,
         out,
@@ -211,12 +212,30 @@ pub(super) async fn replace(
             encrypted: false,
             replacement: true,
             node: machine.node,
+            ..EraseRequest::default()
         },
         client,
         out,
     )
     .await?;
     Ok(Exit::Done)
+}
+
+/// Has a drive of the first machine confirmed, and erased for a new backup target. A dry run only shows it.
+pub(in crate::commands) async fn erase_for_backups(
+    (name, device): (&str, &str),
+    dry_run: bool,
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
+    let drives = find_erasable(&[device.to_owned()], None, &OnMachine { node: None }, client).await?;
+    if dry_run {
+        return preview(&drives, out).map(drop);
+    }
+    let drives = confirm(&drives, out).await?;
+    let request = EraseRequest { disk: name.into(), drives, for_backups: true, ..EraseRequest::default() };
+    client.send(Method::POST, &format!("{}/erase", storage::PATH), JSON, &json!(request)).await?;
+    Ok(())
 }
 
 async fn send(disk: &DiskName, request: EraseRequest, client: &Client, out: &Output) -> Result<(), Failure> {

@@ -43,16 +43,22 @@ export interface components {
             /** @description UUID of the file system, as `hearth backup disks` lists it. */
             uuid: string;
         };
-        /** @description The body of `POST /hearth/v1/storage/erase`, which creates an Erasure and, for new drives, their Disk. */
+        /** @description The body of `POST /hearth/v1/storage/erase`, which creates an Erasure and, for new drives, their Disk or BackupTarget. */
         EraseRequest: {
-            /** @description The name of the Disk. */
+            /** @description The name of the Disk, or of the BackupTarget. */
             disk: string;
+            /** @description What the dashboard calls that BackupTarget. */
+            displayName?: string | null;
             /** @description One drive, or two for a mirror. */
             drives: components["schemas"]["ErasedDrive"][];
             /** @default false */
             encrypted?: boolean;
+            /** @description Whether the drive becomes a BackupTarget instead of a Disk, so that it may be unplugged between backups. */
+            forBackups?: boolean;
             /** @description Name of the Machine that has the drives; by default `main`, or that of the mirror. */
             node?: string | null;
+            /** @description An admin's password, which approves all that the request creates. After a wrong one, that waits for its approval. */
+            password?: string | null;
             /**
              * @description Whether the Disk is a mirror that exists, and lacks a drive.
              * @default false
@@ -276,6 +282,11 @@ export interface components {
              * @default null
              */
             digest?: string | null;
+            /**
+             * @description Replaces a shared database even if its present data cannot be saved, and is then lost.
+             * @default false
+             */
+            discardDatabase?: boolean;
             /** @default false */
             dryRun?: boolean;
             /**
@@ -391,6 +402,11 @@ export interface components {
             certificate?: string | null;
             /** @description Its URL, such as `https://backup.example.org:8000/family`. */
             url: string;
+        };
+        /** @description The body of `POST versions/restore`. */
+        VersionRequest: {
+            path: string;
+            version: string;
         };
     };
     responses: never;

@@ -299,6 +299,24 @@ export interface components {
         };
         /** @enum {string} */
         DriveCondition: "Good" | "Worn" | "Failing";
+        EarlierEntry: {
+            /**
+             * Format: uint64
+             * @description Zero for a folder.
+             */
+            bytes: number;
+            /** @description Whether nothing has this path today. */
+            isDeleted: boolean;
+            isFolder: boolean;
+            modifiedAt: string;
+            path: string;
+        };
+        /** @description `GET versions/entries?path=&version=`: a folder as it was. Folders come first. */
+        EarlierFolder: {
+            /** @description Whether it had more entries than are listed. */
+            isTruncated: boolean;
+            items: components["schemas"]["EarlierEntry"][];
+        };
         /**
          * @description A field whose observed value differs from its desired value.
          *
@@ -424,6 +442,28 @@ export interface components {
              * @description The offset at which the upload continues.
              */
             receivedBytes: number;
+        };
+        FileVersion: {
+            backedUpAt: string;
+            /**
+             * Format: uint64
+             * @description Zero for a folder.
+             */
+            bytes: number;
+            isFolder: boolean;
+            /** @description When the content of a file was last changed. */
+            modifiedAt: string | null;
+            /** @description Names it in the other requests. */
+            version: string;
+        };
+        /** @description `GET versions?path=&olderThan=`: the backups that have a file or a folder. */
+        FileVersions: {
+            /** @description Whether some backups could not be reached, so that there may be more. */
+            isPartial: boolean;
+            /** @description Newest first. */
+            items: components["schemas"]["FileVersion"][];
+            /** @description If older backups were not searched yet, the value of `olderThan` that continues with them. */
+            olderThan: string | null;
         };
         /** @description How the first person signs in. Shown after the installation. */
         FirstSignIn: {
@@ -1100,7 +1140,7 @@ export interface components {
         /** @description The kind of answer to a question. */
         QuestionType: "Text" | "Password" | "Number" | "Boolean" | "Choice";
         /** @description A stable code for the state of an object. */
-        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
+        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorFailing" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
         RecoveredItem: {
             /** @description The name of that backup. */
             backup: string | null;
@@ -1394,6 +1434,11 @@ export interface components {
             /** @description The Disks that are mounted and can be read. */
             disks: components["schemas"]["MountedDisk"][];
             drives: components["schemas"]["Drive"][];
+            /**
+             * @description Whether erasing needs an approval that the `password` of the request can give.
+             * @default false
+             */
+            takesPassword: boolean;
         };
         StoreCopies: {
             /** @description The oldest first. */
@@ -1528,6 +1573,12 @@ export interface components {
         };
         /** @description The best first. Only `Safe` is green. */
         Verdict: "Safe" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "SameHardware" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
+        /** @description The answer of `POST versions/restore`, and of `GET versions/restore?id=`. */
+        VersionRestore: {
+            id: string;
+            state: components["schemas"]["VersionRestoreState"];
+        };
+        VersionRestoreState: ("Waiting" | "Running" | "Done") | "Unreachable" | "Failed";
         /**
          * @description A part of an object's page.
          * @enum {string}

@@ -13,9 +13,8 @@ import { Button } from '../../ui/button';
 import { Failure, Forbidden, Loading } from '../../ui/states';
 import { NotificationsLine } from '../notifications/notifications-line';
 import { ItemList } from './item-list';
-import { PlaceSheet } from './place-sheet';
 import { RestoreList } from './restore-list';
-import { SetUpSteps } from './set-up-steps';
+import { SetUpSheet } from './set-up-steps';
 import { Spaces } from './spaces';
 import { hasProblem } from './status';
 import { TargetCard } from './target-card';
@@ -44,9 +43,8 @@ export default function BackupsPage() {
   const { sentence, notes } = describeSafety(safety, nameOf, now);
   const show = (href: string) => void navigate({ href, replace: true, resetScroll: false });
   const close = () => show(paths.backups);
-  const added = targets.find(({ metadata }) => metadata.name === query.get('added'));
-  if (added) return <SetUpSteps target={added} onEnd={close} />;
-  if (isLoading && !isEmpty) return <Loading lines={6} />;
+  const isSettingUp = query.has('add') || query.has('added');
+  if (isLoading && !isEmpty && !isSettingUp) return <Loading lines={6} />;
   return (
     <div className="backups">
       <h1>
@@ -79,10 +77,11 @@ export default function BackupsPage() {
           </a>
         ))}
       </nav>
-      {query.has('add') && (
-        <PlaceSheet
+      {isSettingUp && (
+        <SetUpSheet
+          name={query.get('added')}
+          onCreated={(name) => show(paths.addedBackupTarget(name))}
           onClose={close}
-          onSaved={(name) => void navigate({ href: `${paths.backups}?added=${name}`, replace: true })}
         />
       )}
     </div>

@@ -31,9 +31,11 @@ export default function KeyPage() {
 interface KeyStepsProps {
   target: BackupTarget;
   onConfirmed?: () => void;
+  /** A sheet has its own title. */
+  Heading?: 'h1' | 'h3';
 }
 
-export function KeySteps({ target, onConfirmed }: KeyStepsProps) {
+export function KeySteps({ target, onConfirmed, Heading = 'h1' }: KeyStepsProps) {
   const [isConfirming, setConfirming] = useState(false);
   const [unlocked, setUnlocked] = useState<string>();
   // The key is in memory only while this page is open.
@@ -47,12 +49,12 @@ export function KeySteps({ target, onConfirmed }: KeyStepsProps) {
   });
   const key = unlocked ?? data;
   const confirm = () => setConfirming(true);
-  if (isConfirming) return <Confirmation {...{ target, onConfirmed }} onBack={() => setConfirming(false)} />;
-  if (key) return <PrintedKey target={target} text={key} onSaved={confirm} />;
+  if (isConfirming) return <Confirmation {...{ target, onConfirmed, Heading }} onBack={() => setConfirming(false)} />;
+  if (key) return <PrintedKey {...{ target, Heading }} text={key} onSaved={confirm} />;
   const needsPassword = error instanceof RequestError && error.causes.some(({ field }) => field === 'password');
   return (
     <>
-      <h1>{texts.title}</h1>
+      <Heading>{texts.title}</Heading>
       <p className="soft lead">{needsPassword ? texts.locked : texts.lead}</p>
       {!error && <Loading />}
       {error && !needsPassword && (
@@ -80,14 +82,14 @@ export function KeySteps({ target, onConfirmed }: KeyStepsProps) {
   );
 }
 
-function PrintedKey({ target, text, onSaved }: { target: BackupTarget; text: string; onSaved: () => void }) {
+function PrintedKey({ target, text, onSaved, Heading = 'h1' }: KeyStepsProps & { text: string; onSaved: () => void }) {
   const { spec } = target;
   return (
     <div className="printed-key">
-      <h1>
+      <Heading>
         <span className="on-screen">{texts.sentence}</span>
         <span className="on-paper">{texts.paperTitle}</span>
-      </h1>
+      </Heading>
       <p className="soft lead">{texts.lead}</p>
       <Facts>
         <Fact label={texts.key} action={<CopyButton text={text} label={texts.key} />}>
@@ -114,11 +116,11 @@ function PrintedKey({ target, text, onSaved }: { target: BackupTarget; text: str
   );
 }
 
-function Confirmation({ target, onConfirmed, onBack }: KeyStepsProps & { onBack: () => void }) {
+function Confirmation({ target, onConfirmed, onBack, Heading = 'h1' }: KeyStepsProps & { onBack: () => void }) {
   const send = (value: (name: string) => string) => confirmKey(target, value('key').trim()).then(onConfirmed);
   return (
     <>
-      <h1>{texts.confirmSentence}</h1>
+      <Heading>{texts.confirmSentence}</Heading>
       <p className="soft lead">{texts.confirmLead}</p>
       <div className="key-form">
         <CredentialForm button={texts.confirm} send={send}>

@@ -1,5 +1,6 @@
 /** The fields that say where backups are. `readPlace` reads them by their names. */
 import type { UseQueryResult } from '@tanstack/react-query';
+import type { ReactNode } from 'react';
 import type { BackupDisk, Location } from '../../api/backup-targets';
 import { bytes } from '../../lib/format';
 import { t } from '../../texts/texts';
@@ -42,6 +43,8 @@ interface LocationFieldsProps {
   disks: UseQueryResult<BackupDisk[]>;
   initial?: Location;
   problems?: Problems;
+  /** Takes the place of the list of disks. */
+  diskFields?: ReactNode;
   /** `kept` hides the fields. `passwordOnly` is for the first run, where no SSH key can be shown. */
   credentials?: 'asked' | 'kept' | 'passwordOnly';
 }
@@ -63,7 +66,7 @@ export function LocationFields(props: LocationFieldsProps) {
         <Choice label={texts.kind} options={options} value={kind} onChange={onKind} />
         <p className="hint">{texts.about[kind]}</p>
       </div>
-      <Fields {...props} />
+      {(kind === 'disk' && props.diskFields) || <Fields {...props} />}
     </>
   );
 }

@@ -57,16 +57,10 @@ export function RemoveRunButton({ run, label, about }: { run: Run; label: string
 }
 
 /** The server's overview knows what there is to approve. */
-export function ApprovalButton({
-  object: { kind, metadata },
-  asksAtOnce,
-}: {
-  object: Resource<unknown, unknown>;
-  asksAtOnce?: boolean;
-}) {
+export function ApprovalButton({ object: { kind, metadata } }: { object: Resource<unknown, unknown> }) {
   const key = refKey({ kind, name: metadata.name });
   const issue = useOverview()?.issues.find(({ cause }) => cause && refKey(cause.object) === key);
   if (issue?.reason === 'ApprovalOnMachine') return <MachineApproval machine={issue.params.machine ?? ''} />;
   const fix = issue?.fixes.find(({ id }) => id === 'Approve');
-  return issue && fix ? <FixButton look="main" fix={fix} title={issueTitle(issue)} asksAtOnce={asksAtOnce} /> : null;
+  return issue && fix ? <FixButton look="main" fix={fix} title={issueTitle(issue)} /> : null;
 }

@@ -1,69 +1,137 @@
-/** Leads from a new place to its key and to notifications. The step follows from the objects, so it survives a reload. */
-import { useEffect } from 'react';
-import { useChannels } from '../../api/notifications';
-import { type BackupTarget, HOUSEHOLD } from '../../api/resources';
-import { usePerson } from '../../api/session';
-import { SheetButton } from '../../components/sheet-button';
+/** One sheet from a place to the first backup. The step follows from the objects, so it survives a reload. */
+import { useEffect, useState } from 'react';
+import { removeTarget, useBackups, useTargets } from '../../api/backup-targets';
+import type { BackupTarget } from '../../api/resources';
+import { useSafety } from '../../api/safety';
+import { usePendingErasure } from '../../api/storage';
+import { describeSafety, narrowToTarget } from '../../components/safety-words';
+import { useAction } from '../../components/use-action';
+import { Row } from '../../kinds/app/updates/rows';
+import { useNow } from '../../lib/clock';
+import { capitalise } from '../../lib/field-name';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Mark } from '../../ui/mark';
-import { Loading } from '../../ui/states';
-import { ChannelSheet } from '../notifications/channel-sheet';
+import { Sheet } from '../../ui/sheet';
+import { Failure, Loading } from '../../ui/states';
+import { ApprovalStep } from './approval-step';
+import { ErasureRow } from './erasure-row';
 import { KeySteps } from './key-page';
-import { targetName } from './status';
+import { MessageStep } from './message-step';
+import { PlaceForm } from './place-form';
+import { RunRow } from './run-row';
+import { isFinished, targetName } from './status';
 import { TargetNotices } from './target-notices';
+import { useItems } from './use-items';
+import './set-up.css';
 
-const texts = t.backups.steps;
+const texts = t.drives.setUp;
+const STEPS = [t.backups.target.place, t.backups.target.key, texts.firstBackup];
 
-export function SetUpSteps({ target, onEnd }: { target: BackupTarget; onEnd: () => void }) {
-  const { repositoryId, keyConfirmedAt } = target.status ?? {};
+interface SetUpSheetProps {
+  /** Of the target, once it exists. */
+  name: string | null;
+  onCreated: (name: string) => void;
+  onClose: () => void;
+}
+
+export function SetUpSheet({ name, onCreated, onClose }: SetUpSheetProps) {
+  const target = useTargets().items.find(({ metadata }) => metadata.name === name && !metadata.deletionTimestamp);
+  // From the answer of the server until the new target arrives.
+  const [isArriving, setArriving] = useState(false);
+  const [refusal, setRefusal] = useState<string>();
+  useEffect(() => {
+    if (target) setArriving(false);
+  });
+  const { repositoryId, keyConfirmedAt } = target?.status ?? {};
   const current = !repositoryId ? 0 : !keyConfirmedAt ? 1 : 2;
+  const onSaved = (created: string, problem?: string) => {
+    setArriving(true);
+    setRefusal(problem);
+    onCreated(created);
+  };
   return (
-    <div className="backups">
+    <Sheet
+      isOpen
+      onClose={onClose}
+      title={t.backups.setUp}
+      subtitle={target ? targetName(target) : t.backups.place.lead}
+    >
       <ol className="set-up-steps small" aria-label={t.backups.setUp}>
-        {[t.backups.target.place, t.backups.target.key, t.notifications.title].map((title, index) => (
+        {STEPS.map((title, index) => (
           <li key={title} aria-current={index === current ? 'step' : undefined}>
             {index < current ? <Mark name="ready" /> : `${index + 1}.`} {title}
           </li>
         ))}
       </ol>
-      {current === 0 && (
+      {!target && (isArriving ? <Loading /> : <PlaceForm onSaved={onSaved} />)}
+      {target && current === 0 && <PlaceStep {...{ target, refusal }} />}
+      {target && current === 1 && <KeySteps target={target} Heading="h3" />}
+      {target && current === 2 && (
         <>
-          <h1>{t.backups.setUp}</h1>
-          <section>
-            <h2>{targetName(target)}</h2>
-            <ul className="updates">
-              <TargetNotices target={target} asksAtOnce />
-            </ul>
-          </section>
+          <FirstBackup target={target} />
+          <MessageStep onEnd={onClose} />
         </>
       )}
-      {current === 1 && <KeySteps target={target} />}
-      {current === 2 && <NotificationsStep onEnd={onEnd} />}
-      <Button look="link" onClick={onEnd}>
-        {texts.later}
-      </Button>
-    </div>
+      {target && current < 2 && (
+        <div className="acts">
+          <Button look="link" onClick={onClose}>
+            {t.backups.steps.later}
+          </Button>
+          {current === 0 && <CancelButton target={target} />}
+        </div>
+      )}
+    </Sheet>
   );
 }
 
-function NotificationsStep({ onEnd }: { onEnd: () => void }) {
-  const person = usePerson();
-  const { items, isComplete } = useChannels();
-  const namespace = person.hasAccount ? person.name : HOUSEHOLD;
-  // The channel of a member is not told about backups.
-  const isReached = items.some(({ metadata }) => [namespace, HOUSEHOLD].includes(metadata.namespace ?? ''));
-  useEffect(() => {
-    if (isReached) onEnd();
-  }, [isReached, onEnd]);
-  if (!isComplete || isReached) return <Loading />;
+function PlaceStep({ target, refusal }: { target: BackupTarget; refusal?: string }) {
+  const erasure = usePendingErasure(target.spec.disk?.uuid);
+  const object = erasure ?? target;
+  if (object.status?.reason === 'ApprovalRequired') return <ApprovalStep {...{ object, refusal }} />;
+  return <ul className="updates">{erasure ? <ErasureRow erasure={erasure} /> : <TargetNotices target={target} />}</ul>;
+}
+
+/** Removing the target withdraws its erasure. The sheet then begins again. */
+function CancelButton({ target }: { target: BackupTarget }) {
+  const { run, error, unavailable } = useAction(() => removeTarget(target));
   return (
-    <div>
-      <h1>{texts.notify}</h1>
-      <p className="soft lead">{texts.notifyLead}</p>
-      <SheetButton look="main" sheet={(onClose) => <ChannelSheet {...{ namespace, onClose }} />}>
-        {t.notifications.add}
-      </SheetButton>
-    </div>
+    <>
+      <Button look="link" unavailable={unavailable} onClick={() => run()}>
+        {texts.chooseAgain}
+      </Button>
+      {error && <Failure title={t.backups.failed} error={error} />}
+    </>
+  );
+}
+
+function FirstBackup({ target }: { target: BackupTarget }) {
+  const running = useBackups().items.find((it) => it.spec.target === target.metadata.name && !isFinished(it));
+  const { lastSuccess, lastAttempt } = target.status ?? {};
+  return (
+    <ul className="updates">
+      {running ? (
+        <RunRow run={running} title={texts.running} />
+      ) : lastAttempt?.failure ? (
+        <Row icon={<Mark name="fault" />} title={texts.failed}>
+          <p>{capitalise(lastAttempt.failure)}</p>
+        </Row>
+      ) : lastSuccess ? (
+        <Result target={target} />
+      ) : (
+        <Row icon={<Mark name="wait" />} title={t.backups.run.waiting} />
+      )}
+    </ul>
+  );
+}
+
+/** It is green only if the server says that the home would come back from there. */
+function Result({ target }: { target: BackupTarget }) {
+  const safety = narrowToTarget(useSafety().safety, target.metadata.name);
+  const { mark, sentence, notes } = describeSafety(safety, useItems().nameOf, useNow());
+  return (
+    <Row icon={<Mark name={mark} />} title={texts.complete}>
+      <p>{safety?.verdict === 'Safe' ? texts.next : [sentence, ...notes].join(' ')}</p>
+    </Row>
   );
 }

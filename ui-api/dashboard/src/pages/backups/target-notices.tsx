@@ -2,6 +2,7 @@
 import type { ReactNode } from 'react';
 import { enterKey, retryTarget } from '../../api/backup-targets';
 import type { BackupTarget } from '../../api/resources';
+import { usePendingErasure } from '../../api/storage';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
 import { Row } from '../../kinds/app/updates/rows';
@@ -15,6 +16,7 @@ import { Mark } from '../../ui/mark';
 import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
 import { CredentialForm, VERBATIM } from '../sign-in/credential-form';
+import { ContinueLink, ErasureRow } from './erasure-row';
 import { PlaceSheet } from './place-sheet';
 import { ApprovalButton } from './run-row';
 import { hasProblem, targetName } from './status';
@@ -25,18 +27,13 @@ interface TargetProps {
   target: BackupTarget;
 }
 
-interface NoticesProps extends TargetProps {
-  /** Asks for the password of an approval without a click. */
-  asksAtOnce?: boolean;
-}
-
-export function TargetNotices({ target, asksAtOnce }: NoticesProps) {
+export function TargetNotices({ target }: TargetProps) {
   const { repositoryId, keyConfirmedAt, reason } = target.status ?? {};
   // A target has one reason at a time, and a failed backup must not hide that the key is not saved.
   const needsKeySaved = repositoryId && (!keyConfirmedAt || reason === 'BackupKeyUnconfirmed');
   return (
     <>
-      <MainNotice {...{ target, asksAtOnce }} />
+      <MainNotice target={target} />
       {needsKeySaved && (
         <ReasonRow target={target} reason="BackupKeyUnconfirmed">
           <a className="btn main" href={paths.backupKey(target.metadata.name)}>
@@ -48,8 +45,10 @@ export function TargetNotices({ target, asksAtOnce }: NoticesProps) {
   );
 }
 
-function MainNotice({ target, asksAtOnce }: NoticesProps) {
+function MainNotice({ target }: TargetProps) {
   const { reason, repositoryId, message } = target.status ?? {};
+  const erasure = usePendingErasure(repositoryId ? undefined : target.spec.disk?.uuid);
+  if (erasure) return <ErasureRow erasure={erasure} actions={<ContinueLink target={target} />} />;
   if (!hasProblem(target) || !reason) {
     return repositoryId ? null : <Row icon={<Mark name="busy" />} title={texts.target.testing} />;
   }
@@ -65,7 +64,7 @@ function MainNotice({ target, asksAtOnce }: NoticesProps) {
         <Row
           icon={<Mark name="need" />}
           title={texts.approval.BackupTarget}
-          actions={<ApprovalButton object={target} asksAtOnce={asksAtOnce} />}
+          actions={<ApprovalButton object={target} />}
         >
           <p>{texts.approval.advice}</p>
         </Row>

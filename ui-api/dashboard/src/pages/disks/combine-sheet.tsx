@@ -7,7 +7,7 @@ import { t } from '../../texts/texts';
 import { Tick } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
 import { CredentialForm } from '../sign-in/credential-form';
-import { NameField } from './drive-facts';
+import { diskNameOf, NameField } from './drive-facts';
 
 const texts = t.storage.combine;
 
@@ -26,7 +26,7 @@ export function CombineSheet({ disks, whole, onClose }: { disks: Disk[]; whole?:
   const { safety } = useSafety();
   const send = async (value: (name: string) => string) => {
     if (combine.length < 2) throw new Error(texts.choose);
-    await (whole ? changeDisk(whole, { combine }) : createDisk(machine, value('name').trim(), { combine }));
+    await (whole ? changeDisk(whole, { combine }) : createDisk(machine, diskNameOf(value('name')), { combine }));
     onClose();
   };
   const title = whole ? texts.add : texts.button;

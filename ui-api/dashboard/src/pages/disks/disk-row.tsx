@@ -1,8 +1,7 @@
 /** One Disk: its state, its space, and what can be done with it. */
 import { useTargets } from '../../api/backup-targets';
-import { useObjects } from '../../api/live';
 import type { Disk, Erasure } from '../../api/resources';
-import { changeDisk, type Drive, type MountedDisk, removeDisk, unlockDisk } from '../../api/storage';
+import { changeDisk, type Drive, type MountedDisk, removeDisk, unlockDisk, usePendingErasure } from '../../api/storage';
 import { list } from '../../components/issue-words';
 import { SheetButton } from '../../components/sheet-button';
 import { useAction } from '../../components/use-action';
@@ -45,15 +44,12 @@ export function DiskRow({ targets, ...props }: DiskRowProps & { targets: string[
   const allTargets = useTargets().items;
   const { disk, mounted } = props;
   const { name } = disk.metadata;
-  const erasure = useObjects<Erasure>('erasures').items.find(
-    ({ spec, status }) => spec.disk === name && status?.reason !== 'Completed',
-  );
+  const erasure = usePendingErasure(disk.spec.uuid);
   const { summary, reason, message } = (erasure ?? disk).status ?? {};
   const { upkeep, scrubbedAt } = disk.status ?? {};
   const mark = reason === 'Ejected' ? 'stopped' : (MARKS[summary ?? ''] ?? 'busy');
   const ejected = disk.spec.combine ? texts.ejectedCombined : texts.ejected;
-  // The server's sentence continues with what to do on the command line.
-  const state = reason === 'Ejected' ? ejected : message?.replace(/ An admin must approve.*/, '');
+  const state = reason === 'Ejected' ? ejected : reason === 'ApprovalRequired' ? t.drives.awaitsApproval : message;
   return (
     <li>
       <Mark name={mark} label={t.app.marks[mark]} />

@@ -35,7 +35,9 @@ function Disks() {
   useTitle(texts.title);
   if (denial) return <Forbidden denial={denial} />;
   if (!isComplete) return <Loading lines={4} />;
-  const sentence = disks.length > 0 ? texts.some(disks.length) : texts.none;
+  // A disk counts only once Hearth may use it and has found its file system.
+  const count = disks.filter(({ status }) => status?.layout && status.reason !== 'ApprovalRequired').length;
+  const sentence = count > 0 ? texts.some(count) : disks.length > 0 ? t.drives.notReady : texts.none;
   const drives = data?.drives ?? [];
   return (
     <div className="storage">

@@ -1,6 +1,8 @@
 /** What a drive is and what is on it, for the list and before it is erased. */
+import { useState } from 'react';
 import { useTargets } from '../../api/backup-targets';
-import type { Drive, Partition } from '../../api/storage';
+import { type Drive, driveName, type Partition } from '../../api/storage';
+import { accountName } from '../../lib/account-name';
 import { bytes } from '../../lib/format';
 import { t } from '../../texts/texts';
 import { Field } from '../../ui/field';
@@ -8,9 +10,6 @@ import { VERBATIM } from '../sign-in/credential-form';
 
 const texts = t.storage.drives;
 const join = (facts: unknown[]) => facts.filter(Boolean).join(' · ');
-
-export const driveName = ({ model, bytes: size, device }: Drive) =>
-  `${model ?? texts.unnamed}, ${bytes(size)} (${device})`;
 
 export function describePartition({ fileSystem, label, bytes: size, disk, mountPoint }: Partition): string {
   const kind = fileSystem === 'crypto_LUKS' ? texts.encrypted : fileSystem ? texts.files(fileSystem) : texts.unknown;
@@ -48,9 +47,22 @@ export function DriveFacts({ drive }: { drive: Drive }) {
   );
 }
 
+/** People type any name, and it becomes one that fits into a path. */
+export const diskNameOf = (typed: string) => accountName(typed) || 'disk';
+
 export function NameField({ problem }: { problem?: string }) {
-  const { name, nameHint } = t.storage;
+  const [typed, setTyped] = useState('');
+  const name = diskNameOf(typed);
   return (
-    <Field {...VERBATIM} name="name" autoComplete="off" maxLength={63} label={name} hint={nameHint} problem={problem} />
+    <Field
+      {...VERBATIM}
+      name="name"
+      autoComplete="off"
+      label={t.storage.name}
+      hint={typed && name !== typed ? t.drives.calledAs(name) : t.storage.nameHint}
+      problem={problem}
+      value={typed}
+      onChange={({ target }) => setTyped(target.value)}
+    />
   );
 }

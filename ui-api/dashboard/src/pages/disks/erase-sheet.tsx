@@ -1,12 +1,15 @@
-/** Shows the drives that will be erased, and asks for the end of each serial number. */
-import { Fragment, use, useState } from 'react';
+/** Shows the drives that will be erased, and takes the confirmation and the approval in one step. */
+import { use, useState } from 'react';
 import { nodeField, ShownMachine } from '../../api/machines';
-import { type Drive, erase } from '../../api/storage';
+import { type Drive, driveName, erase, useStorage } from '../../api/storage';
 import { t } from '../../texts/texts';
-import { Field, Select, Tick } from '../../ui/field';
+import { Select, Tick } from '../../ui/field';
 import { Sheet } from '../../ui/sheet';
-import { CredentialForm, VERBATIM } from '../sign-in/credential-form';
-import { DriveFacts, driveName, NameField } from './drive-facts';
+import { ApprovalPassword } from '../backups/approval-step';
+import { CredentialForm } from '../sign-in/credential-form';
+import { ApprovalWait } from './approval-wait';
+import { diskNameOf, NameField } from './drive-facts';
+import { EraseProof, readProof } from './erase-proof';
 
 const texts = t.storage.erase;
 
@@ -28,20 +31,20 @@ export function EraseSheet({ drives, first, mirror, onClose }: EraseSheetProps) 
   );
   const chosen = [first ?? [], others.filter((drive) => drive.fingerprint === fingerprint)].flat();
   const machine = use(ShownMachine);
+  const takesPassword = useStorage([], machine).data?.takesPassword;
+  const [sent, setSent] = useState<{ name: string; refusal?: string }>();
   const send = async (value: (name: string) => string) => {
-    const confirmed = chosen.map(({ device, fingerprint }) => ({
-      device,
-      fingerprint,
-      serialEnd: value(device).trim(),
-    }));
-    await erase({
-      disk: mirror ?? value('name').trim(),
-      drives: confirmed,
+    const name = mirror ?? diskNameOf(value('name'));
+    const refusal = await erase({
+      disk: name,
+      drives: chosen.map((drive, index) => readProof(drive, index, value)),
       encrypted,
       replacement: !!mirror,
       node: nodeField(machine),
+      password: value('approval') || undefined,
     });
-    onClose();
+    if (value('approval') && !refusal) onClose();
+    else setSent({ name, refusal });
   };
   const choice = (
     <Select
@@ -61,31 +64,25 @@ export function EraseSheet({ drives, first, mirror, onClose }: EraseSheetProps) 
   );
   return (
     <Sheet isOpen onClose={onClose} title={mirror ? t.storage.disk.replace : texts.title} subtitle={texts.lead}>
-      <CredentialForm button={texts.button} send={send}>
-        {(problem) => (
-          <>
-            {!mirror && <NameField problem={problem('metadata.name')} />}
-            {(mirror || others.length > 0) && choice}
-            {!mirror && (
-              <Tick label={texts.encrypt} hint={texts.encryptHint} checked={encrypted} onChange={setEncrypted} />
-            )}
-            {chosen.map((drive, index) => (
-              <Fragment key={drive.fingerprint}>
-                <div className="shown-drive">
-                  <DriveFacts drive={drive} />
-                </div>
-                <Field
-                  {...VERBATIM}
-                  name={drive.device}
-                  autoComplete="off"
-                  label={(drive.serial ? texts.serialEnd : texts.deviceName)(drive.device)}
-                  problem={problem(`drives[${index}]`)}
-                />
-              </Fragment>
-            ))}
-          </>
-        )}
-      </CredentialForm>
+      {sent ? (
+        <ApprovalWait {...sent} plural="erasures" onEnd={onClose} />
+      ) : (
+        <CredentialForm isRisky button={texts.button} send={send}>
+          {(problem) => (
+            <>
+              {!mirror && <NameField problem={problem('metadata.name')} />}
+              {(mirror || others.length > 0) && choice}
+              {!mirror && (
+                <Tick label={texts.encrypt} hint={texts.encryptHint} checked={encrypted} onChange={setEncrypted} />
+              )}
+              {chosen.map((drive, index) => (
+                <EraseProof key={drive.fingerprint} drive={drive} problem={problem(`drives[${index}]`)} />
+              ))}
+              {takesPassword && <ApprovalPassword />}
+            </>
+          )}
+        </CredentialForm>
+      )}
     </Sheet>
   );
 }

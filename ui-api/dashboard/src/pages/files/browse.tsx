@@ -6,10 +6,11 @@ import { useTitle } from '../../components/use-title';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Empty, Loading } from '../../ui/states';
+import { BackupsLink } from './backups-link';
 import { Contents } from './contents';
-import { EarlierVersions } from './earlier-versions';
 import { FileFailure } from './problems';
 import { type OpenFolder, useFolders } from './use-folders';
+import { VersionsButton } from './versions-sheet';
 // Loaded with this page, so that an upload can start while the server is away.
 import './upload-panel';
 
@@ -42,7 +43,8 @@ export default function BrowsePage() {
           {folder.hasTrash && folder.right === 'write' && !place.trash && (
             <a href={paths.folder({ share, path: '', trash: true })}>{texts.trash}</a>
           )}
-          {!isMember() && <EarlierVersions folder={folder} path={place.trash ? '' : path} />}
+          {folder.right === 'write' && !place.trash && <VersionsButton look="link" {...{ folder, path }} />}
+          {folder.right !== 'write' && !isMember() && <BackupsLink folder={folder} path={place.trash ? '' : path} />}
           <a href={paths.share(folder)}>{texts.sharing}</a>
         </div>
       </header>

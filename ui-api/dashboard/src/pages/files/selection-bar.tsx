@@ -7,6 +7,7 @@ import { archiveUrl, downloadUrl } from './links';
 import { FileFailure } from './problems';
 import type { OpenFolder } from './use-folders';
 import type { Question, Tasks } from './use-tasks';
+import { VersionsButton } from './versions-sheet';
 
 const texts = t.files;
 const SHOWN_FAILURES = 3;
@@ -73,6 +74,9 @@ export function SelectionBar({ folder, place, tasks, entries, total, selected, s
               {paths.length === 1 && asking('rename', texts.rename)}
               {asking('move', texts.move)}
               {asking('copy', texts.copy, tasks.unavailable)}
+              {paths.length === 1 && folder.right === 'write' && (
+                <VersionsButton look="plain" folder={folder} path={paths.join()} />
+              )}
               {folder.hasTrash ? (
                 <Button look="plain" unavailable={unavailable} onClick={() => void tasks.trash(paths)}>
                   {texts.delete}

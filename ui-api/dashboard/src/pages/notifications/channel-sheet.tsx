@@ -29,6 +29,20 @@ interface ChannelSheetProps {
 }
 
 export function ChannelSheet({ namespace, channel, onClose }: ChannelSheetProps) {
+  const title = channel ? t.notifications.transports[transportOf(channel.spec)] : t.notifications.add;
+  return (
+    <Sheet isOpen onClose={onClose} title={title}>
+      <ChannelForm {...{ namespace, channel }} button={t.shell.save} onSaved={onClose} />
+    </Sheet>
+  );
+}
+
+interface ChannelFormProps extends Omit<ChannelSheetProps, 'onClose'> {
+  button: string;
+  onSaved: (saved: { namespace: string; name: string }) => void;
+}
+
+export function ChannelForm({ namespace, channel, button, onSaved }: ChannelFormProps) {
   const spec = channel?.spec;
   const [transport, setTransport] = useState(transportOf(spec ?? {}));
   const [isQuiet, setQuiet] = useState(!!spec?.quietHours);
@@ -44,72 +58,70 @@ export function ChannelSheet({ namespace, channel, onClose }: ChannelSheetProps)
       password ? credentials : undefined,
       channel,
     );
-    onClose();
+    onSaved({ namespace, name });
   };
   const offered = TRANSPORTS.filter((name) => name !== 'heartbeat' || !isMember());
   return (
-    <Sheet isOpen onClose={onClose} title={channel ? t.notifications.transports[transport] : t.notifications.add}>
-      <CredentialForm send={send} button={t.shell.save}>
-        {(problem) => (
-          <>
-            {!channel && (
-              <Select
-                label={texts.transport}
-                value={transport}
-                onChange={({ target }) => setTransport(target.value as Transport)}
-              >
-                {options(Object.fromEntries(offered.map((name) => [name, t.notifications.transports[name]])))}
-              </Select>
-            )}
-            {!channel && <Introduction transport={transport} />}
-            {transport === 'mail' ? (
-              mailFields(spec?.mail ?? undefined, problem)
-            ) : (
-              <Field
-                key={transport}
-                name="url"
-                type="url"
-                {...VERBATIM}
-                {...texts.urls[transport]}
-                defaultValue={spec?.[transport]?.url}
-                problem={problem(`spec.${transport}`)}
-              />
-            )}
-            <AccountFields transport={transport} isSaved={!!spec?.credentials} />
+    <CredentialForm {...{ send, button }}>
+      {(problem) => (
+        <>
+          {!channel && (
             <Select
-              key={`${isHeartbeat}`}
-              name="severity"
-              label={isHeartbeat ? texts.heartbeatSeverity : texts.severity}
-              defaultValue={spec?.minimumSeverity ?? (isHeartbeat ? 'Error' : 'Warning')}
+              label={texts.transport}
+              value={transport}
+              onChange={({ target }) => setTransport(target.value as Transport)}
             >
-              {options(texts.severities)}
+              {options(Object.fromEntries(offered.map((name) => [name, t.notifications.transports[name]])))}
             </Select>
-            {!isHeartbeat && (
-              <Tick label={texts.hasQuietHours} hint={texts.quietHint} checked={isQuiet} onChange={setQuiet} />
-            )}
-            {!isHeartbeat && isQuiet && (
-              <div className="field-pair">
-                <Field
-                  name="start"
-                  type="time"
-                  required
-                  label={texts.start}
-                  defaultValue={spec?.quietHours?.start.padStart(5, '0') ?? '22:00'}
-                />
-                <Field
-                  name="end"
-                  type="time"
-                  required
-                  label={texts.end}
-                  defaultValue={spec?.quietHours?.end.padStart(5, '0') ?? '07:00'}
-                  problem={problem('spec.quietHours')}
-                />
-              </div>
-            )}
-          </>
-        )}
-      </CredentialForm>
-    </Sheet>
+          )}
+          {!channel && <Introduction transport={transport} />}
+          {transport === 'mail' ? (
+            mailFields(spec?.mail ?? undefined, problem)
+          ) : (
+            <Field
+              key={transport}
+              name="url"
+              type="url"
+              {...VERBATIM}
+              {...texts.urls[transport]}
+              defaultValue={spec?.[transport]?.url}
+              problem={problem(`spec.${transport}`)}
+            />
+          )}
+          <AccountFields transport={transport} isSaved={!!spec?.credentials} />
+          <Select
+            key={`${isHeartbeat}`}
+            name="severity"
+            label={isHeartbeat ? texts.heartbeatSeverity : texts.severity}
+            defaultValue={spec?.minimumSeverity ?? (isHeartbeat ? 'Error' : 'Warning')}
+          >
+            {options(texts.severities)}
+          </Select>
+          {!isHeartbeat && (
+            <Tick label={texts.hasQuietHours} hint={texts.quietHint} checked={isQuiet} onChange={setQuiet} />
+          )}
+          {!isHeartbeat && isQuiet && (
+            <div className="field-pair">
+              <Field
+                name="start"
+                type="time"
+                required
+                label={texts.start}
+                defaultValue={spec?.quietHours?.start.padStart(5, '0') ?? '22:00'}
+              />
+              <Field
+                name="end"
+                type="time"
+                required
+                label={texts.end}
+                defaultValue={spec?.quietHours?.end.padStart(5, '0') ?? '07:00'}
+                problem={problem('spec.quietHours')}
+              />
+            </div>
+          )}
+        </>
+      )}
+    </CredentialForm>
   );
 }
 

@@ -18,6 +18,8 @@ export interface CredentialFormProps {
   /** `value` reads a field by its name. */
   send: (value: (name: string) => string) => Promise<unknown>;
   button: string;
+  /** Whether the button destroys something. */
+  isRisky?: boolean;
   /** Shown while a slow request is under way. */
   busy?: string;
   /** What it means if the server does not accept the credentials. */
@@ -26,7 +28,7 @@ export interface CredentialFormProps {
   children: (problem: (field: string) => string | undefined) => ReactNode;
 }
 
-export function CredentialForm({ send, button, busy, wrong, children }: CredentialFormProps) {
+export function CredentialForm({ send, button, isRisky, busy, wrong, children }: CredentialFormProps) {
   const { mutate, error, isPending, isSuccess } = useMutation({
     mutationFn: (data: FormData) => send((name) => String(data.get(name) ?? '')),
     gcTime: 0,
@@ -49,14 +51,8 @@ export function CredentialForm({ send, button, busy, wrong, children }: Credenti
       }}
     >
       {fields}
-      {shown.length > 0 ? (
-        <p className="sr" role="alert">
-          {shown.join('. ')}
-        </p>
-      ) : (
-        error && <Refusal error={error} wrong={wrong} />
-      )}
-      <Button type="submit" look="main" unavailable={isBusy && texts.working}>
+      {shown.length === 0 && error && <Refusal error={error} wrong={wrong} />}
+      <Button type="submit" look={isRisky ? 'risk' : 'main'} unavailable={isBusy && texts.working}>
         {button}
       </Button>
       {busy && (

@@ -72,7 +72,6 @@ export const backups: Translation['backups'] = {
     notFound: 'Diesen Sicherungsort gibt es nicht',
   },
   steps: {
-    ahead: 'Danach druckst du ihren Schlüssel und wählst, wie Hearth dir Fehler meldet.',
     later: 'Später abschließen',
     notify: 'Soll Hearth dir sagen, wenn eine Sicherung fehlschlägt?',
     notifyLead:
@@ -91,7 +90,7 @@ export const backups: Translation['backups'] = {
       rest: 'Backup-Server',
     },
     about: {
-      disk: 'Eine Festplatte, die am Server angeschlossen ist. Nichts darauf wird gelöscht.',
+      disk: 'Eine Festplatte, die am Server angeschlossen ist. Zwischen den Sicherungen darfst du sie abziehen.',
       friend: 'Das Hearth von Freunden, die dir Platz anbieten. Sie können deine Sicherungen nicht lesen.',
       folder: 'Ein Ordner des Servers, etwa von einem Netzlaufwerk.',
       sftp: 'Ein Computer oder ein Netzwerkspeicher (NAS), zu Hause oder anderswo. Schalte in seinen Einstellungen SFTP ein, einen sicheren Weg, Dateien zu übertragen.',

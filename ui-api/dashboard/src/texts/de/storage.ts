@@ -10,7 +10,7 @@ export const storage: Translation['storage'] = {
   failed: 'Das hat nicht geklappt',
   ownDisk: 'Die eigene Festplatte des Servers',
   name: 'Name der Festplatte',
-  nameHint: 'Kleinbuchstaben, Ziffern und Bindestriche, zum Beispiel tank.',
+  nameHint: 'Zum Beispiel Tank oder Fotoplatte.',
   disk: {
     layouts: { Single: 'Ein Laufwerk', Mirrored: 'Auf zwei Laufwerken gespiegelt', Combined: 'Zusammengefasst' },
     parts: (names) => `Zusammengefasst aus ${names}`,
@@ -69,7 +69,6 @@ export const storage: Translation['storage'] = {
     encrypt: 'Verschlüsseln',
     encryptHint: 'Ohne TPM im Server gibst du nach jedem Neustart eine Passphrase ein.',
     serialEnd: (device) => `Die letzten vier Zeichen der Seriennummer von ${device}`,
-    deviceName: (device) => `Name von ${device}, ohne /dev/`,
     button: 'Löschen',
   },
   combine: {

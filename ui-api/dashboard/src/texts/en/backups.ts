@@ -71,7 +71,6 @@ export const backups = {
     notFound: 'There is no such place for backups',
   },
   steps: {
-    ahead: 'Next you print their key, and choose how Hearth tells you of a failure.',
     later: 'Finish later',
     notify: 'Should Hearth tell you if a backup fails?',
     notifyLead:
@@ -90,7 +89,7 @@ export const backups = {
       rest: 'Backup server',
     },
     about: {
-      disk: 'A disk that is plugged into the server. Nothing on it is erased.',
+      disk: 'A disk that is plugged into the server. You may unplug it between backups.',
       friend: 'The Hearth of somebody who offers you space. They cannot read your backups.',
       folder: 'A folder of the server, such as one from a network drive.',
       sftp: 'A computer or a network drive (NAS), at home or elsewhere. In its settings, switch on SFTP, a secure way to send files.',

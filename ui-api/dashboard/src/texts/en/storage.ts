@@ -9,7 +9,7 @@ export const storage = {
   failed: 'That did not work',
   ownDisk: 'The server’s own disk',
   name: 'Name of the disk',
-  nameHint: 'Small letters, digits and hyphens, such as tank.',
+  nameHint: 'Such as Tank or Photo disk.',
   disk: {
     layouts: { Single: 'One drive', Mirrored: 'Mirrored on two drives', Combined: 'Combined' },
     parts: (names: string) => `Combined from ${names}`,
@@ -65,7 +65,6 @@ export const storage = {
     encrypt: 'Encrypt it',
     encryptHint: 'Without a TPM in the server, you enter a passphrase after every restart.',
     serialEnd: (device: string) => `Last four characters of the serial number of ${device}`,
-    deviceName: (device: string) => `Name of ${device}, without /dev/`,
     button: 'Erase',
   },
   combine: {

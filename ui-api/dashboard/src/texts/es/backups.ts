@@ -77,7 +77,6 @@ export const backups: Translation['backups'] = {
     notFound: 'Ese destino de copias no existe',
   },
   steps: {
-    ahead: 'Después imprimes su clave y eliges cómo te avisa Hearth de un fallo.',
     later: 'Terminar más tarde',
     notify: '¿Quieres que Hearth te avise si falla una copia?',
     notifyLead: 'Puede enviarte un mensaje al teléfono o un correo. Si no, solo lo verás al abrir Hearth.',
@@ -95,7 +94,7 @@ export const backups: Translation['backups'] = {
       rest: 'Servidor de copias',
     },
     about: {
-      disk: 'Un disco conectado al servidor. No se borra nada de lo que contiene.',
+      disk: 'Un disco conectado al servidor. Puedes desconectarlo entre una copia y otra.',
       friend: 'El Hearth de alguien que te ofrece espacio. Esa persona no puede leer tus copias.',
       folder: 'Una carpeta del servidor, por ejemplo de una unidad de red.',
       sftp: 'Un equipo o un disco de red (NAS), en casa o en otro lugar. En sus ajustes, activa SFTP, una forma segura de enviar archivos.',

@@ -11,7 +11,7 @@ export const storage: Translation['storage'] = {
   failed: 'No funcionó',
   ownDisk: 'El disco propio del servidor',
   name: 'Nombre del disco',
-  nameHint: 'Minúsculas, números y guiones, por ejemplo datos.',
+  nameHint: 'Por ejemplo, Datos o Disco de fotos.',
   disk: {
     layouts: { Single: 'Una unidad', Mirrored: 'En espejo en dos unidades', Combined: 'Combinado' },
     parts: (names) => `Combinación de ${names}`,
@@ -69,7 +69,6 @@ export const storage: Translation['storage'] = {
     encrypt: 'Cifrarla',
     encryptHint: 'Si el servidor no tiene TPM, escribirás una frase secreta después de cada reinicio.',
     serialEnd: (device) => `Últimos cuatro caracteres del número de serie de ${device}`,
-    deviceName: (device) => `Nombre de ${device}, sin /dev/`,
     button: 'Borrar',
   },
   combine: {

@@ -77,7 +77,6 @@ export const backups: Translation['backups'] = {
     notFound: 'Cet emplacement de sauvegarde n’existe pas',
   },
   steps: {
-    ahead: 'Ensuite, vous imprimez leur clé et choisissez comment Hearth vous signale un échec.',
     later: 'Terminer plus tard',
     notify: 'Hearth doit-il vous prévenir si une sauvegarde échoue ?',
     notifyLead:
@@ -96,7 +95,7 @@ export const backups: Translation['backups'] = {
       rest: 'Serveur de sauvegarde',
     },
     about: {
-      disk: 'Un disque branché sur le serveur. Rien n’y est effacé.',
+      disk: 'Un disque branché sur le serveur. Vous pouvez le débrancher entre deux sauvegardes.',
       friend: 'Le Hearth d’une personne qui vous offre de l’espace. Elle ne peut pas lire vos sauvegardes.',
       folder: 'Un dossier du serveur, par exemple celui d’un lecteur réseau.',
       sftp: 'Un ordinateur ou un disque réseau (NAS), chez vous ou ailleurs. Dans ses réglages, activez SFTP, un moyen sûr d’envoyer des fichiers.',

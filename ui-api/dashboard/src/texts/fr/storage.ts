@@ -11,7 +11,7 @@ export const storage: Translation['storage'] = {
   failed: 'Cela n’a pas fonctionné',
   ownDisk: 'Le disque du serveur',
   name: 'Nom du disque',
-  nameHint: 'Minuscules sans accent, chiffres et tirets, par exemple grenier.',
+  nameHint: 'Par exemple Grenier ou Disque photos.',
   disk: {
     layouts: { Single: 'Un disque physique', Mirrored: 'En miroir sur deux disques physiques', Combined: 'Combiné' },
     parts: (names) => `Combine ${names}`,
@@ -74,7 +74,6 @@ export const storage: Translation['storage'] = {
     encrypt: 'Le chiffrer',
     encryptHint: 'Si le serveur n’a pas de TPM, vous saisissez une phrase secrète après chaque redémarrage.',
     serialEnd: (device) => `Les quatre derniers caractères du numéro de série ${de(device)}`,
-    deviceName: (device) => `Nom ${de(device)}, sans /dev/`,
     button: 'Effacer',
   },
   combine: {

@@ -5,13 +5,13 @@ use std::collections::BTreeMap;
 use hearth_agent_client::approvals::Grant;
 use hearth_api::overview::{Action, Diagnosis, Fix, Input, View};
 use hearth_engine::Object;
-use hearth_kinds::Container;
+use hearth_kinds::{Container, Erasure};
 use hearth_meta::labels::{PAUSED_UNTIL, RECONCILE_REQUESTED_AT};
 use hearth_meta::{ObjectRef, Reason, Timestamp};
 use hearth_wire::{AccessRequest, Caller};
 use serde_json::{Value, json};
 
-use super::causes::Objects;
+use super::causes::{Objects, reason_of};
 use super::diagnosis::memory_limit;
 use super::params;
 use crate::apps::update_plan::{self, rollback};
@@ -159,6 +159,8 @@ impl Situation<'_> {
     fn approve(&self) -> Option<Fix> {
         let owner = self.objects.top_owner(self.cause).uid();
         let parts = self.objects.iter().filter(|object| self.objects.top_owner(object).uid() == owner);
+        // Nobody is asked again about a drive that was erased long ago.
+        let parts = parts.filter(|it| !it.is::<Erasure>() || reason_of(it) != Some(Reason::Completed));
         let grants: Vec<_> = parts.flat_map(Grant::list).filter(|grant| !grant.needs_root()).collect();
         if grants.is_empty() || !self.caller.is_allowed(&AccessRequest::path("post", paths::APPROVALS)) {
             return None;

@@ -22,7 +22,7 @@ fn changed(path: &str, skipped: u64) -> Changed {
     Ok(Json(FileChange { path: Some(path.to_owned()), skipped }))
 }
 
-fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
+pub(super) fn parse<T: DeserializeOwned>(body: &[u8]) -> Result<T, ApiError> {
     Json::from_bytes(body).map(|json| json.0).map_err(|error| ApiError::bad_request(error.body_text()))
 }
 

@@ -13,7 +13,7 @@ use hearth_api::shares::ShareRight;
 use hearth_backends::Backends;
 use hearth_backends::files::{FileInfo, FilePath, FileRef, not_available, not_found};
 use hearth_backends::folders::FolderRef;
-use hearth_engine::{Key, Object, Query};
+use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::folder::split_reference;
 use hearth_kinds::{Folder, Share, User};
 use hearth_meta::labels;
@@ -93,6 +93,7 @@ pub(super) fn parse(path: &str) -> Result<FilePath, ApiError> {
 pub(super) struct OpenShare {
     access: ServerAccess,
     object: Arc<Object>,
+    pub(super) folder: Arc<Object>,
     top: FileRef,
     pub(super) backends: Backends,
     pub(super) has_trash: bool,
@@ -133,11 +134,24 @@ impl OpenShare {
             path: FilePath::default(),
         };
         let (backends, has_trash) = (machine.backends.clone(), share.spec.has_recycle_bin());
-        Ok(Self { access, object, top, backends, has_trash })
+        Ok(Self { access, object, folder, top, backends, has_trash })
     }
 
     pub(super) fn name(&self) -> &str {
         self.object.name()
+    }
+
+    pub(super) fn uid(&self) -> &str {
+        self.object.uid()
+    }
+
+    /// It has all objects, also those that the caller may not read.
+    pub(super) fn store(&self) -> &Store {
+        self.access.store()
+    }
+
+    pub(super) fn write_options(&self) -> hearth_engine::WriteOptions {
+        self.access.write_options(false)
     }
 
     pub(super) fn caller(&self) -> &Caller {

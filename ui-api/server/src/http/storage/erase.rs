@@ -1,24 +1,30 @@
-//! Turns a person's choice of drives into a Disk and its Erasure. The machine checks the drives again before it erases them.
+//! Turns a person's choice of drives into an Erasure and its Disk or BackupTarget. The machine checks the drives again
+//! before it erases them.
+
+use std::sync::Arc;
 
 use axum::Json;
 use axum::body::Bytes;
 use axum::http::StatusCode;
-use hearth_api::storage::EraseRequest;
+use hearth_agent_client::approvals::Grant;
+use hearth_api::storage::{EraseRequest, erasure_name};
 use hearth_backends::disks::find_confirmed;
 use hearth_controllers::erasure::needed_file_systems;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError};
-use hearth_kinds::{Disk, DiskSpec, Erasure, ErasureSpec};
+use hearth_kinds::backup_target::{DiskLocation, Location};
+use hearth_kinds::{BackupTarget, BackupTargetSpec, Disk, DiskSpec, Erasure, ErasureSpec};
 use hearth_meta::labels::API_VERSION;
 use hearth_meta::node::MAIN;
 use hearth_meta::{OwnerReference, Reason};
 use hearth_wire::ApiError;
 
 use super::{find_uuid, node_of_disk};
+use crate::apps::shared_apps::DISPLAY_NAME;
 use crate::auth::sign_in::{internal, invalid};
 use crate::backups::api_error;
-use crate::http::placed;
 use crate::http::state::{Authorized, ServerAccess};
+use crate::http::{approvals, placed};
 use crate::resource::kind_by_name;
 
 /// `POST /hearth/v1/storage/erase`
@@ -26,43 +32,86 @@ pub(in crate::http) async fn create(
     Authorized(access): Authorized,
     body: Bytes,
 ) -> Result<StatusCode, ApiError> {
-    let Json(EraseRequest { disk: name, drives, encrypted, replacement, node }) =
+    let Json::<EraseRequest>(request) =
         Json::from_bytes(&body).map_err(|error| ApiError::bad_request(error.body_text()))?;
-    let machine = node.filter(|_| !replacement).unwrap_or_else(|| node_of_disk(&access, &name));
-    let node = Some(machine.clone()).filter(|node| node != MAIN);
-    let (store, uuid) = (
-        &access.store().on_node(&machine),
-        if replacement { find_uuid(&access, &name)? } else { new_uuid()? },
-    );
-    let attached = placed::backends(&access, &machine)?.disks.list_drives().await.map_err(api_error)?;
-    let in_use = needed_file_systems(store, replacement.then_some(&uuid));
+    let spec = check_drives(&access, &request).await?;
+    let name = if request.for_backups { erasure_name(&request.disk) } else { request.disk.clone() };
+    let mut erasure = Erasure::new(&name, spec);
+    let owner = if request.for_backups {
+        create_owner(&access, &new_target(&erasure.spec, request.display_name), &erasure).await?
+    } else if request.replacement {
+        prepare_mirror(&access, &request.disk).await?
+    } else {
+        let ErasureSpec { disk, uuid, node, .. } = erasure.spec.clone();
+        let disk = Disk::new(&disk, DiskSpec { uuid: Some(uuid), node, ..DiskSpec::default() });
+        create_owner(&access, &disk, &erasure).await?
+    };
+    // So one approval covers both, and removing the owner withdraws the request.
+    erasure.metadata.owner_references = Some(vec![OwnerReference {
+        api_version: API_VERSION.to_owned(),
+        kind: owner.kind.clone(),
+        name: request.disk,
+        uid: owner.uid().to_owned(),
+        ..OwnerReference::default()
+    }]);
+    let erasure = write(&access, &erasure, false).await?;
+    if let Some(password) = request.password.filter(|_| access.state().mirror().is_some()) {
+        // The grant of the Erasure names the fingerprints that the caller has sent, and so what they were shown.
+        let grants = [Grant::list(&erasure), Grant::list(&owner)].concat();
+        approvals::approve(&access, grants, password).await?;
+    }
+    Ok(StatusCode::NO_CONTENT)
+}
+
+/// Returns what to erase, if the drives are still what the person has confirmed.
+async fn check_drives(access: &ServerAccess, request: &EraseRequest) -> Result<ErasureSpec, ApiError> {
+    let (disk, drives) = (request.disk.clone(), request.drives.clone());
+    let &EraseRequest { encrypted, replacement, for_backups, .. } = request;
+    let machine = match request.node.clone().filter(|_| !replacement) {
+        Some(node) => node,
+        None if for_backups => MAIN.to_owned(),
+        None => node_of_disk(access, &disk),
+    };
+    if for_backups && (drives.len() != 1 || encrypted || replacement || machine != MAIN) {
+        let problem = "needs one drive of the first machine, without encrypted or replacement; backups are encrypted anyway";
+        return Err(invalid("forBackups", problem));
+    }
+    let uuid = if replacement { find_uuid(access, &disk)? } else { new_uuid()? };
+    let attached = placed::backends(access, &machine)?.disks.list_drives().await.map_err(api_error)?;
+    let in_use = needed_file_systems(&access.store().on_node(&machine), replacement.then_some(&uuid));
     for (index, confirmed) in drives.iter().enumerate() {
         find_confirmed(&attached, confirmed, &in_use)
             .map_err(|problem| invalid(&format!("drives[{index}]"), &problem))?;
     }
-    let disk =
-        Disk::new(&name, DiskSpec { uuid: Some(uuid.clone()), node: node.clone(), ..DiskSpec::default() });
-    let mut erasure =
-        Erasure::new(&name, ErasureSpec { disk: name.clone(), uuid, drives, encrypted, replacement, node });
-    let disk = match store.get(&Key::of::<Disk>("", &name)).filter(|_| replacement) {
-        Some(mirror) if mirror.status()["reason"] == Reason::MirrorDegraded.as_str() => {
-            remove_earlier_attempt(&access, &name).await?;
-            mirror
-        }
-        Some(_) => {
-            return Err(invalid("disk", "must be a mirror that lacks a drive; unplug the old drive first"));
-        }
-        None => {
-            write(&access, &disk, true).await?;
-            write(&access, &erasure, true).await?;
-            write(&access, &disk, false).await?
-        }
-    };
-    // So one approval covers both, and removing the Disk withdraws the request.
-    let (api_version, kind, uid) = (API_VERSION.to_owned(), disk.kind.clone(), disk.uid().to_owned());
-    erasure.metadata.owner_references =
-        Some(vec![OwnerReference { api_version, kind, name, uid, ..OwnerReference::default() }]);
-    write(&access, &erasure, false).await.map(|_| StatusCode::NO_CONTENT)
+    let node = Some(machine).filter(|node| node != MAIN);
+    Ok(ErasureSpec { disk, uuid, drives, encrypted, replacement, node })
+}
+
+fn new_target(erasure: &ErasureSpec, display_name: Option<String>) -> BackupTarget {
+    let disk = DiskLocation { uuid: erasure.uuid.clone(), path: "hearth".into() };
+    let location = Location { disk: Some(disk), ..Location::default() };
+    let mut target = BackupTarget::new(&erasure.disk, BackupTargetSpec { location, ..Default::default() });
+    target.metadata.annotations = display_name.map(|name| [(DISPLAY_NAME.to_owned(), name)].into());
+    target
+}
+
+/// Creates nothing if the Erasure would be refused.
+async fn create_owner<K: hearth_meta::Resource>(
+    access: &ServerAccess,
+    owner: &K,
+    erasure: &Erasure,
+) -> Result<Arc<Object>, ApiError> {
+    write(access, owner, true).await?;
+    write(access, erasure, true).await?;
+    write(access, owner, false).await
+}
+
+async fn prepare_mirror(access: &ServerAccess, name: &str) -> Result<Arc<Object>, ApiError> {
+    let mirror = access.store().get(&Key::of::<Disk>("", name));
+    let mirror = mirror
+        .filter(|mirror| mirror.status()["reason"] == Reason::MirrorDegraded.as_str())
+        .ok_or_else(|| invalid("disk", "must be a mirror that lacks a drive; unplug the old drive first"))?;
+    remove_earlier_attempt(access, name).await.map(|()| mirror)
 }
 
 fn new_uuid() -> Result<String, ApiError> {
@@ -75,7 +124,7 @@ async fn write<K: hearth_meta::Resource>(
     access: &ServerAccess,
     new: &K,
     dry_run: bool,
-) -> Result<std::sync::Arc<Object>, ApiError> {
+) -> Result<Arc<Object>, ApiError> {
     let object = Object::from_typed(new);
     let key = object.key();
     access.store().create(object, &access.write_options(dry_run)).await.map_err(|error| refusal(error, &key))

@@ -10,7 +10,7 @@ use crate::test_server::{Answer, ApiClient, app_of};
 
 const FILES: &str = "/hearth/v1/files";
 
-async fn join(home: &Household, name: &str, role: &str) -> ApiClient {
+pub(super) async fn join(home: &Household, name: &str, role: &str) -> ApiClient {
     home.add_person(name, role).await;
     let share = || home.running.store.get(&Key::new("Share", name, name));
     until(|| share().is_some_and(|it| it.status()["summary"] == "Ready")).await;

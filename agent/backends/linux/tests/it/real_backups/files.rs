@@ -134,3 +134,29 @@ async fn long_snapshot_with_unreadable_files_is_marked() {
     let listed = fixture.backends.repositories.list(&target).await.unwrap();
     assert_eq!(Vec::from_iter(listed.iter().map(|it| it.is_incomplete)), [false, true]);
 }
+
+#[tokio::test]
+async fn long_finds_one_path_in_each_snapshot() {
+    let Some(fixture) = Fixture::new() else { return };
+    // A search prints more than is read for this directory.
+    fixture.fill_photos(&format!("{TREE}; mkdir many; cd many; seq -f %0200g 40000 | xargs touch")).await;
+    let target = fixture.open_folder().await;
+    let first = fixture.save_photos(&target).await.snapshot;
+    fixture.shell(&format!("cd {PHOTOS}; echo edit > 2026/edited.jpg; rm -r odd*"));
+    let snapshots = [fixture.save_photos(&target).await.snapshot, first];
+    let (directory, link) = (Some((true, false, 0)), Some((false, true, 0)));
+    let file = |bytes| Some((false, false, bytes));
+    for (path, expected) in [
+        ("2026/edited.jpg", [file(5), file(70_000)]),
+        ("odd [1]*/a?\\ b ", [None, file(70_000)]),
+        ("odd [1]*", [None, directory]),
+        ("many", [directory, directory]),
+        ("link", [link, link]),
+        ("20*", [None, None]),
+    ] {
+        let found = fixture.backends.repositories.find(&target, &snapshots, path).await.unwrap();
+        let found = found.into_iter().map(|it| it.map(|it| (it.is_directory, it.is_special, it.bytes)));
+        assert_eq!(Vec::from_iter(found), expected, "{path}");
+    }
+    assert!(fixture.backends.repositories.find(&target, &snapshots, "../hearth").await.is_err());
+}

@@ -6,8 +6,8 @@ import { t } from '../../texts/texts';
 
 const successTime = ({ status }: BackupTarget) => Date.parse(status?.lastSuccess?.time ?? '') || 0;
 
-/** Leads to the newest backups of the Share's Folder, or to the page that sets backups up. */
-export function EarlierVersions({ folder, path }: { folder: FileShare; path: string }) {
+/** For admins. Leads to the newest backups of the Share's Folder, or to the page that sets backups up. */
+export function BackupsLink({ folder, path }: { folder: FileShare; path: string }) {
   const [name = '', ...steps] = `${folder.folder}/${path}`.split('/').filter(Boolean);
   const item = itemOf('folder', { namespace: folder.namespace, name });
   const connected = useTargets()
@@ -16,7 +16,7 @@ export function EarlierVersions({ folder, path }: { folder: FileShare; path: str
   const source = connected.find(({ spec }) => !spec.exclude?.includes(item)) ?? connected[0];
   return (
     <a href={source ? paths.restore(source.metadata.name, item, steps.join('/')) : paths.backups}>
-      {t.files.earlierVersions}
+      {t.versions.openBackups}
     </a>
   );
 }

@@ -1,0 +1,32 @@
+//! The Restores that the server creates for a person who wants an earlier version of their files.
+//!
+//! Only that person is told how one has ended: it is no issue of the household.
+
+use hearth_engine::{Object, Store};
+use hearth_kinds::{Restore, User};
+
+/// Annotation on such a Restore: the UID of the User, or the name of a caller who is no person.
+pub const REQUESTED_BY: &str = "hearth.dev/requested-by";
+/// Annotation beside it: the UIDs of the Folder, the Share and the User, if any, with commas between them.
+pub const REQUESTED_THROUGH: &str = "hearth.dev/requested-through";
+
+pub fn is_personal(object: &Object) -> bool {
+    object.is::<Restore>() && object.annotation(REQUESTED_BY).is_some()
+}
+
+/// It may have waited for hours, in which the right was taken away or another Folder got the name.
+pub(super) fn check_right(store: &Store, restore: &Restore) -> Result<(), String> {
+    let Some(uids) = restore.metadata.annotations.as_ref().and_then(|all| all.get(REQUESTED_THROUGH)) else {
+        return Ok(());
+    };
+    let objects = uids.split(',').map(|uid| store.by_uid(uid).filter(|it| !it.is_terminating()));
+    let may_write = |share: &Object, user: &Object| {
+        share.spec()["write"].as_array().is_some_and(|names| names.contains(&user.name().into()))
+            && user.typed::<User>().is_ok_and(|user| user.is_active())
+    };
+    match objects.collect::<Option<Vec<_>>>().as_deref() {
+        Some([_, _]) => Ok(()),
+        Some([_, share, user]) if may_write(share, user) => Ok(()),
+        _ => Err("The person who asked for this may no longer change these files".into()),
+    }
+}

@@ -1,0 +1,79 @@
+//! Earlier versions of the files in a Share, under `/hearth/v1/files/SHARE/versions`.
+//!
+//! Members read these, so they name no target, no backup and no other item.
+
+use schemars::JsonSchema;
+use serde::{Deserialize, Serialize};
+
+/// `GET versions?path=&olderThan=`: the backups that have a file or a folder.
+#[derive(Debug, Default, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FileVersions {
+    /// Newest first.
+    pub items: Vec<FileVersion>,
+    /// If older backups were not searched yet, the value of `olderThan` that continues with them.
+    pub older_than: Option<String>,
+    /// Whether some backups could not be reached, so that there may be more.
+    pub is_partial: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct FileVersion {
+    /// Names it in the other requests.
+    pub version: String,
+    pub backed_up_at: String,
+    pub is_folder: bool,
+    /// Zero for a folder.
+    pub bytes: u64,
+    /// When the content of a file was last changed.
+    pub modified_at: Option<String>,
+}
+
+/// `GET versions/entries?path=&version=`: a folder as it was. Folders come first.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct EarlierFolder {
+    pub items: Vec<EarlierEntry>,
+    /// Whether it had more entries than are listed.
+    pub is_truncated: bool,
+}
+
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct EarlierEntry {
+    pub path: String,
+    pub is_folder: bool,
+    /// Zero for a folder.
+    pub bytes: u64,
+    pub modified_at: String,
+    /// Whether nothing has this path today.
+    pub is_deleted: bool,
+}
+
+/// The body of `POST versions/restore`.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase", deny_unknown_fields)]
+pub struct VersionRequest {
+    pub path: String,
+    pub version: String,
+}
+
+/// The answer of `POST versions/restore`, and of `GET versions/restore?id=`.
+#[derive(Debug, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct VersionRestore {
+    pub id: String,
+    pub state: VersionRestoreState,
+}
+
+#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub enum VersionRestoreState {
+    Waiting,
+    Running,
+    Done,
+    /// The backups could not be reached.
+    Unreachable,
+    /// Some or all of the files were not restored. An admin sees why.
+    Failed,
+}

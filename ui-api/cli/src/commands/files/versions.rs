@@ -1,0 +1,139 @@
+//! `hearth files versions`: earlier versions of a file or a folder, from the backups.
+
+use std::time::Duration;
+
+use clap::Args;
+use hearth_api::files::PATH;
+use hearth_api::versions::{
+    EarlierFolder, FileVersion, FileVersions, VersionRequest, VersionRestore, VersionRestoreState,
+};
+use http::Method;
+use serde_json::json;
+
+use super::{size_of, split, url};
+use crate::client::{Client, JSON, parse_answer};
+use crate::commands::backup::seconds;
+use crate::exit::{Exit, Failure};
+use crate::output::Output;
+use crate::output::table::Table;
+use crate::resource::encode;
+
+const POLL_INTERVAL: Duration = Duration::from_millis(500);
+const SHORT_VERSION_LENGTH: usize = 8;
+
+/// List the earlier versions of a file or a folder, or restore one.
+///
+/// They come from the backups, also for what was deleted since. You need the right to change the files.
+#[derive(Debug, Args)]
+#[command(
+    after_help = "Examples:\n  hearth files versions photos/2025/beach.jpg\n  hearth files versions photos/2025 --show latest\n  hearth files versions photos/2025/beach.jpg --restore 7e9d5279"
+)]
+pub(super) struct Versions {
+    /// A share and a path in it.
+    path: String,
+    /// List what the folder held in this version, or in the `latest`.
+    #[arg(long, value_name = "VERSION", conflicts_with = "restore")]
+    show: Option<String>,
+    /// Restore this version, or the `latest`. A file that has changed since stays beside it.
+    #[arg(long, value_name = "VERSION")]
+    restore: Option<String>,
+}
+
+pub(super) async fn run(
+    Versions { path, show, restore }: Versions,
+    client: &Client,
+    out: &Output,
+) -> Result<(), Failure> {
+    let wanted = show.as_deref().or(restore.as_deref());
+    let is_wanted =
+        |it: &FileVersion| wanted.is_some_and(|id| id == "latest" || id == short(it) || id == it.version);
+    let mut all: FileVersions = parse_answer(&client.get(&url(&path, "versions")).await?)?;
+    while let Some(time) = all.older_than.take().filter(|_| !all.items.iter().any(is_wanted)) {
+        let older = client.get(&format!("{}&olderThan={}", url(&path, "versions"), encode(&time))).await?;
+        let FileVersions { items, older_than, is_partial } = parse_answer(&older)?;
+        all.items.extend(items);
+        (all.older_than, all.is_partial) = (older_than, all.is_partial || is_partial);
+    }
+    if all.is_partial {
+        out.note(
+            "some backups cannot be reached now, so there may be more versions; their disk may be unplugged",
+        );
+    }
+    let Some(wanted) = wanted else {
+        print(&all, out);
+        return Ok(());
+    };
+    let chosen = all.items.iter().find(|it| is_wanted(it)).ok_or_else(|| {
+        Failure::new(Exit::NotFound, format!("{path} has no version {wanted}"))
+            .hint("list them without --show and --restore")
+    })?;
+    if restore.is_some() {
+        bring_back(&path, chosen, client, out).await
+    } else {
+        list(&path, chosen, client, out).await
+    }
+}
+
+fn short(version: &FileVersion) -> &str {
+    version.version.get(..SHORT_VERSION_LENGTH).unwrap_or(&version.version)
+}
+
+fn print(all: &FileVersions, out: &Output) {
+    out.answer(json!(all));
+    let mut table = Table::new(&["VERSION", "BACKED UP", "SIZE", "CHANGED"]);
+    for it in &all.items {
+        let size = if it.is_folder { "-".into() } else { size_of(it.bytes) };
+        let changed = it.modified_at.as_deref().map_or("-".into(), seconds);
+        table.push(vec![short(it).into(), seconds(&it.backed_up_at), size, changed]);
+    }
+    if table.is_empty() {
+        return out.note("no backup has it");
+    }
+    table.lines(out).iter().for_each(|line| out.line(line));
+}
+
+async fn list(path: &str, chosen: &FileVersion, client: &Client, out: &Output) -> Result<(), Failure> {
+    if !chosen.is_folder {
+        return Err(Failure::usage(format!("{path} is a file")).hint("get it back with --restore"));
+    }
+    let answer =
+        client.get(&format!("{}&version={}", url(path, "versions/entries"), encode(&chosen.version))).await?;
+    let EarlierFolder { items, is_truncated } = parse_answer(&answer)?;
+    for entry in items {
+        let (size, end) = if entry.is_folder { (String::new(), "/") } else { (size_of(entry.bytes), "") };
+        out.line(&format!(
+            "{size:>10}  {}{end}{}",
+            entry.path,
+            if entry.is_deleted { "  (deleted since)" } else { "" }
+        ));
+    }
+    if is_truncated {
+        out.note("the folder had more entries than are listed");
+    }
+    out.answer(answer);
+    Ok(())
+}
+
+async fn bring_back(path: &str, chosen: &FileVersion, client: &Client, out: &Output) -> Result<(), Failure> {
+    let (share, inside) = split(path);
+    let route = format!("{PATH}/{}/versions/restore", encode(share));
+    let request = VersionRequest { path: inside.into(), version: chosen.version.clone() };
+    let mut restore: VersionRestore =
+        parse_answer(&client.send(Method::POST, &route, JSON, &json!(request)).await?)?;
+    while matches!(restore.state, VersionRestoreState::Waiting | VersionRestoreState::Running) {
+        tokio::time::sleep(POLL_INTERVAL).await;
+        restore = parse_answer(&client.get(&format!("{route}?id={}", encode(&restore.id))).await?)?;
+    }
+    let problem = match restore.state {
+        VersionRestoreState::Done => {
+            out.line(&format!("{path} is restored from {}", seconds(&chosen.backed_up_at)));
+            out.note("files that had changed since are kept, with before-restore in their names");
+            out.answer(json!(restore));
+            return Ok(());
+        }
+        VersionRestoreState::Unreachable => "the backups cannot be reached now; their disk may be unplugged",
+        _ => "some or all of it was not restored",
+    };
+    Err(Failure::new(Exit::Unhealthy, problem)
+        .hint(format!("an admin sees why with `hearth why restore/{}`", restore.id)))
+}

@@ -1,0 +1,30 @@
+/** Earlier versions of the files in a shared folder. */
+export const versions = {
+  title: (name: string) => `Earlier versions of ${name}`,
+  lead: 'They come from the backups. Restoring deletes nothing: a file that has changed since stays beside the restored one.',
+  file: (size: string, time: string) => `${size}, changed ${time}`,
+  open: 'Open',
+  older: 'Search older backups',
+  back: 'Back',
+  asOf: (name: string, time: string) => `${name} as of ${time}`,
+  allOf: (name: string) => `all of ${name}`,
+  deleted: 'Deleted since.',
+  truncated: 'The folder had more entries than are listed.',
+  none: 'No backup has it',
+  noneHint: 'It may be newer than the last backup, or this folder is not backed up. An admin can tell you.',
+  partial: 'Some backups cannot be reached now, so there may be more versions. Their disk may be unplugged.',
+  notListed: 'The earlier versions cannot be shown',
+  restoring: (name: string) => `Restoring ${name}. It goes on if you close this.`,
+  restored: (name: string) => `${name} is back. Files that had changed since have “before-restore” in their names.`,
+  notRestored: (name: string) => `Could not restore ${name}`,
+  openBackups: 'Open the backups',
+  problems: {
+    BackupsUnreachable: 'The backups cannot be reached now. Their disk may be unplugged, so ask an admin.',
+    Failed:
+      'Some or all of it did not come back. Try another version, or ask an admin, who sees why on the page Backups.',
+    NotFound: 'This version is no longer there, or the folder is no longer shared with you.',
+    NothingToRestore: 'The folder was empty then.',
+    TooManyEntries: 'The folder had too many entries to restore at once. Restore some of them, or ask an admin.',
+    TooManyRequests: 'Other files are still being looked up or restored. Try again when they are back.',
+  } as Record<string, string>,
+};

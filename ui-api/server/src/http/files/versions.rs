@@ -1,0 +1,137 @@
+//! Earlier versions of the files that a person may change today, from the backups of the Share's Folder.
+//!
+//! `history` decides which backups those are, `restore` gets files back, and `turns` limits the work.
+
+use std::collections::BTreeSet;
+
+use axum::routing::get;
+use axum::{Extension, Json, Router};
+use hearth_api::versions::{EarlierEntry, EarlierFolder, FileVersion, FileVersions};
+use hearth_backends::files::{FileRef, Order, Page};
+use hearth_backends::repositories::{MAX_ENTRIES, SavedFile, SavedItem};
+use hearth_meta::Timestamp;
+use hearth_wire::ApiError;
+use serde::Deserialize;
+
+use super::share::OpenShare;
+use super::{Params, refusal};
+use crate::http::state::ServerAuthorizer;
+
+mod history;
+mod restore;
+mod turns;
+
+use history::{History, unreachable};
+use turns::Turns;
+
+pub(super) fn routes() -> Router<ServerAuthorizer> {
+    Router::new()
+        .route("/versions", get(list))
+        .route("/versions/entries", get(list_entries))
+        .route("/versions/restore", get(restore::show).post(restore::create))
+        .layer(Extension(Turns::default()))
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default, rename_all = "camelCase")]
+struct VersionQuery {
+    path: String,
+    version: String,
+    older_than: Option<String>,
+}
+
+async fn list(
+    share: OpenShare,
+    Extension(turns): Extension<Turns>,
+    Params(query): Params<VersionQuery>,
+) -> Result<Json<FileVersions>, ApiError> {
+    let at = share.locate(&query.path, false)?;
+    let older_than = query.older_than.map(|text| text.parse::<Timestamp>()).transpose();
+    let older_than =
+        older_than.map_err(|_| ApiError::bad_request("olderThan must be the value of an earlier answer"))?;
+    turns.run(share, move |share| async move { search(&share, &at, older_than).await }).await.map(Json)
+}
+
+async fn search(
+    share: &OpenShare,
+    at: &FileRef,
+    older_than: Option<Timestamp>,
+) -> Result<FileVersions, ApiError> {
+    let (mut found, mut searched_until, mut answers) = (Vec::new(), None, Vec::new());
+    for target in history::list_targets(share) {
+        let answer = async {
+            let mut history = History::load(share, target).await?;
+            history.snapshots.retain(|it| older_than.is_none_or(|time| it.time.0 < time));
+            let files = history.find(&history.snapshots, at).await?;
+            if files.len() < history.snapshots.len() {
+                searched_until =
+                    searched_until.max(history.snapshots[..files.len()].last().map(|it| it.time.0));
+            }
+            found.extend(history.snapshots.into_iter().zip(files).filter_map(|(it, file)| Some((it, file?))));
+            Ok::<(), ApiError>(())
+        };
+        answers.push(answer.await.is_ok());
+    }
+    let is_partial = answers.contains(&false);
+    if is_partial && !answers.contains(&true) {
+        return Err(unreachable());
+    }
+    // What other targets have from before then is part of the next answer.
+    found.retain(|(saved, _)| searched_until.is_none_or(|time| saved.time.0 >= time));
+    found.sort_by_key(|(saved, _)| std::cmp::Reverse(saved.time.0));
+    let items = found.into_iter().map(describe).collect();
+    Ok(FileVersions { items, older_than: searched_until.map(|time| time.to_string()), is_partial })
+}
+
+fn describe((saved, file): (SavedItem, SavedFile)) -> FileVersion {
+    FileVersion {
+        version: saved.snapshot,
+        backed_up_at: saved.time.0.to_string(),
+        is_folder: file.is_directory,
+        bytes: file.bytes,
+        modified_at: (!file.is_directory).then(|| file.modified_at.0.to_string()),
+    }
+}
+
+async fn list_entries(
+    share: OpenShare,
+    Extension(turns): Extension<Turns>,
+    Params(query): Params<VersionQuery>,
+) -> Result<Json<EarlierFolder>, ApiError> {
+    let at = share.locate(&query.path, false)?;
+    turns.run(share, |share| async move { browse(&share, &at, &query.version).await }).await.map(Json)
+}
+
+async fn browse(share: &OpenShare, at: &FileRef, version: &str) -> Result<EarlierFolder, ApiError> {
+    let (history, saved) = History::locate(share, version).await?;
+    let mut files = history.browse(&saved, at).await?;
+    let is_truncated = files.len() > MAX_ENTRIES;
+    files.retain(history::is_shown);
+    files.sort_by_key(|file| !file.is_directory);
+    let present = list_names(share, at).await?;
+    let entry = |file: SavedFile| {
+        Some(EarlierEntry {
+            path: at.path.join(&file.name).ok()?.as_str().to_owned(),
+            is_folder: file.is_directory,
+            bytes: file.bytes,
+            modified_at: file.modified_at.0.to_string(),
+            is_deleted: !present.contains(&file.name),
+        })
+    };
+    Ok(EarlierFolder { items: files.into_iter().filter_map(entry).collect(), is_truncated })
+}
+
+/// The names in a folder today.
+async fn list_names(share: &OpenShare, at: &FileRef) -> Result<BTreeSet<String>, ApiError> {
+    let (mut names, mut offset) = (BTreeSet::new(), 0);
+    loop {
+        let page = Page { offset, limit: usize::MAX, order: Order::default(), is_descending: false };
+        let listing = share.backends.files.list(at, page).await.map_err(refusal)?.unwrap_or_default();
+        let is_empty = listing.entries.is_empty();
+        offset += listing.entries.len();
+        names.extend(listing.entries.into_iter().map(|entry| entry.name));
+        if is_empty || offset >= listing.total {
+            return Ok(names);
+        }
+    }
+}

@@ -1,0 +1,170 @@
+//! The backups of a Share's Folder on one target, read only inside the Share's directory.
+//!
+//! What a target says about a failure may name its place, so callers get one sentence for all of that.
+
+use std::sync::Arc;
+
+use axum::http::StatusCode;
+use hearth_backends::files::{FilePath, FileRef};
+use hearth_backends::repositories::{SavedFile, SavedItem, Series, Target};
+use hearth_backends::{BackendError, Repositories};
+use hearth_controllers::backups::{find_series, find_target};
+use hearth_engine::Query;
+use hearth_kinds::BackupTarget;
+use hearth_kinds::backup::Item;
+use hearth_wire::ApiError;
+
+use crate::http::files::share::OpenShare;
+
+pub(super) struct History {
+    repositories: Arc<dyn Repositories>,
+    pub(super) target_name: String,
+    target: Target,
+    /// Newest first.
+    pub(super) snapshots: Vec<SavedItem>,
+}
+
+pub(super) fn unreachable() -> ApiError {
+    let message = "the backups cannot be reached now; their disk may be unplugged, so ask an admin";
+    ApiError::new(StatusCode::SERVICE_UNAVAILABLE, "BackupsUnreachable", message)
+}
+
+pub(super) fn no_version() -> ApiError {
+    ApiError::new(StatusCode::NOT_FOUND, "NotFound", "there is no such earlier version; list them again")
+}
+
+fn hide(error: &BackendError) -> ApiError {
+    tracing::info!(%error, "cannot read earlier versions");
+    unreachable()
+}
+
+/// The path from the top of the Folder.
+pub(super) fn path_in_folder(at: &FileRef) -> String {
+    Vec::from_iter([&*at.subfolder, at.path.as_str()].into_iter().filter(|it| !it.is_empty())).join("/")
+}
+
+/// Like the present files, without links and recycle bins.
+pub(super) fn is_shown(file: &SavedFile) -> bool {
+    !file.is_special && !FilePath::is_reserved(&file.name)
+}
+
+/// The names of the targets that were ever opened. Those at the machine answer faster, and come first.
+pub(super) fn list_targets(share: &OpenShare) -> Vec<String> {
+    let mut targets = share.store().list(&Query::of::<BackupTarget>()).items;
+    targets.retain(|it| it.status()["repositoryId"].is_string() && !it.is_terminating());
+    targets.sort_by_key(|it| it.spec()["disk"].is_null() && it.spec()["folder"].is_null());
+    targets.iter().map(|it| it.name().to_owned()).collect()
+}
+
+/// Keeps the snapshots of this very Folder. `all` is sorted by time, and the result begins with the newest.
+fn select(all: &[SavedItem], series: &Series) -> Vec<SavedItem> {
+    // A Folder that came back with its home has kept its UID, so what the old machine saved of it is its own too.
+    let is_own = |it: &SavedItem| series.contains(it) || it.label.uid.is_some() && it.label.uid == series.uid;
+    let of_item = Vec::from_iter(all.iter().rev().filter(|it| it.label.item == series.item));
+    // A Restore names the backup and not the snapshot, so the name must lead to this snapshot and never to a stranger's.
+    let is_offered = |it: &&&SavedItem| {
+        let mut namesakes = of_item.iter().filter(|other| other.label.backup == it.label.backup).peekable();
+        namesakes.peek().is_some_and(|newest| newest.snapshot == it.snapshot)
+            && namesakes.all(|other| is_own(other))
+    };
+    of_item.iter().filter(is_offered).map(|it| (*it).clone()).collect()
+}
+
+impl History {
+    pub(super) async fn load(share: &OpenShare, target_name: String) -> Result<Self, ApiError> {
+        let key = share.folder.key();
+        let item = Item::Folder { namespace: key.namespace, name: key.name }.to_string();
+        let series =
+            find_series(share.store(), &item).filter(|it| it.uid.as_deref() == Some(share.folder.uid()));
+        let (_, target) = find_target(share.store(), &target_name).map_err(|_| unreachable())?;
+        let repositories = share.backends.repositories.clone();
+        let all = repositories.list(&target).await.map_err(|error| hide(&error))?;
+        let snapshots = series.map(|series| select(&all, &series)).unwrap_or_default();
+        Ok(Self { repositories, target_name, target, snapshots })
+    }
+
+    /// A snapshot of anything else looks like one that does not exist.
+    pub(super) async fn locate(share: &OpenShare, version: &str) -> Result<(Self, SavedItem), ApiError> {
+        let mut failure = no_version();
+        for target in list_targets(share) {
+            match Self::load(share, target).await {
+                Ok(history) => {
+                    if let Some(saved) = history.snapshots.iter().find(|it| it.snapshot == version).cloned() {
+                        return Ok((history, saved));
+                    }
+                }
+                Err(error) => failure = error,
+            }
+        }
+        Err(failure)
+    }
+
+    /// See [`Repositories::find`].
+    pub(super) async fn find(
+        &self,
+        snapshots: &[SavedItem],
+        at: &FileRef,
+    ) -> Result<Vec<Option<SavedFile>>, ApiError> {
+        let path = path_in_folder(at);
+        if path.is_empty() {
+            let top = |it: &SavedItem| SavedFile {
+                name: String::new(),
+                is_directory: true,
+                is_special: false,
+                bytes: 0,
+                modified_at: it.time.clone(),
+            };
+            return Ok(snapshots.iter().map(top).map(Some).collect());
+        }
+        let ids = Vec::from_iter(snapshots.iter().map(|it| it.snapshot.clone()));
+        let files = self.repositories.find(&self.target, &ids, &path).await.map_err(|error| hide(&error))?;
+        Ok(files.into_iter().map(|file| file.filter(is_shown)).collect())
+    }
+
+    pub(super) async fn get(&self, saved: &SavedItem, at: &FileRef) -> Result<SavedFile, ApiError> {
+        self.find(std::slice::from_ref(saved), at).await?.pop().flatten().ok_or_else(no_version)
+    }
+
+    pub(super) async fn browse(&self, saved: &SavedItem, at: &FileRef) -> Result<Vec<SavedFile>, ApiError> {
+        match self.repositories.browse(&self.target, &saved.snapshot, &path_in_folder(at)).await {
+            Ok(files) if !files.is_empty() => Ok(files),
+            // Only a search tells a directory that is absent from one that cannot be read.
+            _ if !self.get(saved, at).await?.is_directory => Err(no_version()),
+            other => other.map_err(|error| hide(&error)),
+        }
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use hearth_backends::repositories::{SavedItem, Series};
+    use serde_json::json;
+
+    #[test]
+    fn offers_only_snapshots_of_this_very_folder() {
+        let saved = |(snapshot, day, home, uid, backup): (&str, u8, &str, Option<&str>, &str)| {
+            let label = json!({ "home": home, "backup": backup, "item": "folder/ben/files", "uid": uid });
+            let time = format!("2026-01-{day:02}T00:00:00Z");
+            let item = json!({ "label": label, "snapshot": snapshot, "time": time, "bytes": 0, "files": 0, "is_incomplete": false });
+            serde_json::from_value::<SavedItem>(item).unwrap()
+        };
+        let all = [
+            ("of a removed person", 1, "new", Some("former"), "a"),
+            ("without a UID, from before the folder", 2, "new", None, "b"),
+            ("old machine", 3, "old", Some("ben"), "c"),
+            ("without a UID, of another machine", 11, "old", None, "d"),
+            ("without a UID", 12, "new", None, "e"),
+            ("its name is also a stranger's", 13, "new", Some("ben"), "a"),
+            ("saved again after a crash", 14, "new", Some("ben"), "f"),
+            ("newest", 15, "new", Some("ben"), "f"),
+        ];
+        let since = serde_json::from_value(json!("2026-01-10T00:00:00Z")).unwrap();
+        let series =
+            Series { home: "new".into(), item: "folder/ben/files".into(), uid: Some("ben".into()), since };
+        let offered = super::select(&all.map(saved), &series);
+        assert_eq!(
+            Vec::from_iter(offered.iter().map(|it| &it.snapshot)),
+            ["newest", "without a UID", "old machine"]
+        );
+    }
+}
