@@ -1,10 +1,9 @@
 /** What a target needs from a person, each in a row with the button that does it. */
-import type { ReactNode } from 'react';
+import { type ReactNode, useState } from 'react';
 import { enterKey, retryTarget } from '../../api/backup-targets';
 import type { BackupTarget } from '../../api/resources';
 import { usePendingErasure } from '../../api/storage';
-import { SheetButton } from '../../components/sheet-button';
-import { useAction } from '../../components/use-action';
+import { useAction, useConnectionReason } from '../../components/use-action';
 import { Row } from '../../kinds/app/updates/rows';
 import { capitalise } from '../../lib/field-name';
 import { paths } from '../../paths';
@@ -27,13 +26,22 @@ interface TargetProps {
   target: BackupTarget;
 }
 
+interface NoticeProps extends TargetProps {
+  onOpen: (sheet: 'place' | 'key') => void;
+}
+
 export function TargetNotices({ target }: TargetProps) {
   const { repositoryId, keyConfirmedAt, reason } = target.status ?? {};
   // A target has one reason at a time, and a failed backup must not hide that the key is not saved.
   const needsKeySaved = repositoryId && (!keyConfirmedAt || reason === 'BackupKeyUnconfirmed');
+  // A row disappears whenever Hearth tries the place again, and must not take a half-filled sheet with it.
+  const [sheet, setSheet] = useState<'place' | 'key'>();
+  const onClose = () => setSheet(undefined);
   return (
     <>
-      <MainNotice target={target} />
+      <MainNotice target={target} onOpen={setSheet} />
+      {sheet === 'place' && <PlaceSheet {...{ target, onClose }} />}
+      {sheet === 'key' && <EnterKeySheet {...{ target, onClose }} />}
       {needsKeySaved && (
         <ReasonRow target={target} reason="BackupKeyUnconfirmed">
           <a className="btn main" href={paths.backupKey(target.metadata.name)}>
@@ -45,7 +53,8 @@ export function TargetNotices({ target }: TargetProps) {
   );
 }
 
-function MainNotice({ target }: TargetProps) {
+function MainNotice({ target, onOpen }: NoticeProps) {
+  const unavailable = useConnectionReason();
   const { reason, repositoryId, message } = target.status ?? {};
   const erasure = usePendingErasure(repositoryId ? undefined : target.spec.disk?.uuid);
   if (erasure) return <ErasureRow erasure={erasure} actions={<ContinueLink target={target} />} />;
@@ -72,16 +81,16 @@ function MainNotice({ target }: TargetProps) {
     case 'BackupKeyRequired':
       return (
         <ReasonRow {...{ target, reason }}>
-          <SheetButton look="main" sheet={(onClose) => <EnterKeySheet {...{ target, onClose }} />}>
+          <Button look="main" unavailable={unavailable} onClick={() => onOpen('key')}>
             {texts.key.enter}
-          </SheetButton>
+          </Button>
         </ReasonRow>
       );
     case 'BackupFailed':
     case 'BackupOverdue':
       return <ReasonRow {...{ target, reason, message }} />;
     default:
-      return <UnavailableRow target={target} reason={reason} />;
+      return <UnavailableRow {...{ target, reason, onOpen }} />;
   }
 }
 
@@ -105,7 +114,7 @@ function ReasonRow({ target, reason, message, more, children }: ReasonRowProps) 
   );
 }
 
-function UnavailableRow({ target, reason }: TargetProps & { reason: string }) {
+function UnavailableRow({ target, reason, onOpen }: NoticeProps & { reason: string }) {
   const retry = useAction(() => retryTarget(target));
   const { message, sshPublicKey } = target.status ?? {};
   const more = (
@@ -127,9 +136,9 @@ function UnavailableRow({ target, reason }: TargetProps & { reason: string }) {
       <Button unavailable={retry.unavailable} onClick={() => retry.run()}>
         {retry.isAsked ? t.shell.asked(t.shell.tryAgain) : t.shell.tryAgain}
       </Button>
-      <SheetButton look="plain" sheet={(onClose) => <PlaceSheet {...{ target, onClose }} />}>
+      <Button look="plain" unavailable={retry.unavailable} onClick={() => onOpen('place')}>
         {texts.target.changePlace}
-      </SheetButton>
+      </Button>
     </ReasonRow>
   );
 }

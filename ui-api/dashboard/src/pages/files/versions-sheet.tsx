@@ -120,10 +120,10 @@ function EarlierFolder(props: ListProps & { opened: FileVersion; onBack: () => v
       <Button autoFocus look="link" onClick={() => (path === props.path ? onBack() : setPath(parentOf(path)))}>
         {texts.back}
       </Button>
-      <header>
+      <div className="versions-head">
         <h3>{texts.asOf(name, when(opened.backedUpAt))}</h3>
         {entries.length > 0 && restoreButton(path, opened.version, texts.allOf(name))}
-      </header>
+      </div>
       {!data && !error && <Loading />}
       {error && <Failure title={texts.notListed} error={explain(error)} onRetry={() => void refetch()} />}
       {data && entries.length === 0 && <p>{texts.problems.NothingToRestore}</p>}
