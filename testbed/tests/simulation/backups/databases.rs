@@ -32,7 +32,7 @@ fn write_note(simulation: &Running, text: &str) {
 /// Lets the job fail that the request starts, and returns its command.
 fn fail_dump(simulation: &mut Running, request: &Value) -> Value {
     let name = child_name("one", "db-data");
-    let in_docker = format!("hearth-household_{name}");
+    let in_docker = format!("hearth_household_{name}");
     simulation
         .machine
         .set_behaviour(&in_docker, Behaviour::Exits { after: Duration::from_secs(100), code: 12 });
