@@ -19,6 +19,12 @@ const HEARTH: &str = env!("CARGO_BIN_EXE_hearth");
 /// Each with the directory of its server.
 const RELEASES: [(&str, &str); 3] =
     [("aa934a7", "data"), ("62fcddb", "data/server"), ("80deae0f", "data/server")];
+/// Only checks of the recorded machine's further disks have these fields, and the fake machine lacks those disks.
+const OF_DISKS: [&str; 3] = [
+    "hearth+v1+doctor.checks.subject",
+    "hearth+v1+doctor.checks.affects",
+    "hearth+v1+doctor.checks.isUnknown",
+];
 
 fn run(command: &mut Command) -> String {
     let output = command.output().unwrap();
@@ -161,7 +167,9 @@ fn answers_keep_their_fields() {
             let recorded =
                 fields_of(std::fs::read_to_string(record.path().join("answers").join(&name)).unwrap());
             let current = fields_of(server.curl(&name.replace('+', "/"), &[]));
-            assert_eq!(Vec::from_iter(recorded.difference(&current)), [""; 0], "lost since {release}");
+            let is_expected = |path: &&String| !OF_DISKS.iter().any(|start| path.starts_with(start));
+            let lost = Vec::from_iter(recorded.difference(&current).filter(is_expected));
+            assert_eq!(lost, [""; 0], "lost since {release}");
         }
     }
 }
