@@ -14,7 +14,7 @@ const USB = {
   apiVersion: 'hearth.dev/v1',
   kind: 'BackupTarget',
   metadata: { name: 'usb' },
-  spec: { folder: '/mnt/usb/hearth' },
+  spec: { disk: { uuid: '3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13' } },
 };
 
 const press = (page: Page, name: string) => page.getByRole('button', { name, exact: true }).click();

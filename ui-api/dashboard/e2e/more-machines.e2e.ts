@@ -50,7 +50,8 @@ test('the app of a lost machine is restored, and the machine removed', { tag: '@
   await setAttic(server, 'Connected');
   await server.apply(webApp('notes').replace('"spec":{', '"spec":{"node":"attic",'));
   await server.cli('wait', 'app/notes');
-  const target = { kind: 'BackupTarget', metadata: { name: 'usb' }, spec: { folder: '/mnt/usb/hearth' } };
+  const disk = { uuid: '3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13' };
+  const target = { kind: 'BackupTarget', metadata: { name: 'usb' }, spec: { disk } };
   await server.apply(JSON.stringify({ apiVersion: 'hearth.dev/v1', ...target }));
   await expect(page.getByRole('region', { name: 'Backups' })).toContainText('Last backup');
 
