@@ -293,7 +293,7 @@ test('photos beside their only backup are not green, nor after that drive is pul
       await expect(heading(anna)).toContainText('A backup is missing.');
       await expect(anna.getByRole('main').locator('.ready')).toHaveCount(0);
       expect(await server.run('hearth backup status')).toMatch(/folder\/photos +Missing/);
-      expect(JSON.parse(await server.run('hearth status -o json')).lastBackup).toBeNull();
+      expect(JSON.parse(await server.run('hearth status -o json 2>/dev/null')).lastBackup).toBeNull();
     });
   }),
 );
