@@ -112,7 +112,7 @@ async function interruptAndCancel({ anna, server }: Home, device: string): Promi
   await expect(sheet).toContainText(`(${device}) is erased`);
   await expect(sheet).not.toContainText(UUID);
   await shoot(anna, 'wrong password');
-  await server.run('systemctl restart hearth-agent; docker restart hearth-server');
+  await server.run('docker restart hearth-server; systemctl restart hearth-agent');
   await expectStatus(server, 'erasure/backups-usb-2', 'NeedsYou ApprovalRequired');
   await anna.goto(`${DASHBOARD}/backups`);
   await anna.getByRole('link', { name: 'Continue the set-up' }).click(SLOW);
