@@ -3,6 +3,7 @@
 //! - `target` connects a BackupTarget, schedules its Backups and restore tests, and says whether the home is safe.
 //! - `backup` and `restore` are procedures: series of phases that `procedure` drives and records in the status.
 //! - `description` is what an item holds besides its data, and `home` which objects belong to the item `home`.
+//! - `choice` says which backup a restore takes, and `missing_files` keeps what still waits for one out of backups.
 //! - `joined`, `relay` and `lost` are for items on other machines than the first.
 
 use std::collections::BTreeMap;
@@ -20,10 +21,12 @@ use crate::machines::Machines;
 use crate::typed::ResourceExt;
 
 mod backup;
+pub mod choice;
 mod description;
 mod home;
 mod joined;
 mod lost;
+mod missing_files;
 pub mod personal;
 mod procedure;
 mod relay;

@@ -14,7 +14,7 @@ import {
 } from '../../ui-api/dashboard/e2e/household';
 import type { Page } from '../../ui-api/dashboard/e2e/playwright';
 import { docker, HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
-import { DISK_UUID, installHearth, setUpBackups, withBackupDisk } from './backups';
+import { DISK_UUID, installHearth, restoreInBrowser, setUpBackups, withBackupDisk } from './backups';
 import type { Box } from './box';
 import { apply, type Boxes, containersOf, expectStatus, timed, withBoxes } from './home';
 import { openGitea } from './real-apps/gitea';
@@ -87,7 +87,7 @@ test('Gitea is backed up while it is written to, and returns from the first-run 
     });
     const anna = await openDashboard(boxes);
     await timed('people return', () => restoreInBrowser(anna, code, key));
-    await timed('files and apps return', () => expectOnlyFilmsToFail(server));
+    await timed('files and apps return', () => expectOnlyFilmsToWait(server));
     await timed('every commit is there', async () => {
       await eventually(async () => expect(await inMedia(laptop, 'get letter.txt -')).toContain(LETTER));
       await eventually(() => gitea.version());
@@ -156,27 +156,14 @@ async function fillHome(boxes: Boxes): Promise<void> {
   for (const note of ['bread', 'milk']) await eventually(() => laptop.run(`${GET_NOTES}?add=${note}`));
 }
 
-async function restoreInBrowser(page: Page, code: string, key: string): Promise<void> {
-  await press(page, 'Restore from a backup');
-  // The form for a new home has a field of the same name.
-  await expect(page.getByRole('button', { name: 'Continue' })).toBeVisible();
-  await page.getByLabel('Setup code').fill(code);
-  await press(page, 'Continue');
-  await expect(page.getByLabel('Disk', { exact: true })).toContainText('Backups');
-  await page.getByLabel('Key of the backups').fill(key);
-  await press(page, 'Find my backups');
-  await press(page, 'Restore my home');
-  await expect(page.getByText('Sign in with your old password')).toBeVisible();
-}
-
-/** The folder with a path of its own fails, because no approval returns. */
-async function expectOnlyFilmsToFail(server: Box): Promise<void> {
+/** The folder with a path of its own waits, because no approval returns. */
+async function expectOnlyFilmsToWait(server: Box): Promise<void> {
   const read = async () => JSON.parse(await server.run('hearth get restore/restored -o json')).status;
-  await eventually(async () => expect((await read()).phase).toMatch(/^(Succeeded|Failed)/));
+  await eventually(async () => expect((await read()).message).toContain('must approve'));
   const items: { item: string; phase: string }[] = (await read()).items;
   expect(items).toContainEqual(expect.objectContaining({ item: 'app/gitea', phase: 'Succeeded' }));
   expect(items.filter(({ phase }) => phase !== 'Succeeded')).toEqual([
-    expect.objectContaining({ item: 'folder/films', message: expect.stringContaining('must approve') }),
+    expect.objectContaining({ item: 'folder/films', phase: 'Pending' }),
   ]);
 }
 
@@ -210,7 +197,8 @@ async function expectPrivilegesToWait(server: Box): Promise<void> {
   await server.run('test ! -s /etc/hearth/ssh-keys/cleo; test ! -e /mnt/films/film');
   await server.run('mkdir -p /mnt/films; hearth agent approve folder/films --yes');
   await expectStatus(server, 'folder/films', 'Ready');
-  expect(await server.run('hearth backup restore folder/films >/dev/null 2>&1; cat /mnt/films/film')).toBe('a film');
+  await expectStatus(server, 'restore/restored', 'Ready');
+  expect(await server.run('cat /mnt/films/film')).toBe('a film');
 }
 
 async function expectKeyHiddenFromServer(server: Box, key: string): Promise<void> {

@@ -3,8 +3,8 @@ import { mkdtempSync, rmSync } from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect } from '../../ui-api/dashboard/e2e/browser';
-import { DASHBOARD, eventually } from '../../ui-api/dashboard/e2e/household';
-import type { LaunchOptions } from '../../ui-api/dashboard/e2e/playwright';
+import { DASHBOARD, eventually, press } from '../../ui-api/dashboard/e2e/household';
+import type { LaunchOptions, Page } from '../../ui-api/dashboard/e2e/playwright';
 import { run } from '../../ui-api/dashboard/e2e/server';
 import type { Box } from './box';
 import { type Boxes, expectStatus, SERVER_DATA, withBoxes } from './home';
@@ -58,4 +58,18 @@ export async function setUpBackups(server: Box): Promise<string> {
     expect(await server.run("hearth get backuptarget/usb -o 'jsonpath={.status.lastSuccess.time}'")).not.toBe(''),
   );
   return key;
+}
+
+export async function restoreInBrowser(page: Page, code: string, key: string): Promise<void> {
+  await press(page, 'Restore from a backup');
+  // The form for a new home has a field of the same name.
+  await expect(page.getByRole('button', { name: 'Continue' })).toBeVisible();
+  await page.getByLabel('Setup code').fill(code);
+  await press(page, 'Continue');
+  await expect(page.getByLabel('Disk', { exact: true })).toContainText('Backups');
+  await page.getByLabel('Key of the backups').fill(key);
+  await press(page, 'Find my backups');
+  await expect(page.getByLabel('Backup', { exact: true })).toContainText('another server (');
+  await press(page, 'Restore my home');
+  await expect(page.getByText('Sign in with your old password')).toBeVisible();
 }

@@ -257,6 +257,9 @@ pub struct Report {
     pub added_bytes: u64,
     /// Some of the files that could not be read or written, with the reasons.
     pub unreadable: Vec<String>,
+    /// How many of those are selected paths that the backup does not have.
+    #[serde(default)]
+    pub absent_paths: usize,
     /// How many changed files were kept beside the restored ones.
     pub kept_files: u64,
     pub description: Option<String>,

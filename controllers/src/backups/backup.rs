@@ -29,7 +29,7 @@ use hearth_meta::{CommonStatus, ObjectRef, Reason};
 use super::description::Description;
 use super::procedure::{Halt, Phase, Procedure};
 use super::waits::{is_stopped, not_stopped, wait_for_stop, wait_for_target};
-use super::{Home, find_target, home, joined, lost, relay};
+use super::{Home, find_target, home, joined, missing_files, relay};
 use crate::app::databases::find_unsaved;
 use crate::folder::{find_problem, folder_ref};
 use crate::typed::ResourceExt;
@@ -91,12 +91,12 @@ impl Procedure for BackupProcedure {
             return wait_for_stop(store, run, &desired.object.reference(), desired.now)
                 .or_else(|| app::wait_for_hook(store, desired, run));
         }
-        // A home that is half restored is not worth a backup, and a repair moves data that a restore reads.
-        let is_in_the_way =
-            |it: &Arc<Object>| has_begun(it) && (desired.object.spec.repair || it.spec()["item"] == "home");
+        // A repair moves data that a restore reads.
+        let is_in_the_way = |it: &Arc<Object>| has_begun(it) && desired.object.spec.repair;
         match unfinished::<Restore>(store).find(is_in_the_way) {
             Some(restore) => Some(waiting_for(restore.key().reference())),
-            None => wait_for_target(store, &desired.object.spec.target),
+            None => super::restore::wait_for_home(store, desired.now)
+                .or_else(|| wait_for_target(store, &desired.object.spec.target)),
         }
     }
 
@@ -190,9 +190,6 @@ impl BackupProcedure {
     fn find_machine(&self, item: &mut ItemStatus) -> Result<Home, Halt> {
         let Some(object) = joined::find_object(&self.0.store, &item.item) else { return Ok(self.0.clone()) };
         let machine = self.0.place(item, object.node())?;
-        if let Some(lost) = object.annotation(lost::RECOVERING_FROM).filter(|_| object.is::<Folder>()) {
-            return Err(format!("It does not have all of its files from {lost} yet; restore it").into());
-        }
         // Both would write to the first machine's copy.
         let restores_it = |restore: Arc<Object>| {
             let is_copy = restore.spec()["test"] == true || restore.spec()["as"].is_string();
@@ -209,6 +206,7 @@ impl BackupProcedure {
     async fn back_up_item(&self, backup: &Backup, upload: Upload, phase: &mut Phase<'_>) -> Result<(), Halt> {
         let absent = || "It does not exist".to_owned();
         let machine = self.find_machine(&mut phase.item)?;
+        missing_files::check(&self.0, &upload.target, &phase.item.item).await?;
         let source = match phase.item.item.parse()? {
             Item::Home => {
                 let mut description = home::describe(&self.0)?;

@@ -6,7 +6,7 @@ use hearth_engine::Object;
 use hearth_kinds::App;
 use hearth_kinds::app::DataClass;
 use hearth_kinds::revision::RevisionImage;
-use hearth_meta::labels::{DECLARED_IN, RECONCILE_REQUESTED_AT, is_user_request};
+use hearth_meta::labels::{AWAITS_FILES, DECLARED_IN, RECONCILE_REQUESTED_AT, is_user_request};
 use hearth_meta::{ObjectMeta, Resource};
 use k8s_openapi::ByteString;
 use serde::{Deserialize, Serialize};
@@ -110,6 +110,7 @@ pub(super) fn portable(object: &Object) -> Object {
     // The request for a reconcile says whether the copy of a package is current.
     annotations
         .retain(|name, _| name == RECONCILE_REQUESTED_AT || !is_user_request(name) && name != DECLARED_IN);
+    annotations.retain(|name, value| name != AWAITS_FILES || value == "true");
     let ObjectMeta { name, namespace, uid, labels, .. } = object.metadata.clone();
     let annotations = Some(annotations).filter(|all| !all.is_empty());
     let mut portable = Object {

@@ -3,23 +3,28 @@
 //! A restore adds those objects to the running store, so it needs no restart and is never mistaken for an older copy.
 //! Tokens and sessions are left out, since one that was revoked after the backup must not return.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
 use hearth_backends::transfers::{Saved, Work};
 use hearth_engine::{Key, Object, Query, Store, WriteError};
+use hearth_kinds::backup::{ItemStatus, Run};
 use hearth_kinds::core::{Event, Namespace, Secret};
 use hearth_kinds::registry::Entry;
 use hearth_kinds::{
-    App, BackupTarget, Container, DatabaseServer, Folder, HomeNetwork, Image, Restore, SYSTEM, Share, Token,
-    User, Volume,
+    App, BackupTarget, Container, DatabaseServer, Disk, Folder, HomeNetwork, Image, Restore, SYSTEM, Share,
+    Token, User, Volume,
 };
 use hearth_meta::Summary;
 use hearth_meta::labels::{OWNER_UID, RECONCILE_REQUESTED_AT};
 
-use super::Home;
+use super::backup::item_of;
 use super::description::{Description, portable};
 use super::procedure::{Halt, Phase, write_options};
+use super::restore::relocate;
+use super::{Home, missing_files};
+use crate::naming::dns_label;
 use crate::typed::ResourceExt;
 
 /// Creating an account takes about a second.
@@ -27,6 +32,10 @@ const ACCOUNTS_DEADLINE: Duration = Duration::from_mins(5);
 const MAX_LEFT_OUT: usize = 20;
 /// Annotation on a BackupTarget in a description, whose status is left out.
 const REPOSITORY_ID: &str = "hearth.dev/repository-id";
+/// Annotation on the Namespace `system`: the UIDs of the Disks that a restore has brought back, separated by commas.
+const RESTORED_DISKS: &str = "hearth.dev/restored-disks";
+/// Annotation on the Namespace `system`: the installation whose home has begun to return, until all of it has.
+const RETURNING_HOME: &str = "hearth.dev/returning-home";
 
 pub(super) fn describe(home: &Home) -> Result<Description, String> {
     let objects =
@@ -70,31 +79,24 @@ pub(super) async fn restore(
             .items
             .iter()
             .all(|user| description.objects.iter().any(|it| it.uid() == user.uid()));
-    let mut objects =
-        Vec::from_iter(description.objects.iter().filter(|it| belongs_to_home(it)).map(portable));
-    if crate::home_network::is_hosted(store) {
-        objects.retain(|object| !object.is::<Share>());
-    }
-    // Its first app creates it again, once it is known which data it has on that machine.
-    objects.retain(|object| !object.is::<DatabaseServer>() || object.node() == hearth_meta::node::MAIN);
-    // Its disk may not be mounted yet, and its mount point must stay empty.
-    for target in objects.iter_mut().filter(|it| it.is::<BackupTarget>() && it.spec().is_object()) {
-        target.body["spec"]["existing"] = true.into();
-    }
-    // A new User would create its own Folder and Share.
-    objects.sort_by_key(|object| (!object.is::<Namespace>(), !object.is::<Secret>(), object.is::<User>()));
+    let objects = select_objects(store, &description, &phase.item);
     let own_target = super::find_target(store, &request.spec.target)?.0;
+    let source = phase.item.source.as_ref().filter(|it| !it.is_own);
+    annotate_system(store, RETURNING_HOME, source.map(|it| it.installation.clone())).await?;
     for object in &objects {
         let written = match store.get(&object.key()) {
-            _ if is_same_target(object, &own_target) => take_over_target(store, object, &own_target).await,
-            // Hearth creates these by itself.
-            Some(_) if is_new && (object.is::<Folder>() || object.is::<HomeNetwork>()) => {
-                replace_spec(store, object).await
+            _ if is_same_target(object, &own_target) => {
+                take_over_target(store, object, &own_target).await.map_err(Halt::from)
+            }
+            _ if object.is::<Folder>() => restore_folder(home, (request, &phase.run), object, is_new).await,
+            // Hearth creates it by itself.
+            Some(_) if is_new && object.is::<HomeNetwork>() => {
+                replace_spec(store, object).await.map_err(Halt::from)
             }
             Some(_) => Ok(()),
-            None => store.restore(object.clone(), &write_options()).await.map(drop),
+            None => store.restore(object.clone(), &write_options()).await.map(drop).map_err(Halt::from),
         };
-        match written.map_err(Halt::from) {
+        match written {
             Err(Halt::Failed(problem)) if phase.item.left_out.len() < MAX_LEFT_OUT => {
                 phase.item.left_out.push(format!("{}: {problem}", object.key()))
             }
@@ -102,6 +104,7 @@ pub(super) async fn restore(
             Err(halt) => return Err(halt),
         }
     }
+    record_disks(store, &objects).await?;
     let users =
         Vec::from_iter(objects.iter().filter(|it| it.is::<User>() && store.by_uid(it.uid()).is_some()));
     let has_account = |user: &&Object| store.by_uid(user.uid()).is_none_or(|user| is_settled(&user));
@@ -129,6 +132,97 @@ pub(super) async fn restore(
         Some(first) => Err(format!("Some settings were not restored, such as {first}").into()),
         None => Ok(()),
     }
+}
+
+/// The objects that return, in the order in which they are created.
+fn select_objects(store: &Store, description: &Description, item: &ItemStatus) -> Vec<Object> {
+    let mut objects =
+        Vec::from_iter(description.objects.iter().filter(|it| belongs_to_home(it)).map(portable));
+    if crate::home_network::is_hosted(store) {
+        objects.retain(|object| !object.is::<Share>());
+    }
+    // Its first app creates it again, once it is known which data it has on that machine.
+    objects.retain(|object| !object.is::<DatabaseServer>() || object.node() == hearth_meta::node::MAIN);
+    // A Disk that this installation has had and has no more was removed on purpose.
+    let (is_own, restored) = (item.source.as_ref().is_some_and(|it| it.is_own), list_restored_disks(store));
+    objects.retain(|it| !it.is::<Disk>() || !is_own && !restored.contains(it.uid()));
+    // Its disk may not be mounted yet, and its mount point must stay empty.
+    for target in objects.iter_mut().filter(|it| it.is::<BackupTarget>() && it.spec().is_object()) {
+        target.body["spec"]["existing"] = true.into();
+    }
+    // A new User would create its own Folder and Share.
+    objects.sort_by_key(|it| (!it.is::<Namespace>(), !it.is::<Secret>(), !it.is::<Disk>(), it.is::<User>()));
+    objects
+}
+
+/// A Folder that is new or empty waits for its files from now on, whatever becomes of the restore.
+async fn restore_folder(
+    home: &Home,
+    (request, run): (&Restore, &Run),
+    saved: &Object,
+    is_new: bool,
+) -> Result<(), Halt> {
+    let (store, item, mut folder) = (&home.store, item_of(saved).to_string(), saved.clone());
+    let is_here = folder.node() == hearth_meta::node::MAIN;
+    let gets_files = is_here && run.items.iter().any(|it| it.item == item && it.bytes != Some(0));
+    let has_lost_disk =
+        is_here && folder.body.get_mut("spec").is_some_and(|spec| relocate(store, request, spec));
+    let Some(live) = store.get(&folder.key()) else {
+        if gets_files {
+            missing_files::mark_new(&mut folder);
+        }
+        return Ok(store.restore(folder, &write_options()).await.map(drop)?);
+    };
+    // Hearth creates some Folders by itself. A person may have given one a place since its disk was lost.
+    let gets_spec = is_new && !has_lost_disk && live.spec() != folder.spec();
+    if gets_files
+        && (gets_spec || live.node() == folder.node() && missing_files::is_empty(home, &live).await?)
+    {
+        missing_files::mark(store, &item).await?;
+    }
+    if gets_spec {
+        replace_spec(store, &folder).await?;
+    }
+    Ok(())
+}
+
+fn read_system(store: &Store, annotation: &str) -> Option<String> {
+    store.get(&Key::of::<Namespace>("", SYSTEM))?.annotation(annotation).map(str::to_owned)
+}
+
+async fn annotate_system(store: &Store, name: &'static str, value: Option<String>) -> Result<(), WriteError> {
+    if read_system(store, name) == value {
+        return Ok(());
+    }
+    let change = move |old: &Object| {
+        let mut new = old.clone();
+        let annotations = new.metadata.annotations.get_or_insert_default();
+        annotations.remove(name);
+        annotations.extend(value.clone().map(|value| (name.to_owned(), value)));
+        Ok(new)
+    };
+    store.update(&Key::of::<Namespace>("", SYSTEM), &write_options(), change).await.map(drop)
+}
+
+fn list_restored_disks(store: &Store) -> BTreeSet<String> {
+    read_system(store, RESTORED_DISKS).iter().flat_map(|uids| uids.split(',')).map(str::to_owned).collect()
+}
+
+async fn record_disks(store: &Store, objects: &[Object]) -> Result<(), WriteError> {
+    let mut uids = list_restored_disks(store);
+    let disks = objects.iter().filter(|it| it.is::<Disk>() && store.by_uid(it.uid()).is_some());
+    uids.extend(disks.map(|disk| disk.uid().to_owned()));
+    annotate_system(store, RESTORED_DISKS, (!uids.is_empty()).then(|| Vec::from_iter(uids).join(","))).await
+}
+
+/// The ID of the installation whose home has begun to return. A repeated restore continues with that home, although
+/// this machine may have backups of its own by then.
+pub(super) fn find_returning(store: &Store) -> Option<String> {
+    read_system(store, RETURNING_HOME)
+}
+
+pub(super) async fn finish_return(store: &Store) -> Result<(), WriteError> {
+    annotate_system(store, RETURNING_HOME, None).await
 }
 
 /// The ID of an account is reserved before the account is complete. An SSH key that waits for its approval is reported
@@ -178,7 +272,9 @@ pub async fn request_reconcile(store: &Store, key: &Key) -> Result<(), WriteErro
     store.update(key, &write_options(), request).await.map(drop)
 }
 
-/// What people call the first machine.
-pub(super) async fn machine_name(_home: &Home) -> Option<String> {
-    None
+/// What people call the first machine, as a DNS label. A backup does without it.
+pub(super) async fn machine_name(home: &Home) -> Option<String> {
+    let host_name = home.backends.system.read().await.ok()?.host_name.to_ascii_lowercase();
+    let name = host_name.split('.').next().filter(|name| !name.is_empty())?;
+    Some(dns_label(name, 63)).filter(|label| hearth_meta::name::check_dns_label(label).is_ok())
 }

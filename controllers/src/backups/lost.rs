@@ -19,6 +19,7 @@ use super::Home;
 use super::backup::{all_items, item_of};
 use super::description::{Description, find_class};
 use super::joined::{find_object, find_outage, node_of_item};
+use super::missing_files::is_given_up;
 use super::procedure::{Halt, write_options};
 use crate::disk::is_usable;
 use crate::relocation::{assign_app, find_move_with_original, is_original_complete};
@@ -61,16 +62,21 @@ pub async fn list_lost(store: &Store, lost: &str, to: &str) -> Vec<LostItem> {
     items
 }
 
-fn missing_folders(store: &Store, app: &App, node: &str) -> Vec<String> {
+/// The Folders that an app uses.
+pub(super) fn list_folders(store: &Store, app: &App) -> Vec<Arc<Object>> {
     let granted = app.spec.permissions.folders.iter().map(|grant| &grant.folder);
     let references = granted.chain(app.spec.data.iter().filter_map(|data| data.folder.as_ref()));
     let find = |reference: &String| {
         let namespaces = [app.metadata.namespace.as_deref()?, HOUSEHOLD];
         namespaces.into_iter().find_map(|it| store.get(&Key::of::<Folder>(it, split_reference(reference).0)))
     };
-    let missing = references
-        .filter_map(find)
-        .filter(|it| it.node() != node || it.annotation(RECOVERING_FROM).is_some());
+    references.filter_map(find).collect()
+}
+
+fn missing_folders(store: &Store, app: &App, node: &str) -> Vec<String> {
+    let missing = list_folders(store, app)
+        .into_iter()
+        .filter(|it| it.node() != node || it.annotation(RECOVERING_FROM).is_some() && !is_given_up(it));
     missing.map(|folder| item_of(&folder).to_string()).collect()
 }
 
@@ -212,17 +218,4 @@ pub(super) async fn forget(store: &Store, object: &Object) -> Result<(), WriteEr
         store.remove_finalizer(&object.key(), object.uid(), &finalizer).await?;
     }
     Ok(())
-}
-
-/// Records that a Folder has all of its files.
-pub(super) async fn finish_folder(store: &Store, item: &str) -> Result<(), WriteError> {
-    let Some(folder) = find_object(store, item).filter(|it| it.annotation(RECOVERING_FROM).is_some()) else {
-        return Ok(());
-    };
-    let change = |stored: &Object| {
-        let mut new = stored.clone();
-        new.metadata.annotations.iter_mut().for_each(|all| drop(all.remove(RECOVERING_FROM)));
-        Ok(new)
-    };
-    store.update(&folder.key(), &write_options(), change).await.map(drop)
 }

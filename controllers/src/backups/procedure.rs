@@ -15,7 +15,7 @@ use hearth_engine::controller::{
 };
 use hearth_engine::{Key, Object, Query, Store, WriteOptions};
 use hearth_kinds::backup::{ItemPhase, ItemStatus, Run, RunPhase};
-use hearth_kinds::{App, BackupTarget, Machine};
+use hearth_kinds::{App, BackupTarget, Disk, Folder, Machine};
 use hearth_meta::{CommonStatus, Progress, Reason, Resource, SignedDuration, Time, Timestamp};
 use kube::core::object::HasStatus;
 
@@ -229,7 +229,8 @@ impl<P: Procedure> Controller for ProcedureController<P> {
     fn watches(&self) -> Watches {
         let runs = ["Backup", "Restore"].map(|kind| {
             Watch::new(kind, unfinished_runs::<P>).if_changed(|old, new| {
-                let item_phase = |run| super::joined::current_item(run).map(|item| item.phase);
+                let item_phase =
+                    |run| super::joined::current_item(run).map(|item| (item.phase, item.waiting_for));
                 old.status()["phase"] != new.status()["phase"]
                     || count_joined(old) != count_joined(new)
                     || item_phase(old) != item_phase(new)
@@ -247,6 +248,7 @@ impl<P: Procedure> Controller for ProcedureController<P> {
             related: runs
                 .into_iter()
                 .chain([apps, machines, Watch::of::<BackupTarget>(unfinished_runs::<P>)])
+                .chain([Watch::of::<Disk>(unfinished_runs::<P>), Watch::of::<Folder>(unfinished_runs::<P>)])
                 .collect(),
         }
     }

@@ -3,9 +3,9 @@
 //! - **Reads** the repository, and the objects that it restores into.
 //! - **Triggered by** its own status, by other runs and by the App that it waits for.
 //! - **Never** removes a file, and changes an app only once its State is complete on the disk; see [`app`].
+//! - **Waits** for the disks and folders of a whole home; see [`parking`].
 //! - **When an item fails** the others go on. A restore of the home can be repeated: it adds what is still missing.
 
-use std::collections::BTreeMap;
 use std::sync::Arc;
 
 use async_trait::async_trait;
@@ -19,10 +19,11 @@ use hearth_kinds::{App, Backup, Restore, RestoreSpec, RestoreStatus};
 use hearth_meta::{CommonStatus, Reason};
 
 use super::backup::{has_begun, unfinished};
+use super::choice::{self, Chosen, Installation};
 use super::description::Description;
 use super::procedure::{Halt, Phase, Procedure};
 use super::waits::{wait_for_stop, wait_for_target};
-use super::{Home, find_target, home, joined, lost, relay};
+use super::{Home, find_target, home, joined, missing_files, relay};
 use crate::errors::step_error;
 use crate::typed::ResourceExt;
 
@@ -30,11 +31,20 @@ mod app;
 mod copy;
 mod exchange;
 mod files;
+mod first_backup;
+mod lost_disks;
 mod machine;
+mod parking;
 mod secrets;
 mod storage;
 mod start;
+mod superseded;
 mod survivor;
+
+pub(super) use first_backup::wait_for_home;
+pub(super) use lost_disks::relocate;
+pub(super) use parking::is_parked;
+pub(super) use superseded::list_superseded;
 
 /// The first item of a test.
 pub(super) const REPOSITORY: &str = "repository";
@@ -80,6 +90,10 @@ impl Procedure for RestoreProcedure {
         if current.is_some_and(|item| machine::is_suspended(store, item)) {
             return None;
         }
+        let is_parked = current.is_some_and(|item| item.waiting_for.is_some());
+        if let Some(wait) = is_parked.then(|| parking::wait(store, &desired.object, run)).flatten() {
+            return Some(wait);
+        }
         let pruning = || unfinished::<Backup>(store).find(|it| it.status()["phase"] == "CleaningUp");
         let other =
             if run.phase == RunPhase::Pending { pruning() } else { self.find_earlier(&desired.object) };
@@ -101,10 +115,17 @@ impl Procedure for RestoreProcedure {
         // These need no target, which may be away by then.
         match (phase.run.phase, phase.item.phase) {
             (RunPhase::CleaningUp, _) => {
+                if restore.spec.is_whole_home() {
+                    first_backup::request(&self.0.store, restore, &phase.run).await?;
+                    if phase.run.problem().is_none() {
+                        home::finish_return(&self.0.store).await?;
+                    }
+                }
                 self.clean_up(restore, phase).await?;
                 phase.run.phase = RunPhase::Succeeded;
                 return Ok(());
             }
+            _ if phase.item.waiting_for.is_some() => return parking::resume(&self.0, restore, phase).await,
             (_, ItemPhase::Replacing) => return exchange::replace(&self.0, restore, phase).await,
             (_, ItemPhase::Starting) => return start::judge(&self.0.store, restore, phase),
             _ => {}
@@ -147,7 +168,8 @@ impl RestoreProcedure {
     /// The restore whose turn it is instead.
     fn find_earlier(&self, restore: &Restore) -> Option<Arc<Object>> {
         let is_suspended = |it: &Object| {
-            joined::current_item(it).is_some_and(|item| machine::is_suspended(&self.0.store, &item))
+            is_parked(it)
+                || joined::current_item(it).is_some_and(|item| machine::is_suspended(&self.0.store, &item))
         };
         let begun = unfinished::<Restore>(&self.0.store).filter(|it| has_begun(it) && !is_suspended(it));
         let first = begun.min_by_key(|it| {
@@ -167,7 +189,8 @@ impl RestoreProcedure {
             other => other?,
         }
         let saved = self.0.backends.repositories.list(target).await?;
-        phase.run.items = choose(&restore.spec, &saved, self.0.store.lineage())?;
+        phase.run.items =
+            list_items(&restore.spec, &saved, &Installation::read(&self.0.store, &restore.spec.item))?;
         phase.run.phase = RunPhase::Running;
         Ok(())
     }
@@ -182,6 +205,12 @@ impl RestoreProcedure {
         };
         app::check_fits_replicas(&self.0, restore, &description, &phase.item)?;
         let on = &machine::choose(&self.0, restore, &description, &mut phase.item)?;
+        if !restore.spec.is_whole_home() {
+            lost_disks::apply_answers_now(&on.store, restore).await?;
+        }
+        if Box::pin(parking::park(on, restore, &description, phase)).await? {
+            return Ok(());
+        }
         match phase.item.item.parse()? {
             Item::Home => {
                 self.narrow_items(&description.items, &mut phase.run);
@@ -195,11 +224,11 @@ impl RestoreProcedure {
                     "Its files on {node} are left as they are; if any are missing, restore it on its own"
                 ));
             }
-            Item::Folder { namespace, name } => {
-                let folder = files::ensure_folder(on, &description, (&namespace, &name), phase).await?;
+            Item::Folder { .. } => {
+                let folder = Box::pin(files::ensure_folder(on, restore, &description, phase)).await?;
                 files::restore_folder(folder, restore, from, phase).await?;
-                if restore.spec.paths.is_empty() && phase.item.left_out.is_empty() {
-                    lost::finish_folder(&on.store, &phase.item.item).await?;
+                if restore.spec.paths.is_empty() && files::has_all_files(&phase.item) {
+                    missing_files::release(&on.store, &phase.item.item).await?;
                 }
             }
             Item::App { .. } if restore.spec.paths.is_empty() => {
@@ -259,36 +288,27 @@ async fn describe(restore: &Restore, phase: &Phase<'_>) -> Result<Description, H
     Ok(Description::parse(&report.description.unwrap_or_default())?)
 }
 
-/// The items of a restore with their snapshots. `saved` is sorted by time.
-fn choose(spec: &RestoreSpec, saved: &[SavedItem], lineage: &str) -> Result<Vec<ItemStatus>, String> {
-    let item = spec.item.parse::<Item>()?.to_string();
-    let is_candidate = |it: &&SavedItem| {
-        it.label.item == item && spec.backup.as_ref().is_none_or(|name| *name == it.label.backup)
-    };
-    // A new machine may have made a backup of its empty home already.
-    let is_preferred = |it: &SavedItem| spec.is_whole_home() && it.label.home != lineage;
-    let chosen = saved.iter().filter(is_candidate).max_by_key(|it| is_preferred(it)).ok_or_else(|| {
-        match &spec.backup {
-            Some(name) => format!("There is no backup {name} with {item}; `hearth backup show` lists them"),
-            None => format!("No backup has {item}; `hearth backup show` lists them"),
-        }
-    })?;
+/// The items of a restore with their snapshots.
+fn list_items(
+    spec: &RestoreSpec,
+    saved: &[SavedItem],
+    own: &Installation,
+) -> Result<Vec<ItemStatus>, String> {
     let is_whole = spec.paths.is_empty() && spec.r#as.is_none() && !spec.test;
-    let status = |it: &SavedItem| ItemStatus {
+    let status = |Chosen { saved: it, source }| ItemStatus {
         item: it.label.item.clone(),
         snapshot: Some(it.snapshot.clone()),
+        source: Some(source),
         bytes: it.bytes.try_into().ok(),
         left_out: Vec::from_iter(describe_gap(it, saved).filter(|_| is_whole)),
         ..ItemStatus::default()
     };
+    let items = choice::choose(spec, saved, own)?.into_iter().map(status);
     if spec.test {
         let repository = ItemStatus { item: REPOSITORY.into(), ..ItemStatus::default() };
-        return Ok([repository].into_iter().chain((item != "home").then(|| status(chosen))).collect());
+        return Ok([repository].into_iter().chain(items.filter(|it| it.item != "home")).collect());
     }
-    if !spec.is_whole_home() {
-        return Ok(vec![status(chosen)]);
-    }
-    Ok(items_of_home(chosen, saved).into_values().map(status).collect())
+    Ok(items.collect())
 }
 
 /// An incomplete snapshot is still restored, since the last complete one may be months older.
@@ -302,14 +322,4 @@ fn describe_gap(item: &SavedItem, saved: &[SavedItem]) -> Option<String> {
         saved.iter().rfind(is_complete).map(|it| format!("; the backup {} is complete", it.label.backup));
     item.is_incomplete
         .then(|| format!("those that could not be read during the backup{}", advice.unwrap_or_default()))
-}
-
-/// The newest snapshot of each item before the next backup of the home. One that failed in the chosen backup, or that it
-/// did not reach, so comes from an earlier one. The home says later which of them it still had.
-fn items_of_home<'a>(chosen: &SavedItem, saved: &'a [SavedItem]) -> BTreeMap<Item, &'a SavedItem> {
-    let of_home = || saved.iter().filter(|it| it.label.home == chosen.label.home);
-    let next = of_home().find(|it| it.label.item == chosen.label.item && it.time > chosen.time);
-    let until_end = of_home()
-        .filter(|it| next.is_none_or(|next| it.time < next.time) || it.label.backup == chosen.label.backup);
-    until_end.filter_map(|it| Some((it.label.item.parse().ok()?, it))).collect()
 }

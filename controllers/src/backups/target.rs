@@ -56,6 +56,8 @@ pub(super) struct TargetObservation {
     series: Vec<Series>,
     /// Whether a backup to this target would interrupt the upload to another one.
     would_interrupt: bool,
+    /// The failed Restores that a later one has made good.
+    superseded: Vec<Key>,
 }
 
 impl TargetController {
@@ -131,7 +133,7 @@ impl Controller for TargetController {
                 .map(|it| it.key())
                 .collect()
         };
-        let runs = [Watch::of::<Backup>(of_run), Watch::of::<Restore>(of_run)]
+        let runs = [Watch::of::<Backup>(of_run), Watch::of::<Restore>(crate::disk::all_keys::<BackupTarget>)]
             .map(|watch| watch.if_changed(has_new_phase));
         let erasures = Watch::of::<hearth_kinds::Erasure>(crate::disk::all_keys::<BackupTarget>);
         Watches {
@@ -188,6 +190,7 @@ impl Controller for TargetController {
                 .filter_map(|item| find_series(store, &item.to_string()))
                 .collect(),
             would_interrupt: order::would_interrupt(store, &desired.object),
+            superseded: super::restore::list_superseded(store),
         })
     }
 

@@ -1,14 +1,17 @@
 //! `Restore`: one request to get files, an app or the whole home back from a backup.
 
-use hearth_meta::name::check_slug;
+use hearth_meta::name::{check_dns_label, check_slug};
 use hearth_meta::{CommonStatus, HasCommonStatus, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
 use crate::backup::{Item, Run};
-use crate::folder::is_file_name;
 use crate::kind::{Kind, Locality, Placement, Rights};
+
+mod source;
+
+pub use source::{PassOverCause, PassedOver, RestoreSource, describe_machine};
 
 pub const MAX_PATHS: usize = 1000;
 
@@ -33,9 +36,16 @@ pub struct RestoreSpec {
     /// Name of the BackupTarget.
     #[schemars(length(min = 1))]
     pub target: String,
-    /// Name of the backup, as `hearth backup show` lists it. By default the newest one that has the item.
+    /// Name of the backup, as `hearth backup show` lists it. By default the newest good one of this installation that
+    /// has the item.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub backup: Option<String>,
+    /// Only a backup of the installation with this ID, as `hearth backup show` lists it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub installation: Option<String>,
+    /// Exactly these snapshots, one for each item, so that a backup that arrives later changes nothing.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub snapshots: Vec<String>,
     /// What to restore, such as `app/immich` or `folder/photos`. `home` restores all of a backup that this machine does
     /// not have, with people and their passwords.
     pub item: String,
@@ -60,6 +70,20 @@ pub struct RestoreSpec {
     /// its own machine must be cut off.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub node: Option<String>,
+    /// The disks that are lost. Only this field can be changed, to answer a Restore that waits for one.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lost_disks: Vec<LostDisk>,
+}
+
+/// A Disk that will not return. The restore removes it, unless it is mounted.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+pub struct LostDisk {
+    /// Name of the Disk.
+    pub name: String,
+    /// Name of the Disk that gets what was on it. Defaults to the disk of Hearth's own data, or to the other parts of a
+    /// combined disk.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub to: Option<String>,
 }
 
 /// What happens to a file that was changed after the backup.
@@ -91,6 +115,13 @@ impl HasCommonStatus for RestoreStatus {
     fn common_mut(&mut self) -> &mut CommonStatus {
         &mut self.common
     }
+}
+
+/// A file name as backups list it, and as `spec.paths` takes it: with a replacement character for each byte that is not
+/// UTF-8.
+pub fn lossy_name(name: &[u8]) -> String {
+    let replaced = |bytes: &[u8]| char::REPLACEMENT_CHARACTER.to_string().repeat(bytes.len());
+    name.utf8_chunks().map(|chunk| chunk.valid().to_owned() + &replaced(chunk.invalid())).collect()
 }
 
 impl RestoreSpec {
@@ -134,16 +165,36 @@ impl Kind for Restore {
         if spec.paths.len() > MAX_PATHS {
             add("spec.paths", &format!("may have at most {MAX_PATHS} entries; name their directory instead"));
         }
-        for (index, _) in spec.paths.iter().enumerate().filter(|(_, path)| !path.split('/').all(is_file_name))
-        {
+        let is_name = |name: &str| !["", ".", ".."].contains(&name) && !name.contains('\0');
+        for (index, _) in spec.paths.iter().enumerate().filter(|(_, path)| !path.split('/').all(is_name)) {
             add(
                 &format!("spec.paths[{index}]"),
                 "must be a relative path without . or .., such as 2026/beach.jpg",
             );
         }
-        if old.is_some_and(|old| old.spec != *spec) {
+        if old.is_some_and(|old| {
+            RestoreSpec { lost_disks: spec.lost_disks.clone(), ..old.spec.clone() } != *spec
+        }) {
             add("spec", "is immutable; create another Restore");
         }
+        problems.extend(check_lost_disks(spec));
         problems
     }
+}
+
+fn check_lost_disks(spec: &RestoreSpec) -> impl Iterator<Item = Problem> {
+    spec.lost_disks.iter().enumerate().filter_map(|(index, LostDisk { name, to })| {
+        let count = |name: &String| spec.lost_disks.iter().filter(|it| it.name == *name).count();
+        let message = match [name].into_iter().chain(to).find_map(|name| check_dns_label(name).err()) {
+            _ if spec.test || spec.r#as.is_some() || !spec.paths.is_empty() => {
+                "needs a whole home, app or folder, and no copy or test".into()
+            }
+            Some(message) => message,
+            None if count(name) > 1 => format!("names the disk {name} twice"),
+            None => {
+                format!("cannot put anything on {}, which is lost", to.as_ref().filter(|to| count(to) > 0)?)
+            }
+        };
+        Some(Problem::new(format!("spec.lostDisks[{index}]"), message))
+    })
 }

@@ -75,6 +75,8 @@ pub const DECLARED_IN: &str = "hearth.dev/declared-in";
 pub const RECONCILE_REQUESTED_AT: &str = "hearth.dev/reconcile-requested-at";
 /// Annotation on a BackupTarget: IDs of the findings in its status that an admin has accepted, separated by commas.
 pub const ACCEPTED: &str = "hearth.dev/accepted";
+/// Annotation on an App or a Folder: `true` while it waits for files from a backup, and is therefore not backed up itself.
+pub const AWAITS_FILES: &str = "hearth.dev/awaits-files";
 
 /// Annotation on an App: stops its services and starts them again. Any new value triggers it once.
 pub const RESTART_REQUESTED_AT: &str = "hearth.dev/restart-requested-at";

@@ -183,7 +183,9 @@ reasons! {
     /// Most files of an app or a folder have changed or vanished since its last backup.
     FilesChanged: NeedsInput, "Look at the files, and restore them with `hearth backup restore` if they are spoilt; then run `hearth backup accept`";
     /// A restore failed, as a whole or for some items.
-    RestoreFailed: NeedsInput, "Correct what the message names and restore again; then remove this attempt with `hearth delete KIND/NAME`";
+    RestoreFailed: NeedsInput, "Correct what the message names and restore again, or remove this attempt with `hearth delete KIND/NAME`";
+    /// The restore of a home needs a disk that is not plugged in.
+    RestoreNeedsDisk: NeedsInput, "Plug the disk in; if it is lost, run `hearth backup restore home --lost-disk DISK`, or with `DISK=OTHER` to use another disk than the system's";
     /// An app could not be moved into Hearth, and the original runs again.
     ImportFailed: NeedsInput, "Correct what the message names; then remove the stopped app with `hearth uninstall --data`, and this attempt with `hearth delete KIND/NAME`";
     /// An app could not be moved to another machine, and stays where it was.

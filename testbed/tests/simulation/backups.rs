@@ -21,6 +21,7 @@ mod disks;
 mod failures;
 mod findings;
 mod hooks;
+mod lost_disks;
 mod machines;
 mod new_machine;
 

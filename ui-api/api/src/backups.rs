@@ -2,6 +2,7 @@
 
 use hearth_kinds::backup::{FileChanges, RunPhase};
 use hearth_kinds::backup_target::Location;
+use hearth_kinds::restore::RestoreSource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -35,6 +36,9 @@ pub struct SavedBackup {
     /// The name of the first machine of the home that made it, if the backup has that.
     #[serde(default)]
     pub machine: Option<String>,
+    /// For `spec.installation` of a Restore. It tells machines and backups of the same name apart.
+    #[serde(default)]
+    pub installation: String,
     pub items: Vec<SavedBackupItem>,
 }
 
@@ -59,6 +63,25 @@ pub struct SavedBackupItem {
     /// Whether it is the last one before most files changed or vanished, and no admin has accepted that yet.
     #[serde(default)]
     pub is_held: bool,
+    /// Whether a restore of this item takes it unless another is named.
+    #[serde(default)]
+    pub is_default: bool,
+}
+
+/// `GET /hearth/v1/backup-targets/NAME/choice?item=ITEM`, optionally with `backup`, `installation` and `test`: what a
+/// Restore with these fields would take now.
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct RestoreChoice {
+    /// The item, followed by the others of a whole home.
+    pub items: Vec<ChosenItem>,
+}
+
+#[derive(Clone, Debug, PartialEq, Serialize, Deserialize, JsonSchema)]
+pub struct ChosenItem {
+    pub item: String,
+    /// For `spec.snapshots` of a Restore.
+    pub snapshot: String,
+    pub source: RestoreSource,
 }
 
 /// `GET /hearth/v1/backup-targets/NAME/files?snapshot=ID&path=DIRECTORY`
@@ -126,6 +149,9 @@ pub struct SetupRestore {
     pub code: String,
     /// The name of a backup.
     pub backup: String,
+    /// The installation that made it, since two may use the same name.
+    #[serde(default)]
+    pub installation: Option<String>,
 }
 
 /// The answer of `POST /hearth/v1/setup/restore` and `POST /hearth/v1/setup/restore/progress`.

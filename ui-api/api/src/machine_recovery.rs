@@ -1,5 +1,6 @@
 //! Restoring the apps and folders of a lost machine on another one.
 
+use hearth_kinds::restore::RestoreSource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
@@ -12,6 +13,9 @@ pub struct MachineRecoveryRequest {
     /// Only find the backups, and change nothing.
     #[serde(default)]
     pub dry_run: bool,
+    /// The snapshots that a dry run has named. They are used even if newer ones have arrived since.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub snapshots: Vec<String>,
 }
 
 /// The answer of `POST /hearth/v1/machines/NAME/recover`.
@@ -35,6 +39,12 @@ pub struct RecoveredItem {
     pub backup: Option<String>,
     /// The time of that backup.
     pub time: Option<String>,
+    /// The ID of the item's snapshot in that backup.
+    #[serde(default)]
+    pub snapshot: Option<String>,
+    /// Who made that backup, and which newer ones are passed over.
+    #[serde(default)]
+    pub source: Option<RestoreSource>,
     /// The name of the Restore that is working on it.
     pub restore: Option<String>,
     /// Why it stays on the lost machine.

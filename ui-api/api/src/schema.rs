@@ -42,6 +42,7 @@ pub fn schemas() -> Value {
     responses.subschema_for::<backups::BackupDisk>();
     responses.subschema_for::<backups::BackupKey>();
     responses.subschema_for::<backups::BackupSpaceCode>();
+    responses.subschema_for::<backups::RestoreChoice>();
     responses.subschema_for::<backups::SavedBackup>();
     responses.subschema_for::<backups::SavedDirectory>();
     responses.subschema_for::<backups::SetupProgress>();

@@ -52,10 +52,21 @@ impl OpenTarget {
 
     /// Newest first.
     pub(crate) async fn list_backups(&self) -> Result<Vec<SavedBackup>, BackendError> {
+        let saved = self.list_items().await?;
+        let defaults = crate::restore_choice::list_defaults(&self.store, &saved);
+        let mut backups = group(saved, self.store.lineage());
+        for item in backups.iter_mut().flat_map(|backup| &mut backup.items) {
+            item.is_default = defaults.contains(&item.snapshot);
+        }
+        Ok(backups)
+    }
+
+    /// Oldest first.
+    pub(crate) async fn list_items(&self) -> Result<Vec<SavedItem>, BackendError> {
         let _turn = READERS.acquire().await;
         let items = self.repositories.list(&self.target).await?;
         self.report_missing(&items).await;
-        Ok(group(items, self.store.lineage()))
+        Ok(items)
     }
 
     /// The machine has recorded what the list lacks, and the status must not go on counting on it.
@@ -123,6 +134,7 @@ fn group(items: Vec<SavedItem>, lineage: &str) -> Vec<SavedBackup> {
             time: time.0.to_string(),
             is_own,
             machine: label.machine,
+            installation: hearth_controllers::backups::choice::installation_id(&label.home),
             items: Vec::new(),
         };
         let (_, backup) = backups.entry((label.home, name)).or_insert((time.0, new));
@@ -136,6 +148,7 @@ fn group(items: Vec<SavedItem>, lineage: &str) -> Vec<SavedBackup> {
             is_incomplete,
             is_damaged,
             is_held,
+            is_default: false,
         });
     }
     let mut backups = Vec::from_iter(backups.into_values());

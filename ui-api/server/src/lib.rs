@@ -28,6 +28,7 @@ mod machine_updates;
 pub mod apps;
 pub mod recover;
 mod backups;
+mod restore_choice;
 pub mod manifests;
 pub mod machine;
 pub mod store;

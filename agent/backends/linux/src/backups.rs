@@ -38,6 +38,7 @@ mod download;
 mod hardware;
 mod inventory;
 pub(crate) mod keys;
+mod lossy_names;
 mod merge;
 mod record;
 pub(crate) mod relay;

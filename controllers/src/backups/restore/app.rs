@@ -19,12 +19,12 @@ use hearth_kinds::backup::{Item, ItemPhase, ItemStatus};
 use hearth_kinds::{App, Restore, Volume};
 use hearth_meta::node::{ANY, MAIN, node_of, set_node};
 
-use super::{copy, files, machine, secrets, storage, survivor};
+use super::{copy, files, lost_disks, machine, secrets, storage, survivor};
 use crate::app::{data_folders, database_directory, restored};
 use crate::backups::description::{Description, SavedDirectory, portable};
 use crate::backups::joined::{find_object, node_of_item};
 use crate::backups::procedure::{Halt, Phase, write_options};
-use crate::backups::{Home, lost};
+use crate::backups::{Home, lost, missing_files};
 use crate::typed::ResourceExt;
 
 type Files = BTreeMap<String, Vec<u8>>;
@@ -126,7 +126,8 @@ pub(super) async fn prepare(
         }
     }
     let Some(instance) = phase.item.instance.clone() else {
-        let (disk, app) = (app.spec.storage.clone(), Object::from_typed(&app));
+        let disk = lost_disks::find_place_of_app(&home.store, restore, app.spec.storage.as_deref());
+        let app = Object::from_typed(&app);
         let instance = match home.store.get(&app.key()) {
             Some(_) if copy::is_copy(restore) => {
                 return Err(format!("{} exists; choose another name", app.key()).into());
@@ -135,7 +136,10 @@ pub(super) async fn prepare(
                 storage::place(home, live.uid(), live.spec()["storage"].as_str(), phase).await?;
                 live.uid().to_owned()
             }
-            Some(live) => live.uid().to_owned(),
+            Some(live) => {
+                storage::leave_lost_disk(home, restore, &live, phase).await?;
+                live.uid().to_owned()
+            }
             None => {
                 let instance = check_new(home, app, &description).await?;
                 storage::place(home, &instance, disk.as_deref(), phase).await?;
@@ -151,6 +155,11 @@ pub(super) async fn prepare(
         description.data.iter().filter(|it| it.class == DataClass::Files)
     {
         let data_dir = DataDir { instance: instance.clone(), path: path.clone() };
+        // From here on, the app has a directory that looks sound and may lack its files.
+        if !copy::is_copy(restore) && home.backends.volumes.inspect(&data_dir).await? == DataDirState::Absent
+        {
+            missing_files::mark(&home.store, &phase.item.item).await?;
+        }
         let marker = claim(home, restore, &data_dir).await?;
         home.backends.volumes.create(&data_dir, &marker, Some((*uid, *gid)), Some(*mode), None).await?;
         let selection = if copy::is_copy(restore) {

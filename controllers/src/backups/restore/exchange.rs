@@ -21,7 +21,7 @@ use crate::backups::description::Description;
 use crate::backups::joined::{find_outage, node_of_item};
 use crate::backups::procedure::{Halt, Phase, write_options};
 use crate::backups::waits::{is_stopped, not_stopped};
-use crate::backups::{Home, lost};
+use crate::backups::{Home, lost, missing_files};
 use crate::naming::{child_name, dns_label};
 use crate::typed::ResourceExt;
 
@@ -122,7 +122,13 @@ async fn exchange(
         lost::reassign(store, app, &node, restored.app.spec.storage.clone()).await?;
     }
     if live.is_none() {
-        store.restore(Object::from_typed(&restored.app), &write_options()).await?;
+        let mut app = Object::from_typed(&restored.app);
+        if !files::has_all_files(&phase.item) {
+            missing_files::mark_new(&mut app);
+        }
+        store.restore(app, &write_options()).await?;
+    } else if !copy::is_copy(restore) && files::has_all_files(&phase.item) {
+        missing_files::release(store, &phase.item.item).await?;
     }
     secrets::restore(store, restored.secrets, instance, &mut phase.item).await
 }

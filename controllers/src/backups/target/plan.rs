@@ -92,7 +92,8 @@ pub(super) fn plan(
     let is_running = |it: &RunObject| !it.run.is_finished();
     let is_person_waiting = restores.iter().any(|it| is_running(it) && !it.is_routine);
     let interrupted = restores.iter().filter(|it| is_person_waiting && is_running(it) && it.is_routine);
-    let obsolete = outdated(&backups).chain(outdated(&restores)).chain(interrupted);
+    let superseded = restores.iter().filter(|it| observed.superseded.contains(&it.key));
+    let obsolete = outdated(&backups).chain(outdated(&restores)).chain(interrupted).chain(superseded);
     let obsolete = Vec::from_iter(obsolete.filter(|it| !it.is_terminating).map(|it| it.key.clone()));
     if !obsolete.is_empty() {
         return step(TargetStep::Delete(obsolete));

@@ -1,8 +1,10 @@
 //! The progress of a Backup or a Restore. Its controller continues from here after a crash.
 
-use hearth_meta::Time;
+use hearth_meta::{ObjectRef, Time};
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+
+use crate::restore::RestoreSource;
 
 /// Progress and results of a Backup or a Restore.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
@@ -31,6 +33,9 @@ pub struct Run {
     /// Whether the target itself has failed, so that no further item was tried.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub target_failed: bool,
+    /// Whether a restore has failed only because its backup has no such paths. That raises no issue.
+    #[serde(default, skip_serializing_if = "std::ops::Not::not")]
+    pub not_found: bool,
     /// What went wrong without harm to its result, such as the removal of old backups.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub warning: Option<String>,
@@ -73,6 +78,12 @@ pub struct ItemStatus {
     /// ID of the snapshot in the repository, for use with restic.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub snapshot: Option<String>,
+    /// The backup that it is restored from.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub source: Option<RestoreSource>,
+    /// The Disk or the Folder that its restore waits for. The other items go ahead.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub waiting_for: Option<ObjectRef>,
     /// Size of its data, in bytes.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub bytes: Option<i64>,

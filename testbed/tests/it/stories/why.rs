@@ -31,7 +31,7 @@ mod remote;
 
 use disks::{
     disk_has_a_twin, disk_is_ejected, disk_is_encrypted, disk_is_locked, disk_of_folder_is_pulled,
-    drive_has_changed, mirror_is_damaged, mirror_loses_a_drive, mirror_refuses_writes,
+    drive_has_changed, home_lacks_its_disk, mirror_is_damaged, mirror_loses_a_drive, mirror_refuses_writes,
 };
 use domain::{authority_refuses, home_answers_everybody, router_drops_answers, token_is_wrong};
 use moving_apps::{app_has_left_its_data, new_machine_is_removed};
@@ -99,6 +99,7 @@ why_tests! {
     why_reports_backups_vanished: BackupsVanished by backups_are_deleted;
     why_reports_files_changed: FilesChanged by files_are_scrambled;
     why_reports_restore_failed: RestoreFailed by restore_finds_no_backup;
+    why_reports_restore_needs_disk: RestoreNeedsDisk by home_lacks_its_disk;
     why_reports_delivery_failed: DeliveryFailed by heartbeat_is_refused;
     why_reports_ejected: Ejected by disk_is_ejected;
     why_reports_disk_missing: DiskMissing by disk_of_folder_is_pulled;

@@ -9,7 +9,7 @@ use super::{
     Running, backup, cluster_object, home, kill_during, read_state, restore, status, succeed, target,
     wait_until, wait_until_ready, write_notes,
 };
-use crate::manifests::{object, page, with};
+use crate::manifests::{object, page};
 use crate::simulation::Simulation;
 use crate::updates::ledger::{self, OLD, SERVICES};
 
@@ -87,24 +87,26 @@ fn home_returns_with_apps_shares_and_passwords() {
 }
 
 #[test]
-fn app_is_restored_onto_its_disk_once_that_is_approved() {
-    let mut new = new_machine(63, |lost| {
-        let app = lost.store().get(&key("App", "ledger")).unwrap();
-        let mut spec = app.spec().clone();
-        spec["storage"] = "tank".into();
-        lost.apply(&cluster_object("Disk", "tank", &json!({ "uuid": hearth_fake::FILMS_UUID })));
-        lost.apply(&with(page("ledger"), &spec));
-        wait_until(lost, "the question", |it| status(it, "Disk", "/tank")["reason"] == "ApprovalRequired");
-        lost.approve_grants().unwrap();
-        wait_until(lost, "the move", |it| status(it, "App", "ledger")["storage"] == "tank");
-        wait_until_ready(lost, "ledger");
+fn new_machine_backs_up_at_once_and_prefers_its_backups() {
+    let mut old = home(Simulation::split(63));
+    old.apply(&cluster_object("BackupTarget", "nas", &json!({ "folder": "/mnt/nas", "suspend": false })));
+    succeed(&mut old, &backup("first"));
+    let mut new = open_backups_of(&old);
+    succeed(&mut new, &restore("move", json!({ "item": "home" })));
+    wait_until(&mut new, "the first backup", |it| {
+        status(it, "BackupTarget", "/nas")["lastSuccess"].is_object()
     });
-    let first = super::complete(&mut new, &restore("first", json!({ "item": "home" })));
-    assert!(first.to_string().contains("belongs on the disk tank"), "{first}");
-    new.approve_grants().unwrap();
-    wait_until(&mut new, "the disk", |it| status(it, "Disk", "/tank")["summary"] == "Ready");
-    check_home(&mut new);
-    assert_eq!(status(&new, "App", "ledger")["storage"], "tank");
+    wait_until_ready(&mut new, "ledger");
+
+    // The old machine goes on, and its backup is the newest on the target.
+    old.machine.attach_backups_of(&new.machine);
+    old.wait(std::time::Duration::from_mins(30)).unwrap();
+    write_notes(&old, "elsewhere");
+    succeed(&mut old, &backup("later"));
+    new.machine.attach_backups_of(&old.machine);
+    let back = succeed(&mut new, &restore("back", json!({ "item": "app/ledger" })));
+    assert_eq!(read_state(&new, "ledger").0, "saved");
+    assert_eq!(back["items"][0]["source"]["passedOver"][0]["cause"], "OtherInstallation", "{back:#}");
 }
 
 #[test]

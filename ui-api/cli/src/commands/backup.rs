@@ -14,6 +14,8 @@ mod accept;
 mod add;
 mod drive;
 mod key;
+mod lost_disk;
+mod restore;
 mod run;
 mod show;
 mod space;
@@ -51,7 +53,8 @@ enum BackupCommand {
     Status,
     Accept(accept::Accept),
     Show(show::Show),
-    Restore(run::Restore),
+    Restore(restore::Restore),
+    GiveUp(restore::GiveUp),
     Offer(space::Offer),
     Code(space::Code),
     #[command(flatten)]
@@ -75,7 +78,8 @@ where
         BackupCommand::Status => status::run(&connect().await?, out).await,
         BackupCommand::Accept(args) => accept::run(args, &connect().await?, out).await,
         BackupCommand::Show(args) => show::run(args, &patient(connect().await?), out).await,
-        BackupCommand::Restore(args) => run::restore(args, &patient(connect().await?), out).await,
+        BackupCommand::Restore(args) => restore::run(args, &patient(connect().await?), out).await,
+        BackupCommand::GiveUp(args) => restore::give_up(args, &connect().await?, out).await,
     }
 }
 

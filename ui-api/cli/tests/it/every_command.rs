@@ -51,6 +51,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("backup accept", "/items"),
     ("backup show latest photos", "/entries"),
     ("backup restore photos --dry-run", "/backup"),
+    ("backup give-up photos", "/item"),
     ("backup create DIR/store.tar", "/manifest/lineage"),
     ("backup verify DIR/store.tar", "/manifest/lineage"),
     ("backup list DIR", "/items/0/file"),

@@ -7,6 +7,7 @@ mod inspect;
 mod lifecycle;
 mod watch;
 mod backup;
+mod backup_choice;
 mod full_server;
 mod files;
 mod doctor;

@@ -157,7 +157,8 @@ export const firstRun = {
   loadDisks: async (code: string) => (await post<{ items: BackupDisk[] }>('/hearth/v1/setup/disks', { code })).items,
   loadBackups: async (target: Requests['SetupTarget']) =>
     (await post<{ items: SavedBackup[] }>('/hearth/v1/setup/backups', target)).items,
-  restore: (code: string, backup: string) => post('/hearth/v1/setup/restore', { code, backup }),
+  restore: (code: string, { name, installation }: SavedBackup) =>
+    post('/hearth/v1/setup/restore', { code, backup: name, installation }),
   /** `null` once the home is set up. */
   loadProgress: (code: string) =>
     post<Responses['SetupProgress']>('/hearth/v1/setup/restore/progress', { code }).catch((error) =>

@@ -26,6 +26,7 @@ import { purposes } from './de/purposes';
 import { reach } from './de/reach';
 import { reasons } from './de/reasons';
 import { remote } from './de/remote';
+import { restores } from './de/restores';
 import { safety } from './de/safety';
 import { search } from './de/search';
 import { settings } from './de/settings';
@@ -95,6 +96,7 @@ export const de: Translation = {
   storage,
   domain,
   remote,
+  restores,
   update,
   usage,
   versions,

@@ -26,6 +26,7 @@ import { purposes } from './en/purposes';
 import { reach } from './en/reach';
 import { reasons } from './en/reasons';
 import { remote } from './en/remote';
+import { restores } from './en/restores';
 import { safety } from './en/safety';
 import { search } from './en/search';
 import { settings } from './en/settings';
@@ -78,6 +79,7 @@ export const en = {
   storage,
   domain,
   remote,
+  restores,
   update,
   usage,
   versions,

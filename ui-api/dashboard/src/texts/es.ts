@@ -26,6 +26,7 @@ import { purposes } from './es/purposes';
 import { reach } from './es/reach';
 import { reasons } from './es/reasons';
 import { remote } from './es/remote';
+import { restores } from './es/restores';
 import { safety } from './es/safety';
 import { search } from './es/search';
 import { settings } from './es/settings';
@@ -95,6 +96,7 @@ export const es: Translation = {
   storage,
   domain,
   remote,
+  restores,
   update,
   usage,
   versions,

@@ -26,6 +26,7 @@ import { purposes } from './fr/purposes';
 import { reach } from './fr/reach';
 import { reasons } from './fr/reasons';
 import { remote } from './fr/remote';
+import { restores } from './fr/restores';
 import { safety } from './fr/safety';
 import { search } from './fr/search';
 import { settings } from './fr/settings';
@@ -95,6 +96,7 @@ export const fr: Translation = {
   storage,
   domain,
   remote,
+  restores,
   update,
   usage,
   versions,

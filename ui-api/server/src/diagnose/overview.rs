@@ -126,13 +126,14 @@ fn is_unready(object: &Object) -> bool {
 }
 
 /// Their BackupTarget reports how backups and restore tests have ended. A full Disk is reported with what it affects.
+/// A mistyped file name concerns only who typed it.
 fn is_routine(object: &Object, objects: &Objects) -> bool {
     let labels = object.metadata.labels.as_ref();
     let app = labels.and_then(|labels| objects.by_uid(labels.get(OWNER_UID)?)).unwrap_or(object);
     object.is::<Backup>()
         || object.is::<hearth_kinds::Disk>() && reason_of(object) == Some(Reason::DiskFull)
         || hearth_controllers::backups::personal::is_personal(object)
-        || object.is::<Restore>() && object.spec()["test"] == true
+        || object.is::<Restore>() && (object.spec()["test"] == true || object.status()["notFound"] == true)
         || app.metadata.labels.as_ref().is_some_and(|labels| labels.contains_key(RESTORE_TEST))
 }
 

@@ -6,9 +6,11 @@ use axum::extract::{Path, Query};
 use axum::http::StatusCode;
 use axum::response::Response;
 use hearth_api::List;
-use hearth_api::backups::{BackupDisk, BackupKey, KeyRequest, SavedBackup, SavedDirectory};
+use hearth_api::backups::{BackupDisk, BackupKey, KeyRequest, RestoreChoice, SavedBackup, SavedDirectory};
 use hearth_api::safety::{PlaceSafety, Safety};
 use hearth_backends::BackendError;
+use hearth_kinds::RestoreSpec;
+use hearth_kinds::backup::Item;
 use hearth_wire::ApiError;
 use serde::Deserialize;
 
@@ -75,6 +77,29 @@ pub(super) async fn list_backups(
     Path(name): Path<String>,
 ) -> Result<Json<List<SavedBackup>>, ApiError> {
     Ok(Json(List { items: open(&access, &name)?.list_backups().await.map_err(api_error)? }))
+}
+
+#[derive(Default, Deserialize)]
+#[serde(default)]
+pub(super) struct ChoiceQuery {
+    item: String,
+    backup: Option<String>,
+    installation: Option<String>,
+    test: bool,
+}
+
+/// `GET /hearth/v1/backup-targets/{name}/choice`
+pub(super) async fn show_choice(
+    Authorized(access): Authorized,
+    Path(name): Path<String>,
+    Query(ChoiceQuery { item, backup, installation, test }): Query<ChoiceQuery>,
+) -> Result<Json<RestoreChoice>, ApiError> {
+    let target = open(&access, &name)?;
+    let item = item.parse::<Item>().map_err(ApiError::bad_request)?.to_string();
+    let saved = target.list_items().await.map_err(api_error)?;
+    let spec = RestoreSpec { item, backup, installation, test, ..RestoreSpec::default() };
+    let choice = crate::restore_choice::choose(access.store(), &spec, &saved);
+    choice.map(Json).map_err(|message| api_error(BackendError::NotFound(message)))
 }
 
 #[derive(Default, Deserialize)]

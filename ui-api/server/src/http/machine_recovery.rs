@@ -7,13 +7,12 @@ use std::collections::BTreeMap;
 use axum::Json;
 use axum::body::Bytes;
 use axum::extract::Path;
-use hearth_api::backups::SavedBackup;
 use hearth_api::machine_recovery::{MachineRecovery, MachineRecoveryRequest, RecoveredItem};
 use hearth_backends::BackendError;
+use hearth_backends::repositories::SavedItem;
 use hearth_controllers::backups::{LostItem, find_outage, list_lost};
 use hearth_engine::{Key, Object, Query, Store};
 use hearth_kinds::{BackupTarget, Machine, Restore, RestoreSpec};
-use hearth_meta::Timestamp;
 use hearth_wire::ApiError;
 
 use super::state::{Authorized, ServerAccess};
@@ -21,7 +20,7 @@ use crate::auth::sign_in::{internal, invalid};
 use crate::backups::api_error;
 
 /// The backups of each target.
-type Backups = BTreeMap<String, Vec<SavedBackup>>;
+type Backups = BTreeMap<String, Vec<SavedItem>>;
 
 /// `POST /hearth/v1/machines/{name}/recover`
 pub(super) async fn recover(
@@ -29,7 +28,7 @@ pub(super) async fn recover(
     Path(name): Path<String>,
     body: Bytes,
 ) -> Result<Json<MachineRecovery>, ApiError> {
-    let Json(MachineRecoveryRequest { to, dry_run }) =
+    let Json(MachineRecoveryRequest { to, dry_run, snapshots }) =
         Json::from_bytes(&body).map_err(|error| ApiError::bad_request(error.body_text()))?;
     let (store, mut recovery) = (access.store(), MachineRecovery::default());
     if find_outage(store, &name).is_none() {
@@ -53,7 +52,7 @@ pub(super) async fn recover(
                 item.item
             )
         }));
-        let mut item = plan(item, &backups, &recovery.items);
+        let mut item = plan(store, item, (&backups, &snapshots), &recovery.items);
         item.restore = find_running(store, &item.item);
         if !dry_run && item.restore.is_none() && item.problem.is_none() {
             item.restore = Some(start(&access, &item, &to).await?);
@@ -68,7 +67,7 @@ async fn list_backups(access: &ServerAccess, warnings: &mut Vec<String>) -> Back
     for target in access.store().list(&Query::of::<BackupTarget>()).items {
         let name = target.name();
         let listed = match super::backup_targets::open(access, name) {
-            Ok(target) => target.list_backups().await.map_err(|error| error.message().to_owned()),
+            Ok(target) => target.list_items().await.map_err(|error| error.message().to_owned()),
             Err(_) => Err(format!("see `hearth why backuptarget/{name}`")),
         };
         match listed {
@@ -80,12 +79,23 @@ async fn list_backups(access: &ServerAccess, warnings: &mut Vec<String>) -> Back
     all
 }
 
-/// A home that was restored itself may have only the backups of its former installation.
-fn plan(lost: LostItem, backups: &Backups, earlier: &[RecoveredItem]) -> RecoveredItem {
-    let all = backups.iter().flat_map(|(target, backups)| backups.iter().rev().map(move |it| (target, it)));
-    let last = all
-        .filter(|(_, backup)| backup.items.iter().any(|it| it.item == lost.item))
-        .max_by_key(|(_, backup)| (backup.is_own, backup.time.parse::<Timestamp>().ok()));
+/// Chooses among the backups of all targets. One that was shown before is kept.
+fn plan(
+    store: &Store,
+    lost: LostItem,
+    (backups, shown): (&Backups, &[String]),
+    earlier: &[RecoveredItem],
+) -> RecoveredItem {
+    let mut all = Vec::from_iter(backups.values().flatten().filter(|it| it.label.item == lost.item).cloned());
+    all.sort_by_key(|it| it.time.0);
+    let snapshots = all.iter().map(|it| it.snapshot.clone()).filter(|id| shown.contains(id)).collect();
+    let spec = RestoreSpec { item: lost.item.clone(), snapshots, ..RestoreSpec::default() };
+    let chosen =
+        crate::restore_choice::choose(store, &spec, &all).ok().and_then(|it| it.items.into_iter().next());
+    let last = chosen.as_ref().and_then(|chosen| {
+        let has_it = |saved: &[SavedItem]| saved.iter().any(|it| it.snapshot == chosen.snapshot);
+        Some((backups.iter().find(|(_, saved)| has_it(saved))?.0, chosen))
+    });
     let stays = |folder: &&String| !earlier.iter().any(|it| it.item == **folder && it.problem.is_none());
     let problem = match (last, lost.folders.iter().find(stays)) {
         (None, _) => Some("No backup has it".to_owned()),
@@ -97,8 +107,10 @@ fn plan(lost: LostItem, backups: &Backups, earlier: &[RecoveredItem]) -> Recover
     RecoveredItem {
         item: lost.item,
         target: last.map(|(target, _)| target.clone()),
-        backup: last.map(|(_, backup)| backup.name.clone()),
-        time: last.map(|(_, backup)| backup.time.clone()),
+        backup: last.map(|(_, it)| it.source.backup.clone()),
+        time: last.map(|(_, it)| it.source.time.0.to_string()),
+        snapshot: last.map(|(_, it)| it.snapshot.clone()),
+        source: last.map(|(_, it)| it.source.clone()),
         restore: None,
         problem,
     }
@@ -117,6 +129,7 @@ async fn start(access: &ServerAccess, item: &RecoveredItem, to: &str) -> Result<
     let spec = RestoreSpec {
         target: item.target.clone().unwrap_or_default(),
         backup: item.backup.clone(),
+        snapshots: Vec::from_iter(item.snapshot.clone()),
         item: item.item.clone(),
         node: Some(to.to_owned()),
         ..RestoreSpec::default()

@@ -187,6 +187,7 @@ fn own_endpoints() -> Router<ServerAuthorizer> {
         .route("/hearth/v1/safety/place", get(backup_targets::assess_place))
         .route("/hearth/v1/disks", get(backup_targets::list_disks))
         .route("/hearth/v1/backup-targets/{name}/backups", get(backup_targets::list_backups))
+        .route("/hearth/v1/backup-targets/{name}/choice", get(backup_targets::show_choice))
         .route("/hearth/v1/backup-targets/{name}/files", get(backup_targets::list_files))
         .route("/hearth/v1/backup-targets/{name}/key", post(backup_targets::enter_key))
         .route("/hearth/v1/backup-targets/{name}/key/show", post(backup_targets::show_key))

@@ -139,8 +139,18 @@ fn upload(
     let passwords =
         if matches!(source, Source::Home { .. }) { state.accounts.export_passwords() } else { Vec::new() };
     let bytes = DIRECTORY_BYTES * directories.len() as u64 + description.len() as u64;
-    let (snapshot, files) =
-        (state.new_id("snapshot"), directories.values().map(|it| it.files.len() as u64).sum());
+    let (snapshot, files) = (
+        state.new_id(&format!("snapshot of {}", label.home)),
+        directories.values().map(|it| it.files.len() as u64).sum(),
+    );
+    let files = match source {
+        Source::Folder { folder, .. } => {
+            let path = state.disk.shared.path_of(folder, "");
+            state.disk.shared.files.keys().filter(|it| std::path::Path::new(it).starts_with(&path)).count()
+                as u64
+        }
+        _ => files,
+    };
     let unreadable =
         if let Source::Kept { unreadable, .. } = source { unreadable.clone() } else { Vec::new() };
     let saved = SavedItem {
@@ -192,6 +202,7 @@ fn select(
         let names = || saved.values().flat_map(|it| it.files.keys());
         let absent = paths.iter().filter(|path| !names().any(|name| is_in(name, path)));
         report.unreadable = absent.map(|path| format!("{path}: not in this backup")).collect();
+        report.absent_paths = report.unreadable.len();
         saved
             .values_mut()
             .for_each(|it| it.files.retain(|name, _| paths.iter().any(|path| is_in(name, path))));

@@ -3,8 +3,9 @@
 //! Files are restored in batches: restic compares the backup with the live files without changing any, and what differs
 //! is fetched and then moved to its place.
 
+use std::collections::BTreeMap;
 use std::os::fd::AsFd as _;
-use std::path::Path;
+use std::path::{Path, PathBuf};
 
 use hearth_backends::BackendError;
 use hearth_backends::snapshots::SnapshotId;
@@ -14,6 +15,7 @@ use super::Machine;
 use super::catalog::{self, data_of};
 use super::diagnosis::{Failure, shorten};
 use super::keys::TargetFiles;
+use super::lossy_names::{find_all, is_lossy, pattern};
 use super::merge::{Merge, make_harmless};
 use super::restic::{Call, Ending, Line, Message, Restic};
 use super::upload::{DESCRIPTION, PASSWORDS, note_unreadable};
@@ -119,7 +121,7 @@ impl Machine {
         if ending == Ending::Incomplete && errors.is_empty() {
             return Err(Failure::Other("restic could not restore some files".into()));
         }
-        for path in errors.iter().map(|path| view.path().join(path)) {
+        for path in errors.iter().flat_map(|path| find_all(&view.path(), Path::new(path))) {
             if path.symlink_metadata().is_ok_and(|found| !found.is_dir()) {
                 std::fs::remove_file(path)?;
             }
@@ -181,6 +183,7 @@ impl Machine {
             only_missing: *selection == Selection::Missing,
             can_move: walk::is_same_mount(root.fd(), live.fd())?,
             max_bytes: MAX_BATCH_BYTES.min(free_bytes(&root)? / 4),
+            listed: BTreeMap::new(),
             paths: Vec::new(),
             bytes: 0,
             report: Report::default(),
@@ -224,6 +227,8 @@ struct Batch<'a> {
     /// Whether fetched files get to their place by a rename. A missing directory then needs no further space.
     can_move: bool,
     max_bytes: u64,
+    /// How often each name that is not UTF-8 was listed.
+    listed: BTreeMap<PathBuf, usize>,
     paths: Vec<String>,
     bytes: u64,
     report: Report,
@@ -252,6 +257,7 @@ impl Batch<'_> {
             }
             _ => Ok(()),
         })?;
+        self.report.absent_paths = missing.len().min(20);
         self.report
             .unreadable
             .extend(missing.iter().take(20).map(|path| shorten(&format!("{path}: not in this backup"))));
@@ -260,16 +266,14 @@ impl Batch<'_> {
 
     /// `top` is the selected path that `path` is in.
     fn add(&mut self, file: &Message, (live, top, path): (&Path, &Path, &Path)) -> Result<(), Failure> {
-        let find = |path: &Path| live.join(path).symlink_metadata().ok();
-        // restic calls every directory and link restored, and knows nothing of earlier batches.
-        let exists =
-            || find(path).is_some_and(|found| file.size == 0 || found.is_file() && found.len() == file.size);
-        let differs = file.action == "updated" || file.action == "restored" && !exists();
-        if !differs || self.only_missing && find(path).is_some() {
+        if !self.differs(file, (live, top, path)) {
             return Ok(());
         }
-        let is_missing = |above: &&Path| self.can_move && above.starts_with(top) && find(above).is_none();
-        let missing = path.ancestors().take_while(is_missing).last();
+        // Finding a name that is not UTF-8 reads its whole directory, which is too slow for each of many files.
+        let is_missing =
+            |above: &&Path| self.can_move && above.starts_with(top) && find_all(live, above).is_empty();
+        let skipped = usize::from(file.size > 0 && is_lossy(path));
+        let missing = path.ancestors().skip(skipped).take_while(is_missing).last();
         let path = missing.unwrap_or(path).to_string_lossy().into_owned();
         if self.paths.last() != Some(&path) {
             self.paths.push(path);
@@ -280,6 +284,26 @@ impl Batch<'_> {
         } else {
             self.restore()
         }
+    }
+
+    /// restic calls every directory and link restored, and knows nothing of earlier batches.
+    fn differs(&mut self, file: &Message, (live, top, path): (&Path, &Path, &Path)) -> bool {
+        let (is_updated, is_restored) = (file.action == "updated", file.action == "restored");
+        if !is_lossy(path) {
+            let Ok(found) = live.join(path).symlink_metadata() else { return is_updated || is_restored };
+            let is_there = file.size == 0 || found.is_file() && found.len() == file.size;
+            return !self.only_missing && (is_updated || is_restored && !is_there);
+        }
+        let mut count = 1;
+        if file.size == 0 || path == top {
+            count = *self.listed.entry(path.to_owned()).and_modify(|count| *count += 1).or_insert(1);
+        }
+        // The selected name fits several files, and the person has meant only one to be replaced.
+        if path == top && count > 1 {
+            self.keep_changed_as.get_or_insert("before-restore");
+        }
+        is_updated && !self.only_missing
+            || is_restored && (file.size > 0 || find_all(live, path).len() < count)
     }
 
     fn restore(&mut self) -> Result<(), Failure> {
@@ -295,7 +319,8 @@ impl Batch<'_> {
         self.bytes = 0;
         // After a power failure, no name may lead to half a file.
         rustix::fs::syncfs(staging.fd()).map_err(std::io::Error::from)?;
-        let mut merge = Merge { keep_changed_as: self.keep_changed_as, kept_files: 0, job: self.restic.job };
+        let (keep_changed_as, only_missing) = (self.keep_changed_as, self.only_missing);
+        let mut merge = Merge { keep_changed_as, only_missing, kept_files: 0, job: self.restic.job };
         let (from, into) = (walk::open_dir(staging.fd(), b".")?, walk::open_dir(self.into.fd(), b".")?);
         merge.directory(from.as_fd(), into.as_fd(), 0)?;
         self.report.kept_files += merge.kept_files;
@@ -309,20 +334,10 @@ fn restore_call(source: &str, target: &Path, paths: &[String]) -> Call<'static> 
     call
 }
 
-/// A pattern for exactly this path. restic's messages have a replacement character for each byte that is not UTF-8.
-pub(super) fn pattern(path: &str) -> String {
-    let escape = |letter: char| match letter {
-        '*' | '?' | '[' | '\\' => format!("\\{letter}"),
-        char::REPLACEMENT_CHARACTER => "?".into(),
-        _ => letter.to_string(),
-    };
-    path.chars().map(escape).collect()
-}
-
 /// The relative path of the file that an error is about, which may be half written.
 fn check_error(error: &Message, earlier_errors: usize) -> Result<String, Failure> {
     let (path, message) = (error.item.trim_start_matches('/'), &error.error.message);
-    let is_known = !path.contains(char::REPLACEMENT_CHARACTER) && path.split('/').all(|name| name != "..");
+    let is_known = path.split('/').all(|name| name != "..");
     match is_known && !path.is_empty() && earlier_errors < MAX_DAMAGED_FILES {
         _ if message.contains("no space left") => Err(no_room()),
         true => Ok(path.to_owned()),

@@ -4,7 +4,7 @@
 
 use std::ffi::{CStr, CString};
 use std::fs::File;
-use std::io;
+use std::io::{self, Read as _};
 use std::os::fd::{AsFd as _, BorrowedFd};
 
 use rustix::fs::{AtFlags, FileType, Mode, RenameFlags, Statx};
@@ -17,6 +17,7 @@ use crate::volumes::snapshots::{entry, tree};
 /// A copy from another file system has this name until it is complete.
 const UNFINISHED: &CStr = c".hearth-restoring";
 const SET_ID_BITS: u16 = 0o6000;
+const BLOCK_BYTES: u64 = 1 << 20;
 const MAX_NAME_BYTES: usize = 255;
 
 /// Removes devices and sockets from a private tree, and the setuid and setgid bits of its files.
@@ -40,6 +41,8 @@ pub(super) fn make_harmless(directory: &File, depth: usize) -> io::Result<()> {
 pub(super) struct Merge<'a> {
     /// What is added to the name of a file that somebody has changed; `None` to replace it.
     pub(super) keep_changed_as: Option<&'a str>,
+    /// Whether all that exists is left as it is.
+    pub(super) only_missing: bool,
     pub(super) kept_files: u64,
     pub(super) job: &'a Job,
 }
@@ -77,6 +80,12 @@ impl Merge<'_> {
         if is_directory(&stat) && live.as_ref().is_some_and(is_directory) {
             return merge_below(self, &walk::open_dir(into, name.to_bytes())?);
         }
+        // Names that are not UTF-8 cannot always be told apart, so more may have been fetched than differs.
+        if let Some(live) = &live
+            && (self.only_missing || self.is_equal((from, &stat), (into, live), name)?)
+        {
+            return Ok(());
+        }
         let is_copied = !walk::is_same_mount(from, into)?;
         // A pipe holds no data, and setting its owner would open whatever an app has put in its place.
         if is_copied && file_type(&stat) == FileType::Fifo {
@@ -101,6 +110,36 @@ impl Merge<'_> {
                 entry::set_exact_metadata(&live, &node)?;
                 merge_below(self, &live)?;
                 entry::set_exact_metadata(&live, &node)
+            }
+        }
+    }
+
+    fn is_equal(
+        &self,
+        (from, stat): (BorrowedFd<'_>, &Statx),
+        (into, live): (BorrowedFd<'_>, &Statx),
+        name: &CStr,
+    ) -> io::Result<bool> {
+        let read_link = |directory| rustix::fs::readlinkat(directory, name, Vec::new());
+        match file_type(stat) {
+            _ if file_type(stat) != file_type(live) || stat.stx_size != live.stx_size => return Ok(false),
+            FileType::Symlink => return Ok(read_link(from)? == read_link(into)?),
+            FileType::RegularFile => {}
+            _ => return Ok(true),
+        }
+        let open = |directory| walk::open_file(directory, name.to_bytes());
+        let (restored, Ok(live)) = (open(from)?, open(into)) else { return Ok(false) };
+        let read = |file: &File| {
+            let mut block = Vec::new();
+            file.take(BLOCK_BYTES).read_to_end(&mut block).map(|_| block)
+        };
+        loop {
+            self.job.advance(0)?;
+            let block = read(&restored)?;
+            // A file that cannot be read is one to restore.
+            let is_same = read(&live).is_ok_and(|it| it == block);
+            if !is_same || block.is_empty() {
+                return Ok(is_same);
             }
         }
     }

@@ -176,7 +176,7 @@ impl Machine {
         make_harmless(&from, 0)?;
         // After a power failure, no name may lead to half a file.
         rustix::fs::syncfs(&from).map_err(io::Error::from)?;
-        let mut merge = Merge { keep_changed_as, kept_files: 0, job };
+        let mut merge = Merge { keep_changed_as, only_missing: false, kept_files: 0, job };
         merge.directory(from.as_fd(), into.as_fd(), 0)?;
         rustix::fs::syncfs(&into).map_err(io::Error::from)?;
         self.remove_relayed()?;

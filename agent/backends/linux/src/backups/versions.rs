@@ -5,7 +5,7 @@ use serde::Deserialize;
 
 use super::catalog::{Node, READ_TIME, data_of};
 use super::diagnosis::Failure;
-use super::download::pattern;
+use super::lossy_names::pattern;
 use super::restic::{Call, Line, Restic};
 
 /// Their IDs have to fit on a command line.

@@ -88,3 +88,19 @@ pub(super) async fn drive_has_changed(server: &TestServer) -> RootCause {
     machine(server).clone_drive("FAKE-7F2K", "FAKE-91AA");
     (erase(server, &spec).await.0, "erasure/tank")
 }
+
+pub(super) async fn home_lacks_its_disk(server: &TestServer) -> RootCause {
+    server.cli(&["disk", "add", "tank", "/dev/sdb"]).await;
+    server.cli(&["disk", "folder", "photos", "tank"]).await;
+    super::target_is_added(server).await;
+    server.cli(&["backup", "now"]).await;
+    machine(server).plug_drive("FAKE-7F2K", None);
+    look_again(server).await;
+    server.wait_for_summary("Disk", "/tank", "Waiting").await;
+    let restore = json!({
+        "apiVersion": "hearth.dev/v1", "kind": "Restore", "metadata": { "name": "all" },
+        "spec": { "target": "nas", "item": "home" },
+    });
+    server.apply(&restore).await;
+    ("restore/all", "restore/all")
+}

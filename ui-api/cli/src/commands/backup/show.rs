@@ -2,13 +2,15 @@
 
 use clap::Args;
 use hearth_api::List;
-use hearth_api::backups::{SavedBackup, SavedDirectory};
-use hearth_kinds::backup::Item;
+use hearth_api::backups::{RestoreChoice, SavedBackup, SavedBackupItem, SavedDirectory};
+use hearth_kinds::RestoreSpec;
+use hearth_kinds::backup::{FileChanges, Item};
+use hearth_kinds::restore::describe_machine;
 use hearth_meta::Timestamp;
 use hearth_server::resource::encode;
 use serde_json::json;
 
-use super::{TargetChoice, parse_item, size, target_path};
+use super::{TargetChoice, parse_item, restore, size, target_path};
 use crate::client::{Client, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::Output;
@@ -20,7 +22,7 @@ use crate::output::table::Table;
     after_help = "Examples:\n  hearth backup show\n  hearth backup show latest\n  hearth backup show latest folder/photos 2026"
 )]
 pub(super) struct Show {
-    /// Name of a backup, or `latest`.
+    /// Name of a backup, or `latest` for the one that a restore takes.
     #[arg(value_name = "BACKUP")]
     backup: Option<String>,
     /// Item of that backup, such as folder/photos.
@@ -29,33 +31,36 @@ pub(super) struct Show {
     /// Directory in that item.
     #[arg(value_name = "PATH")]
     path: Option<String>,
+    /// Only the backups of this installation.
+    #[arg(long, value_name = "ID")]
+    installation: Option<String>,
     #[command(flatten)]
     target: TargetChoice,
 }
 
 pub(super) async fn run(args: Show, client: &Client, out: &Output) -> Outcome {
     let target = args.target.resolve(client).await?;
-    let backups = list_backups(&target, client).await?;
-    let Some(name) = &args.backup else {
-        out.answer(json!({ "items": backups }));
-        let row = |it: &SavedBackup| {
-            let (bytes, maker) = (
-                it.items.iter().map(|item| item.bytes).sum(),
-                if it.is_own { "this home" } else { "another installation" },
-            );
-            vec![it.name.clone(), seconds(&it.time), it.items.len().to_string(), size(bytes), maker.into()]
+    let (Some(name), Some(item)) = (&args.backup, &args.item) else {
+        let mut backups = list_backups(&target, client).await?;
+        backups.retain(|it| args.installation.as_ref().is_none_or(|id| *id == it.installation));
+        return match &args.backup {
+            Some(name) => print_items(find_backup(&backups, name)?, out),
+            None => print_backups(&backups, out),
         };
-        return print(&["BACKUP", "TIME", "ITEMS", "SIZE", "MADE BY"], backups.iter().map(row), out);
     };
-    let item = args.item.map(|item| item.to_string());
-    let backup = find_backup(&backups, name, item.as_ref())?;
-    let Some(item) = backup.items.iter().find(|it| Some(&it.item) == item.as_ref()) else {
-        out.answer(json!(backup));
-        let rows = backup.items.iter().map(|it| {
-            vec![it.item.clone(), it.files.to_string(), size(it.bytes), it.snapshot.chars().take(8).collect()]
-        });
-        return print(&["ITEM", "FILES", "SIZE", "SNAPSHOT"], rows, out);
+    let (backup, installation) = (Some(name.clone()).filter(|name| name != "latest"), args.installation);
+    let spec = RestoreSpec {
+        target: target.clone(),
+        item: item.to_string(),
+        backup,
+        installation,
+        ..RestoreSpec::default()
     };
+    let mut choice = load_choice(&spec, client).await?;
+    choice.items.truncate(1);
+    let item = choice.items.first().ok_or_else(|| Failure::new(Exit::Bug, "the server chose no backup"))?;
+    out.note(&format!("{} in {}", item.item, item.source));
+    restore::note_choice(&choice, out);
     let query =
         format!("files?snapshot={}&path={}", encode(&item.snapshot), encode(&args.path.unwrap_or_default()));
     let directory: SavedDirectory = parse_answer(&client.get(&target_path(&target, &query)).await?)?;
@@ -70,21 +75,85 @@ pub(super) async fn run(args: Show, client: &Client, out: &Output) -> Outcome {
     print(&["CHANGED", "SIZE", "NAME"], rows, out)
 }
 
-pub(super) async fn list_backups(target: &str, client: &Client) -> Result<Vec<SavedBackup>, Failure> {
+fn print_backups(backups: &[SavedBackup], out: &Output) -> Outcome {
+    out.answer(json!({ "items": backups }));
+    let row = |it: &SavedBackup| {
+        let bytes = it.items.iter().map(|item| item.bytes).sum();
+        let changes = it.items.iter().filter_map(|item| item.changes).map(count).reduce(|a, b| a + b);
+        let changes = changes.map_or("-".into(), |count| count.to_string());
+        let (time, items) = (seconds(&it.time), it.items.len().to_string());
+        vec![
+            it.name.clone(),
+            time,
+            items,
+            size(bytes),
+            changes,
+            describe_maker(it),
+            describe_flaws(&it.items),
+        ]
+    };
+    print(
+        &["BACKUP", "TIME", "ITEMS", "SIZE", "CHANGED FILES", "MADE BY", "NOTE"],
+        backups.iter().map(row),
+        out,
+    )
+}
+
+fn print_items(backup: &SavedBackup, out: &Output) -> Outcome {
+    out.answer(json!(backup));
+    out.note(&format!(
+        "the backup {} of {}, made by {}",
+        backup.name,
+        seconds(&backup.time),
+        describe_maker(backup)
+    ));
+    let row = |it: &SavedBackupItem| {
+        let changes = describe_changes(it.changes).unwrap_or_else(|| "-".into());
+        let (snapshot, flaws) =
+            (it.snapshot.chars().take(8).collect(), describe_flaws(std::slice::from_ref(it)));
+        vec![it.item.clone(), it.files.to_string(), size(it.bytes), snapshot, changes, flaws]
+    };
+    print(&["ITEM", "FILES", "SIZE", "SNAPSHOT", "CHANGES", "NOTE"], backup.items.iter().map(row), out)
+}
+
+fn describe_maker(backup: &SavedBackup) -> String {
+    describe_machine(backup.machine.as_deref(), &backup.installation, backup.is_own)
+}
+
+fn count(FileChanges { added, changed, removed }: FileChanges) -> i64 {
+    added + changed + removed
+}
+
+pub(super) fn describe_changes(changes: Option<FileChanges>) -> Option<String> {
+    changes.map(|it| format!("files: {} new, {} changed, {} removed", it.added, it.changed, it.removed))
+}
+
+fn describe_flaws(items: &[SavedBackupItem]) -> String {
+    let flaws = [
+        items.iter().any(|it| it.is_damaged).then_some("damaged"),
+        items.iter().any(|it| it.is_incomplete).then_some("incomplete"),
+        items.iter().any(|it| it.is_held).then_some("held: the last before most files changed"),
+    ];
+    Vec::from_iter(flaws.into_iter().flatten()).join(", ")
+}
+
+async fn list_backups(target: &str, client: &Client) -> Result<Vec<SavedBackup>, Failure> {
     Ok(parse_answer::<List<SavedBackup>>(&client.get(&target_path(target, "backups")).await?)?.items)
 }
 
-/// The backup of this name, or for `latest` the newest one, if it has the item.
-pub(super) fn find_backup<'a>(
-    backups: &'a [SavedBackup],
-    name: &str,
-    item: Option<&String>,
-) -> Result<&'a SavedBackup, Failure> {
-    let has_item =
-        |backup: &&SavedBackup| item.is_none_or(|item| backup.items.iter().any(|it| it.item == *item));
-    backups.iter().filter(has_item).find(|backup| name == backup.name || name == "latest").ok_or_else(|| {
-        let with = item.map(|item| format!(" with {item}")).unwrap_or_default();
-        Failure::new(Exit::NotFound, format!("there is no backup {name}{with}"))
+pub(super) async fn load_choice(spec: &RestoreSpec, client: &Client) -> Result<RestoreChoice, Failure> {
+    let mut query = format!("choice?item={}&test={}", encode(&spec.item), spec.test);
+    for (name, value) in [("backup", &spec.backup), ("installation", &spec.installation)] {
+        query.extend(value.as_ref().map(|value| format!("&{name}={}", encode(value))));
+    }
+    parse_answer(&client.get(&target_path(&spec.target, &query)).await?)
+}
+
+/// The backup of this name, or for `latest` the newest one from which a restore takes anything.
+fn find_backup<'a>(backups: &'a [SavedBackup], name: &str) -> Result<&'a SavedBackup, Failure> {
+    let fitting = backups.iter().filter(|it| name == it.name || name == "latest");
+    fitting.min_by_key(|it| (!it.is_own, !it.items.iter().any(|item| item.is_default))).ok_or_else(|| {
+        Failure::new(Exit::NotFound, format!("there is no backup {name}"))
             .hint("list them with `hearth backup show`")
     })
 }

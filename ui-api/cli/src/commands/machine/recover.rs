@@ -2,6 +2,7 @@
 
 use clap::Args;
 use hearth_api::machine_recovery::{MachineRecovery, MachineRecoveryRequest};
+use hearth_kinds::restore::describe_machine;
 use hearth_server::resource::encode;
 use http::Method;
 use serde_json::json;
@@ -37,13 +38,14 @@ pub(super) struct Recover {
 
 pub(super) async fn run(args: Recover, client: &Client, out: &Output) -> Outcome {
     let must_ask = !args.yes && !args.dry_run;
-    let mut recovery = args.send(args.dry_run || must_ask, client).await?;
+    let mut recovery = args.send(args.dry_run || must_ask, Vec::new(), client).await?;
     args.print(&recovery, out);
     if must_ask && recovery.items.iter().any(|it| it.problem.is_none()) {
         let effect =
             format!("this restores them on {}, without what has changed since those backups", args.to);
         prompt::confirm(&effect, "add --yes to confirm", out).await?;
-        recovery = args.send(false, client).await?;
+        let shown = recovery.items.into_iter().filter_map(|it| it.snapshot).collect();
+        recovery = args.send(false, shown, client).await?;
     }
     out.add_fields(json!(recovery));
     if args.dry_run {
@@ -66,9 +68,14 @@ pub(super) async fn run(args: Recover, client: &Client, out: &Output) -> Outcome
 }
 
 impl Recover {
-    async fn send(&self, dry_run: bool, client: &Client) -> Result<MachineRecovery, Failure> {
+    async fn send(
+        &self,
+        dry_run: bool,
+        snapshots: Vec<String>,
+        client: &Client,
+    ) -> Result<MachineRecovery, Failure> {
         let path = format!("/hearth/v1/machines/{}/recover", encode(&self.name));
-        let request = json!(MachineRecoveryRequest { to: self.to.clone(), dry_run });
+        let request = json!(MachineRecoveryRequest { to: self.to.clone(), dry_run, snapshots });
         parse_answer(&client.send(Method::POST, &path, JSON, &request).await?)
     }
 
@@ -79,10 +86,20 @@ impl Recover {
         for it in &recovery.items {
             let (backup, time) =
                 (it.backup.as_deref().unwrap_or_default(), it.time.as_deref().unwrap_or_default());
+            let maker = it.source.as_ref().map(|it| {
+                format!(", made by {}", describe_machine(it.machine.as_deref(), &it.installation, it.is_own))
+            });
             out.line(&match &it.problem {
                 Some(problem) => format!("{}: stays on {}. {problem}", it.item, self.name),
-                None => format!("{}: last backup {} ({backup})", it.item, seconds(time)),
+                None => format!(
+                    "{}: last backup {} ({backup}){}",
+                    it.item,
+                    seconds(time),
+                    maker.unwrap_or_default()
+                ),
             });
+            let newer = it.source.iter().flat_map(|source| &source.passed_over);
+            newer.for_each(|newer| out.note(&format!("{}: passing over {newer}", it.item)));
         }
         recovery.warnings.iter().for_each(|warning| out.note(&format!("warning: {warning}")));
     }

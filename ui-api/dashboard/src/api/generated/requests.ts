@@ -147,6 +147,8 @@ export interface components {
              * @default false
              */
             dryRun?: boolean;
+            /** @description The snapshots that a dry run has named. They are used even if newer ones have arrived since. */
+            snapshots?: string[];
             /** @description The machine that gets them. */
             to: string;
         };
@@ -326,6 +328,11 @@ export interface components {
             /** @description The name of a backup. */
             backup: string;
             code: string;
+            /**
+             * @description The installation that made it, since two may use the same name.
+             * @default null
+             */
+            installation?: string | null;
         };
         /** @description The body of `POST /hearth/v1/setup/backups`, which answers with the backups there. */
         SetupTarget: {

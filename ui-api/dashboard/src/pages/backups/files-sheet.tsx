@@ -5,7 +5,7 @@ import { File, Folder } from 'lucide-react';
 import { useState } from 'react';
 import { loadSavedDirectory, type SavedBackup, type SavedItem } from '../../api/backup-targets';
 import type { BackupTarget } from '../../api/resources';
-import { bytes, fullDate } from '../../lib/format';
+import { bytes } from '../../lib/format';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Sheet } from '../../ui/sheet';
@@ -13,6 +13,7 @@ import { Empty, Failure, Loading } from '../../ui/states';
 import { Time } from '../../ui/time';
 import { RestoreSheet } from './restore-sheet';
 import { isInside, toggle } from './selection';
+import { describeSource } from './source';
 import { useItems } from './use-items';
 
 const texts = t.backups.files;
@@ -52,7 +53,7 @@ export function FilesSheet({ target, backup, saved, onClose }: FilesSheetProps) 
     (a, b) =>
       Number(b.isDirectory) - Number(a.isDirectory) || a.name.localeCompare(b.name, t.language, { numeric: true }),
   );
-  const subtitle = t.backups.restore.from(fullDate(new Date(backup.time)));
+  const subtitle = describeSource(backup);
   return (
     <Sheet isOpen isWide title={texts.title(name)} {...{ subtitle, foot, onClose }}>
       <nav className="saved-path" aria-label={texts.path}>

@@ -1,23 +1,26 @@
 /** Says what a restore replaces and what stays, and starts it. */
+import { useQuery } from '@tanstack/react-query';
 import { useNavigate } from '@tanstack/react-router';
 import { type FormEvent, useState } from 'react';
 import { itemOf, type SavedBackup, startRestore } from '../../api/backup-targets';
 import { RequestError } from '../../api/errors';
 import { useObjects } from '../../api/live';
 import type { App, BackupTarget, Restore } from '../../api/resources';
+import { loadChoice } from '../../api/restores';
 import { DiscardDatabase } from '../../components/discard-database';
 import { list } from '../../components/issue-words';
 import { useAction } from '../../components/use-action';
 import { capitalise } from '../../lib/field-name';
-import { fullDate } from '../../lib/format';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
 import { Choice, Field, Tick } from '../../ui/field';
+import { Mark } from '../../ui/mark';
 import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
 import { VERBATIM } from '../sign-in/credential-form';
 import { freeName } from './location';
+import { describeSource, flawsOf, sourceNotes } from './source';
 import { restoreSubject } from './status';
 import { useItems } from './use-items';
 
@@ -47,9 +50,21 @@ export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSh
   const [discards, setDiscards] = useState(false);
   const app = useObjects<App>('apps').items.find(({ metadata }) => itemOf('app', metadata) === item);
   const writesFiles = way === 'inPlace' || way === 'files' || way === 'folder';
+  const saved = backup.items.filter((saved) => saved.item === item);
+  // The items of a whole home may come from several backups.
+  const choice = useQuery({
+    queryKey: ['restore-choice', target.metadata.uid, backup.installation, backup.name],
+    queryFn: () => loadChoice(target, { item, backup: backup.name, installation: backup.installation }),
+    enabled: way === 'home',
+    retry: false,
+    refetchOnWindowFocus: false,
+    gcTime: 0,
+  });
+  const chosen = way === 'home' ? choice.data?.items : undefined;
   const spec: Restore['spec'] = {
     target: target.metadata.name,
     backup: backup.name,
+    snapshots: (chosen ?? saved).map(({ snapshot }) => snapshot),
     item,
     paths: files,
     as: way === 'beside' ? copyName.trim() : undefined,
@@ -57,6 +72,7 @@ export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSh
     discardDatabase: (way === 'inPlace' && discards) || undefined,
     changedFiles: writesFiles && replaces ? 'Replace' : 'Keep',
   };
+  const isChoosing = way === 'home' && !chosen;
   const navigate = useNavigate();
   const { run, error, unavailable, isAsked } = useAction(
     () => startRestore(spec),
@@ -64,14 +80,14 @@ export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSh
   );
   const submit = (event: FormEvent) => {
     event.preventDefault();
-    if (!isAsked) run();
+    if (!isAsked && !isChoosing) run();
   };
   const subject = restoreSubject({ ...spec, as: undefined }, nameOf);
   const action = texts.actions[way] ?? texts.action(subject);
   const nameProblem = error instanceof RequestError && error.causes.find(({ field }) => field === 'spec.as')?.message;
   const isRisky = way === 'inPlace' || spec.changedFiles === 'Replace';
   return (
-    <Sheet isOpen onClose={onClose} title={texts.title(subject)} subtitle={texts.from(fullDate(new Date(backup.time)))}>
+    <Sheet isOpen onClose={onClose} title={texts.title(subject)} subtitle={describeSource(backup)}>
       <form className="backup-form" onSubmit={submit}>
         {firstWay(item, files) === 'inPlace' && (
           <Choice<Way>
@@ -82,10 +98,17 @@ export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSh
           />
         )}
         {files && <b>{list(files)}</b>}
+        {flawsOf(saved).map((flaw) => (
+          <Mark key={flaw} name={flaw === 'isHeld' ? 'need' : 'flaw'}>
+            {t.restores.flaws[flaw]}
+          </Mark>
+        ))}
         <ul className="effects">
-          {texts.consequences[way].map((sentence) => (
-            <li key={sentence}>{sentence}</li>
-          ))}
+          {[...texts.consequences[way], ...(chosen ?? []).flatMap((it) => sourceNotes([it], nameOf))].map(
+            (sentence) => (
+              <li key={sentence}>{sentence}</li>
+            ),
+          )}
         </ul>
         {way === 'beside' && (
           <Field
@@ -107,11 +130,14 @@ export function RestoreSheet({ target, backup, item, files, onClose }: RestoreSh
         )}
         {way === 'inPlace' && <DiscardDatabase app={app} checked={discards} onChange={setDiscards} />}
         {error && !nameProblem && <Failure title={t.backups.failed} error={error} />}
+        {choice.error && (
+          <Failure title={t.backups.failed} error={choice.error} onRetry={() => void choice.refetch()} />
+        )}
         <div className="acts">
           <Button
             type="submit"
             look={isRisky ? 'risk' : 'main'}
-            unavailable={unavailable || (isAsked && t.shell.asked(action))}
+            unavailable={unavailable || (isChoosing && t.signIn.working) || (isAsked && t.shell.asked(action))}
           >
             {action}
           </Button>

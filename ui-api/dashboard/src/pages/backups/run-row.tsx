@@ -1,4 +1,5 @@
 /** A backup or a restore that is under way. */
+import type { ReactNode } from 'react';
 import { removeRun } from '../../api/backup-targets';
 import { useOverview } from '../../api/overview';
 import { type Resource, refKey } from '../../api/resources';
@@ -18,7 +19,7 @@ import { useItems } from './use-items';
 
 const texts = t.backups;
 
-export function RunRow({ run, title }: { run: Run; title: string }) {
+export function RunRow({ run, title, children }: { run: Run; title: string; children?: ReactNode }) {
   const { text, done } = runProgress(run, useItems().nameOf);
   const needsApproval = run.status?.reason === 'ApprovalRequired';
   const actions = (
@@ -31,6 +32,7 @@ export function RunRow({ run, title }: { run: Run; title: string }) {
     <Row icon={<Mark name={needsApproval ? 'need' : 'busy'} />} title={title} actions={actions}>
       <p>{needsApproval ? texts.approval.advice : text}</p>
       <ProgressBar done={done} label={title} />
+      {children}
     </Row>
   );
 }

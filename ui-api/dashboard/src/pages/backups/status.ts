@@ -47,6 +47,7 @@ export function runProgress({ spec, status }: Run, nameOf: ItemNames): { text: s
   const current = items[index];
   if (!status?.phase || status.phase === 'Pending') return { text: status?.message || texts.run.waiting, done: 0 };
   if (!current) return { text: texts.run.cleaningUp, done: 1 };
+  if (current.waitingFor) return { text: t.restores.waiting, done: index / items.length };
   const { unit, done, of } = status.progress ?? {};
   // Only the copy is stopped, and the app that people know keeps running.
   const isOfCopy = 'item' in spec && (spec.test || spec.as);

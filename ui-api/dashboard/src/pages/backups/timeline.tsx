@@ -8,9 +8,11 @@ import { SheetButton } from '../../components/sheet-button';
 import { bytes, fullDate } from '../../lib/format';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
+import { Mark } from '../../ui/mark';
 import { Empty, Failure, Loading } from '../../ui/states';
 import { FilesSheet } from './files-sheet';
 import { RestoreSheet } from './restore-sheet';
+import { describeChanges, flawsOf, makerOf } from './source';
 import { targetName } from './status';
 import { TargetPage } from './target-page';
 import { useItems } from './use-items';
@@ -35,6 +37,8 @@ function Timeline({ target }: { target: BackupTarget }) {
   const backups = data
     ?.map((backup) => ({ ...backup, items: backup.items.filter(({ item }) => !only || item === only) }))
     .filter(({ items }) => items.length > 0);
+  const hasDefault = ({ items }: SavedBackup) => items.some(({ isDefault }) => isDefault);
+  const preferred = backups?.find((backup) => backup.isOwn && hasDefault(backup)) ?? backups?.find(hasDefault);
   return (
     <>
       <h1>{only ? texts.sentenceFor(nameOf(only)) : texts.sentence}</h1>
@@ -44,8 +48,8 @@ function Timeline({ target }: { target: BackupTarget }) {
       {error && <Failure title={t.shell.loadFailed(texts.what)} error={error} onRetry={() => void refetch()} />}
       {!error && !backups && <Loading lines={6} />}
       {backups?.length === 0 && <Empty title={texts.empty} />}
-      {backups?.map((backup, index) => (
-        <Day key={backup.name} {...{ target, backup }} startsOpen={index === 0} />
+      {backups?.map((backup) => (
+        <Day key={`${backup.installation} ${backup.name}`} {...{ target, backup }} startsOpen={backup === preferred} />
       ))}
     </>
   );
@@ -64,7 +68,8 @@ function Day({ target, backup, startsOpen }: DayProps & { startsOpen: boolean })
     <details className="saved-backup" open={isOpen} onToggle={({ currentTarget }) => setOpen(currentTarget.open)}>
       <summary>
         <b>{fullDate(new Date(backup.time))}</b>{' '}
-        <span className="small soft">{backup.isOwn ? size : `${size}, ${texts.foreign}`}</span>
+        <span className="small soft">{[size, makerOf(backup), describeChanges(items)].filter(Boolean).join('; ')}</span>
+        <Flaws items={items} />
       </summary>
       {isOpen && (
         <ul>
@@ -77,16 +82,29 @@ function Day({ target, backup, startsOpen }: DayProps & { startsOpen: boolean })
   );
 }
 
+function Flaws({ items }: { items: SavedItem[] }) {
+  return flawsOf(items).map((flaw) => (
+    <span key={flaw} className="small">
+      {' '}
+      <Mark name={flaw === 'isHeld' ? 'need' : 'flaw'}>{t.restores.flaws[flaw]}</Mark>
+    </span>
+  ));
+}
+
 function ItemRow({ saved, ...source }: DayProps & { saved: SavedItem }) {
   const name = useItems().nameOf(saved.item);
   const isHome = saved.item === 'home';
+  const size = isHome ? bytes(saved.bytes) : `${texts.files(saved.files)}, ${bytes(saved.bytes)}`;
   return (
     <li>
       <div>
         {name}
         <p className="small soft">
-          {isHome ? bytes(saved.bytes) : `${texts.files(saved.files)}, ${bytes(saved.bytes)}`}
+          {[size, !isHome && describeChanges([saved]), saved.isDefault && t.restores.recommended]
+            .filter(Boolean)
+            .join('; ')}
         </p>
+        <Flaws items={[saved]} />
       </div>
       <div className="acts">
         {!isHome && (

@@ -13,6 +13,7 @@ import { Select } from '../../ui/field';
 import { Mark } from '../../ui/mark';
 import { Sheet } from '../../ui/sheet';
 import { Failure, Loading } from '../../ui/states';
+import { makerOf, sourceNotes } from '../backups/source';
 import { useItems } from '../backups/use-items';
 
 const texts = t.machines.recover;
@@ -29,7 +30,10 @@ export function RecoverSheet({ name, onClose }: { name: string; onClose: () => v
     gcTime: 0,
   });
   const start = useMutation({
-    mutationFn: () => recoverMachine(name, { to, dryRun: false }),
+    mutationFn: () => {
+      const snapshots = plan.data?.items.flatMap(({ snapshot }) => snapshot ?? []);
+      return recoverMachine(name, { to, dryRun: false, snapshots });
+    },
     // The sheet stays to say what is left out.
     onSuccess: ({ items }) => items.every(({ problem }) => !problem) && onClose(),
   });
@@ -67,16 +71,21 @@ export function RecoverSheet({ name, onClose }: { name: string; onClose: () => v
         </Mark>
       ))}
       <Facts>
-        {items.map(({ item, time, problem, restore }) => (
+        {items.map(({ item, time, problem, restore, source }) => (
           <Fact
             key={item}
             label={nameOf(item)}
-            note={problem ? capitalise(translate(problem)) : restore && t.app.marks.busy}
+            note={problem ? capitalise(translate(problem)) : restore ? t.app.marks.busy : source && makerOf(source)}
           >
             {problem ? <Mark name="flaw">{texts.stays}</Mark> : time && texts.from(dayAndTime(new Date(time)))}
           </Fact>
         ))}
       </Facts>
+      {items
+        .flatMap((item) => sourceNotes([item], nameOf))
+        .map((line) => (
+          <p key={line}>{line}</p>
+        ))}
     </Sheet>
   );
 }

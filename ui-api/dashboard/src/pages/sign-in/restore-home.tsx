@@ -13,6 +13,7 @@ import { Mark } from '../../ui/mark';
 import { Failure } from '../../ui/states';
 import { type PlaceKind, readPlace } from '../backups/location';
 import { DISK_POLLING, LocationFields } from '../backups/location-fields';
+import { flawsOf, makerOf } from '../backups/source';
 import { SetupCodeField } from './admin-form';
 import { CredentialForm, VERBATIM } from './credential-form';
 import { SignInFrame } from './frame';
@@ -113,15 +114,26 @@ function PlaceStep({ code, onFound }: { code: string; onFound: (backups: SavedBa
 }
 
 function BackupStep({ code, backups, onStarted }: { code: string; backups: SavedBackup[]; onStarted: () => void }) {
+  const preferred = backups.findIndex(({ items }) => items.some(({ item, isDefault }) => item === 'home' && isDefault));
+  const send = async (value: (name: string) => string) => {
+    const backup = backups[Number(value('backup'))];
+    if (backup) await firstRun.restore(code, backup).then(onStarted);
+  };
+  const factsOf = (backup: SavedBackup) => [
+    fullDate(new Date(backup.time)),
+    makerOf(backup),
+    bytes(backup.items.reduce((sum, item) => sum + item.bytes, 0)),
+    ...flawsOf(backup.items).map((flaw) => t.restores.flaws[flaw]),
+  ];
   return (
     <>
       <p className="soft">{texts.chooseText}</p>
-      <CredentialForm button={texts.restore} send={(value) => firstRun.restore(code, value('backup')).then(onStarted)}>
+      <CredentialForm button={texts.restore} send={send}>
         {() => (
-          <Select autoFocus name="backup" label={texts.backup}>
-            {backups.map(({ name, time, items }) => (
-              <option key={name} value={name}>
-                {fullDate(new Date(time), false)}, {bytes(items.reduce((sum, item) => sum + item.bytes, 0))}
+          <Select autoFocus name="backup" label={texts.backup} defaultValue={Math.max(preferred, 0)}>
+            {backups.map((backup, index) => (
+              <option key={`${backup.installation} ${backup.name}`} value={index}>
+                {factsOf(backup).join(', ')}
               </option>
             ))}
           </Select>

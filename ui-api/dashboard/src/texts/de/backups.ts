@@ -218,7 +218,6 @@ export const backups: Translation['backups'] = {
     everything: 'Alle Apps und Ordner anzeigen',
     what: 'Die Liste der Sicherungen',
     empty: 'Eine solche Sicherung gibt es hier noch nicht',
-    foreign: 'von einer anderen Installation',
     files: (count) => (count === 1 ? '1 Datei' : `${count.toLocaleString('de-DE')} Dateien`),
     browse: 'Dateien ansehen',
     restore: 'Wiederherstellen',
@@ -238,7 +237,6 @@ export const backups: Translation['backups'] = {
   },
   restore: {
     title: (name) => `${name} wiederherstellen?`,
-    from: (time) => `Aus der Sicherung vom ${time}`,
     how: 'Wie',
     ways: { inPlace: 'Ersetzen', beside: 'Als Kopie', test: 'Nur testen' },
     copyName: 'Name der Kopie',

@@ -291,11 +291,16 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Prüfe, ob sich deine Dateien noch öffnen lassen. Hearth behält die Sicherung von davor, bis du unter „Sicherungen“ antwortest.',
   },
+  RestoreNeedsDisk: {
+    state: 'wartet auf eine Festplatte',
+    title: () => 'Die Wiederherstellung braucht eine Festplatte',
+    advice: 'Schließe die Festplatte an, oder gib unter Sicherungen an, wohin ihre Daten sollen.',
+  },
   RestoreFailed: {
     state: 'konnte nicht wiederhergestellt werden',
     title: () => 'Eine Wiederherstellung hat nicht geklappt',
     advice:
-      'Unter „Sicherungen“ steht die Ursache. Behebe sie, wiederhole die Wiederherstellung und verwirf dann diesen Versuch.',
+      'Unter „Sicherungen“ steht die Ursache. Behebe sie und wiederhole die Wiederherstellung, oder verwirf diesen Versuch.',
   },
   InvalidSpec: {
     state: 'hat einen Fehler in der Konfiguration',

@@ -212,7 +212,6 @@ export const backups = {
     everything: 'Show all apps and folders',
     what: 'The list of backups',
     empty: 'There is no such backup here yet',
-    foreign: 'from another installation',
     files: (count: number) => (count === 1 ? '1 file' : `${count.toLocaleString('en-GB')} files`),
     browse: 'Browse files',
     restore: 'Restore',
@@ -231,7 +230,6 @@ export const backups = {
   },
   restore: {
     title: (name: string) => `Restore ${name}?`,
-    from: (time: string) => `From the backup of ${time}`,
     how: 'How',
     ways: { inPlace: 'In its place', beside: 'As a copy', test: 'Only test it' },
     copyName: 'Name of the copy',

@@ -274,10 +274,15 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `Most files of ${name} have changed or vanished`,
     advice: 'Check that your files still open. Hearth keeps the backup from before until you answer under Backups.',
   },
+  RestoreNeedsDisk: {
+    state: 'waits for a disk',
+    title: () => 'The restore of your home needs a disk',
+    advice: 'Plug the disk in, or say under Backups where its data should go.',
+  },
   RestoreFailed: {
     state: 'could not be restored',
     title: () => 'A restore did not work',
-    advice: 'Backups names the cause. Correct it and restore again, then dismiss this attempt.',
+    advice: 'Backups names the cause. Correct it and restore again, or dismiss this attempt.',
   },
   InvalidSpec: {
     state: 'has a mistake in its configuration',

@@ -218,7 +218,6 @@ export const backups: Translation['backups'] = {
     everything: 'Mostrar todas las apps y carpetas',
     what: 'Lista de copias',
     empty: 'Aquí aún no hay ninguna copia de esto',
-    foreign: 'de otra instalación',
     files: (count) => (count === 1 ? '1 archivo' : `${count.toLocaleString('es-ES')} archivos`),
     browse: 'Ver archivos',
     restore: 'Restaurar',
@@ -237,7 +236,6 @@ export const backups: Translation['backups'] = {
   },
   restore: {
     title: (name) => `¿Restaurar ${name}?`,
-    from: (time) => `De la copia del ${time}`,
     how: 'Cómo',
     ways: { inPlace: 'En su lugar', beside: 'Como duplicado', test: 'Solo probar' },
     copyName: 'Nombre del duplicado',

@@ -282,11 +282,15 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Comprueba que tus archivos aún se abren. Hearth conserva la copia anterior hasta que respondas en Copias de seguridad.',
   },
+  RestoreNeedsDisk: {
+    state: 'espera a un disco',
+    title: () => 'La restauración necesita un disco',
+    advice: 'Conecta el disco o indica en Copias de seguridad adónde deben ir sus datos.',
+  },
   RestoreFailed: {
     state: 'no se pudo restaurar',
     title: () => 'Una restauración no funcionó',
-    advice:
-      'La página Copias de seguridad indica la causa. Corrígela, restaura de nuevo y luego descarta este intento.',
+    advice: 'La página Copias de seguridad indica la causa. Corrígela y restaura de nuevo, o descarta este intento.',
   },
   InvalidSpec: {
     state: 'tiene un error en su configuración',

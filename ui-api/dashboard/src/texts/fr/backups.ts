@@ -223,7 +223,6 @@ export const backups: Translation['backups'] = {
     everything: 'Afficher toutes les applis et tous les dossiers',
     what: 'Liste des sauvegardes',
     empty: 'Il n’y a pas encore de sauvegarde de ce type ici',
-    foreign: 'd’une autre installation',
     files: (count) => counted(count, 'fichier'),
     browse: 'Parcourir les fichiers',
     restore: 'Restaurer',
@@ -243,7 +242,6 @@ export const backups: Translation['backups'] = {
   },
   restore: {
     title: (name) => `Restaurer ${name} ?`,
-    from: (time) => `À partir de la sauvegarde du ${time}`,
     how: 'Comment',
     ways: { inPlace: 'À sa place', beside: 'En copie', test: 'Simple test' },
     copyName: 'Nom de la copie',

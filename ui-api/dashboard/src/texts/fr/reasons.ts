@@ -286,10 +286,15 @@ export const reasons: Translation['reasons'] = {
     advice:
       'Vérifiez que vos fichiers s’ouvrent encore. Hearth conserve la sauvegarde précédente jusqu’à votre réponse dans Sauvegardes.',
   },
+  RestoreNeedsDisk: {
+    state: 'attend un disque',
+    title: () => 'La restauration a besoin d’un disque',
+    advice: 'Branchez le disque, ou indiquez dans Sauvegardes où mettre ses données.',
+  },
   RestoreFailed: {
     state: 'n’a pas abouti',
     title: () => 'Une restauration n’a pas fonctionné',
-    advice: 'La page Sauvegardes indique la cause. Corrigez-la, restaurez à nouveau, puis masquez cette tentative.',
+    advice: 'La page Sauvegardes indique la cause. Corrigez-la et restaurez à nouveau, ou masquez cette tentative.',
   },
   InvalidSpec: {
     state: 'a une erreur dans sa configuration',

@@ -120,6 +120,7 @@ pub(crate) async fn start(
         let spec = RestoreSpec {
             target: TARGET.into(),
             backup: Some(form.backup),
+            installation: form.installation,
             item: "home".into(),
             ..RestoreSpec::default()
         };
@@ -150,10 +151,13 @@ fn progress(store: &Store) -> Result<Json<SetupProgress>, ApiError> {
         .ok_or_else(|| api_error(BackendError::NotFound("no home is being restored".into())))?;
     let status = restore.status.unwrap_or_default();
     let needs_person = status.common.summary == Some(Summary::NeedsYou);
-    Ok(Json(SetupProgress {
-        phase: if needs_person { RunPhase::Failed } else { status.run.phase },
-        message: status.common.message,
-    }))
+    let phase = match status.run.current() {
+        // Only an admin can give it the disks that it waits for, so the first run has to go on.
+        Some((_, item)) if item.waiting_for.is_some() => RunPhase::Succeeded,
+        _ if needs_person => RunPhase::Failed,
+        _ => status.run.phase,
+    };
+    Ok(Json(SetupProgress { phase, message: status.common.message }))
 }
 
 fn write_error(error: WriteError) -> ApiError {

@@ -76,7 +76,7 @@ impl Situation<'_> {
             | R::BackupKeyRequired | R::BackupKeyUnconfirmed | R::BackupFailed | R::BackupOverdue | R::RestoreFailed
             | R::BackupDamaged | R::BackupsVanished | R::FilesChanged
             | R::DiskMissing | R::DiskUnusable | R::DiskLocked | R::DiskKeyUnconfirmed | R::MirrorDegraded | R::MirrorFailing | R::MirrorDamaged | R::EraseFailed | R::ImportFailed
-            | R::NetworkUnconfirmed | R::NetworkReverted | R::MoveFailed | R::CopyLeftBehind
+            | R::RestoreNeedsDisk | R::NetworkUnconfirmed | R::NetworkReverted | R::MoveFailed | R::CopyLeftBehind
             // Nothing is wrong, or it only takes time.
             | R::InSync | R::AllServicesHealthy | R::Stopped | R::Ejected | R::Completed | R::Applying | R::Pulling | R::Starting
             | R::DependencyNotReady | R::WaitingForInstallSlot | R::Removing => Vec::new(),

@@ -72,6 +72,7 @@ pub(super) fn of(issue: &Issue) -> String {
         D::Status(Reason::BackupTargetUnavailable) => "Backups cannot reach NAME",
         D::Status(Reason::BackupKeyUnconfirmed) => "The key of the backups on NAME must be kept elsewhere",
         D::Status(Reason::RestoreFailed) => "A restore has failed",
+        D::Status(Reason::RestoreNeedsDisk) => "The restore of your home needs a disk",
         D::Status(Reason::DeliveryFailed) => "Notifications to NAME are not delivered",
         _ => match issue.severity {
             Severity::Failed => "NAME does not work",

@@ -47,6 +47,7 @@ async fn start(share: &OpenShare, at: &FileRef, version: &str) -> Result<Version
         paths: select_paths(&history, &saved, at).await?,
         target: history.target_name,
         backup: Some(saved.label.backup),
+        snapshots: vec![saved.snapshot],
         item: saved.label.item,
         changed_files: ChangedFiles::Keep,
         ..RestoreSpec::default()

@@ -1,0 +1,53 @@
+import type { Translation } from '../translation';
+
+const number = (count: number) => count.toLocaleString('de-DE');
+
+export const restores: Translation['restores'] = {
+  thisServer: (name) => `dieser Server (${name})`,
+  otherServer: (name) => `ein anderer Server (${name})`,
+  from: (time, maker) => `Aus der Sicherung vom ${time}, die ${maker} erstellt hat`,
+  passedOver: (count, cause) =>
+    `${count === 1 ? 'Eine neuere Sicherung wird' : `${number(count)} neuere Sicherungen werden`} übergangen: ${cause}`,
+  causes: {
+    Empty: 'leer',
+    OtherInstallation: 'von einem anderen Server',
+    OtherObject: 'von einer anderen App oder einem anderen Ordner dieses Namens',
+    AfterMassChange: 'erstellt, nachdem die meisten Dateien geändert oder verschwunden waren',
+    Damaged: 'beschädigt',
+    Incomplete: 'viele Dateien fehlen',
+  },
+  changes: (added, changed, removed) =>
+    `${number(added)} neu, ${number(changed)} geändert, ${number(removed)} entfernt`,
+  flaws: {
+    isDamaged: 'Beschädigt',
+    isIncomplete: 'Unvollständig',
+    isHeld: 'Aufbewahrt: die letzte, bevor sich die meisten Dateien änderten',
+  },
+  recommended: 'Empfohlen',
+  diskAbsent: (disk, items) =>
+    `Die Festplatte ${disk} ist nicht angeschlossen. Sie wird für ${items} gebraucht. Schließe sie an, oder melde sie als verloren.`,
+  diskUnapproved: (disk, items) => `Genehmige die Festplatte ${disk}. Danach geht es mit ${items} weiter.`,
+  diskNotReady: (disk, items) =>
+    `Die Festplatte ${disk} ist nicht bereit und braucht vielleicht ihren Schlüssel. Danach geht es mit ${items} weiter.`,
+  waitsForFolder: (items) => `Mit ${items} geht es weiter, sobald die Ordner bereit sind.`,
+  waiting: 'Der Rest wartet auf eine Festplatte oder einen Ordner.',
+  seeHome: 'Die Startseite zeigt, was sie brauchen.',
+  seeDisks: 'Festplatten ansehen',
+  lost: {
+    open: 'Die Festplatte ist verloren',
+    title: (disk) => `Wohin sollen die Daten von ${disk}?`,
+    effect: (items) => `Hearth vergisst diese Festplatte und stellt ${items} am neuen Ort wieder her.`,
+    place: 'Neuer Ort',
+    hint: 'Ein neues Laufwerk fügst du zuerst unter Festplatten hinzu.',
+    otherParts: 'Die anderen Teile der kombinierten Festplatte',
+    confirm: 'Dort wiederherstellen',
+  },
+  awaiting: {
+    title: (name) => `${name} wartet noch auf Dateien`,
+    text: 'Bis dahin gibt es davon keine neue Sicherung, damit keine leere die gute verdeckt.',
+    restore: 'Sicherung wählen',
+    giveUp: 'Auf die Dateien verzichten',
+    question: (name) => `${name} so lassen?`,
+    effect: 'Ab jetzt wird wieder gesichert. Die Sicherungen mit den früheren Dateien können dann verfallen.',
+  },
+};

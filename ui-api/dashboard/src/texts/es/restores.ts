@@ -1,0 +1,53 @@
+import type { Translation } from '../translation';
+
+const number = (count: number) => count.toLocaleString('es-ES');
+
+export const restores: Translation['restores'] = {
+  thisServer: (name) => `este servidor (${name})`,
+  otherServer: (name) => `otro servidor (${name})`,
+  from: (time, maker) => `De la copia del ${time}, hecha por ${maker}`,
+  passedOver: (count, cause) =>
+    `${count === 1 ? 'Se omite una copia más reciente' : `Se omiten ${number(count)} copias más recientes`}: ${cause}`,
+  causes: {
+    Empty: 'sin archivos',
+    OtherInstallation: 'de un servidor distinto',
+    OtherObject: 'de otra app o carpeta con este nombre',
+    AfterMassChange: 'de después de que cambiaran o desaparecieran casi todos los archivos',
+    Damaged: 'con daños',
+    Incomplete: 'faltan muchos archivos',
+  },
+  changes: (added, changed, removed) =>
+    `nuevos: ${number(added)}, cambiados: ${number(changed)}, eliminados: ${number(removed)}`,
+  flaws: {
+    isDamaged: 'Dañada',
+    isIncomplete: 'Incompleta',
+    isHeld: 'Conservada: la última antes de que cambiaran casi todos los archivos',
+  },
+  recommended: 'Recomendada',
+  diskAbsent: (disk, items) =>
+    `El disco ${disk} no está conectado. Hace falta para ${items}. Conéctalo o indica que se ha perdido.`,
+  diskUnapproved: (disk, items) => `Aprueba el disco ${disk}. La restauración seguirá entonces con ${items}.`,
+  diskNotReady: (disk, items) =>
+    `El disco ${disk} no está listo y quizá necesite su clave. La restauración seguirá después con ${items}.`,
+  waitsForFolder: (items) => `La restauración seguirá con ${items} cuando las carpetas estén listas.`,
+  waiting: 'El resto espera a un disco o a una carpeta.',
+  seeHome: 'Inicio muestra lo que necesitan.',
+  seeDisks: 'Ver los discos',
+  lost: {
+    open: 'El disco se ha perdido',
+    title: (disk) => `¿Adónde deben ir los datos de ${disk}?`,
+    effect: (items) => `Hearth olvida este disco y restaura ${items} en el nuevo lugar.`,
+    place: 'Nuevo lugar',
+    hint: 'Para usar una unidad nueva, añádela primero en Discos.',
+    otherParts: 'Las demás partes del disco combinado',
+    confirm: 'Restaurar allí',
+  },
+  awaiting: {
+    title: (name) => `${name} aún espera sus archivos`,
+    text: 'No se copia hasta que los tenga, para que ninguna copia vacía oculte la buena.',
+    restore: 'Elegir una copia',
+    giveUp: 'Prescindir de los archivos',
+    question: (name) => `¿Dejar ${name} como está?`,
+    effect: 'Desde ahora se vuelve a copiar. Las copias con sus archivos anteriores podrán caducar.',
+  },
+};

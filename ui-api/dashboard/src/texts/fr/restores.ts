@@ -1,0 +1,52 @@
+import type { Translation } from '../translation';
+import { counted, de } from './numbers';
+
+export const restores: Translation['restores'] = {
+  thisServer: (name) => `ce serveur (${name})`,
+  otherServer: (name) => `un autre serveur (${name})`,
+  from: (time, maker) => `À partir de la sauvegarde du ${time}, faite par ${maker}`,
+  passedOver: (count, cause) =>
+    `${counted(count, 'sauvegarde plus récente est écartée', 'sauvegardes plus récentes sont écartées')} : ${cause}`,
+  causes: {
+    Empty: 'aucun fichier',
+    OtherInstallation: 'd’un serveur différent',
+    OtherObject: 'd’une autre appli ou d’un autre dossier du même nom',
+    AfterMassChange: 'après la modification ou la disparition de la plupart des fichiers',
+    Damaged: 'données endommagées',
+    Incomplete: 'beaucoup de fichiers manquent',
+  },
+  changes: (added, changed, removed) =>
+    `${counted(added, 'nouveau', 'nouveaux')}, ${counted(changed, 'modifié')}, ${counted(removed, 'supprimé')}`,
+  flaws: {
+    isDamaged: 'Endommagée',
+    isIncomplete: 'Incomplète',
+    isHeld: 'Conservée : la dernière avant la modification de la plupart des fichiers',
+  },
+  recommended: 'Recommandée',
+  diskAbsent: (disk, items) =>
+    `Le disque ${disk} n’est pas branché. Il est nécessaire pour ${items}. Branchez-le, ou indiquez qu’il est perdu.`,
+  diskUnapproved: (disk, items) => `Approuvez le disque ${disk}. La restauration continuera alors avec ${items}.`,
+  diskNotReady: (disk, items) =>
+    `Le disque ${disk} n’est pas prêt et attend peut-être sa clé. La restauration continuera ensuite avec ${items}.`,
+  waitsForFolder: (items) => `La restauration continuera avec ${items} dès que les dossiers seront prêts.`,
+  waiting: 'Le reste attend un disque ou un dossier.',
+  seeHome: 'L’accueil indique ce qu’il leur faut.',
+  seeDisks: 'Voir les disques',
+  lost: {
+    open: 'Le disque est perdu',
+    title: (disk) => `Où mettre les données ${de(disk)} ?`,
+    effect: (items) => `Hearth oublie ce disque et restaure ${items} au nouvel emplacement.`,
+    place: 'Nouvel emplacement',
+    hint: 'Pour utiliser un nouveau lecteur, ajoutez-le d’abord dans Disques.',
+    otherParts: 'Les autres parties du disque combiné',
+    confirm: 'Restaurer à cet endroit',
+  },
+  awaiting: {
+    title: (name) => `${name} attend encore ses fichiers`,
+    text: 'Aucune sauvegarde n’en est faite d’ici là, pour qu’une sauvegarde vide ne masque pas la bonne.',
+    restore: 'Choisir une sauvegarde',
+    giveUp: 'Renoncer aux fichiers',
+    question: (name) => `Garder ${name} en l’état ?`,
+    effect: 'Les sauvegardes reprennent. Celles qui ont ses anciens fichiers pourront alors expirer.',
+  },
+};
