@@ -57,6 +57,8 @@ fn compare(data: &Hardware, target: &Hardware, is_same_machine: bool) -> Separat
     use HardwareClass::{Server, Unknown, Virtual};
     match (data.class, target.class) {
         (Server, Server) if data.is_same(target) => Separation::Shared,
+        // A mount that does not answer may be of that very server.
+        (Unknown, Server) => Separation::Unknown,
         (_, Server) => Separation::Apart,
         _ if is_same_machine && data.is_same(target) => Separation::Shared,
         // The drives of two virtual machines may be files on one as well.

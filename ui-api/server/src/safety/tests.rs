@@ -80,7 +80,7 @@ fn green_needs_a_good_backup_that_is_not_overdue() {
         (json!({ "unusable": "The key does not open it" }), Missing),
         (json!({ "massChanges": change }), Changed),
     ] {
-        let home = home(|target| json_patch::merge(&mut target["status"], &status));
+        let home = home(|target| target["status"].as_object_mut().unwrap().extend(status.as_object().unwrap().clone()));
         assert_eq!(home.assess().verdict, expected, "{status}");
     }
     assert_eq!(verdict(home(|_| {}), |it| it.now = "2026-03-04T03:30:00Z".parse().unwrap()), Overdue);
@@ -103,7 +103,8 @@ fn green_needs_other_hardware() {
         ("main", vec![drive(Internal, "a")], unknown.clone(), UnknownHardware),
         ("main", vec![drive(Virtual, "a")], drive(Virtual, "b"), UnknownHardware),
         ("main", vec![drive(Virtual, "a")], usb(), Safe),
-        ("main", vec![unknown], nas.clone(), Safe),
+        ("main", vec![unknown], nas.clone(), UnknownHardware),
+        ("main", vec![usb()], nas.clone(), Safe),
         ("main", vec![nas.clone()], nas.clone(), SameHardware),
         ("attic", vec![usb()], usb(), Safe),
         ("attic", vec![drive(Internal, "a")], nas, SameHardware),

@@ -66,7 +66,7 @@ mod tests {
 
     /// The most days that any pack stays unread in three years, and the largest share that one test reads.
     fn measure(percent: i32, every_days: i32, actual_days: usize) -> (i32, usize) {
-        let (mut samples, mut read_on, mut longest, mut largest) = (Samples::default(), [0; 256], 0, 0);
+        let (mut samples, mut read_on, mut longest, mut largest) = (Samples::default(), [0; 256], 0, 0_usize);
         for day in (0..3 * 365).step_by(actual_days) {
             let (mut is_due, mut share) = (true, 0);
             while is_due {
