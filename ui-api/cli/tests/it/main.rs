@@ -8,6 +8,7 @@ mod lifecycle;
 mod watch;
 mod backup;
 mod backup_choice;
+mod backup_status;
 mod full_server;
 mod files;
 mod doctor;
