@@ -1,6 +1,6 @@
 //! The Restores that the server creates for a person who wants an earlier version of their files.
 //!
-//! Only that person is told how one has ended: it is no issue of the household.
+//! Only that person learns how one has ended: it is no issue of the household.
 
 use hearth_engine::{Object, Store};
 use hearth_kinds::{Restore, User};

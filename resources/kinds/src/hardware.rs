@@ -28,7 +28,7 @@ pub enum HardwareClass {
     Virtual,
     /// Another computer.
     Server,
-    /// It cannot be told.
+    /// It is not known.
     Unknown,
 }
 

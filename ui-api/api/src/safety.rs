@@ -12,7 +12,7 @@ pub const PLACE_PATH: &str = "/hearth/v1/safety/place";
 #[serde(rename_all = "camelCase")]
 pub struct Safety {
     /// The worst of the items that are not excluded.
-    pub verdict: Verdict,
+    pub rating: Rating,
     /// The same as an English sentence, with the items that it is about.
     pub message: String,
     /// Every item that is not excluded has a backup from this time or later; `None` if one has none.
@@ -26,10 +26,10 @@ pub struct Safety {
 
 /// The best first. Only `Safe` is green.
 #[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
-pub enum Verdict {
+pub enum Rating {
     /// A complete backup that is neither known to be damaged nor overdue is on other hardware.
     Safe,
-    /// There is such a backup, but it cannot be told whether it is on other hardware.
+    /// There is such a backup, but it is not known whether it is on other hardware.
     UnknownHardware,
     /// Its backup on other hardware is too old.
     Overdue,
@@ -55,7 +55,7 @@ pub struct ItemSafety {
     /// `home`, or such as `app/immich` or `folder/photos`.
     pub item: String,
     /// The best of its backups. An app is no better than the Folders that its data directories have become.
-    pub verdict: Verdict,
+    pub rating: Rating,
     /// What holds its data; empty while that is missing.
     pub hardware: Vec<Hardware>,
     /// One for each target, the best first.
@@ -67,7 +67,7 @@ pub struct ItemSafety {
 #[serde(rename_all = "camelCase")]
 pub struct ItemBackup {
     pub target: String,
-    pub verdict: Verdict,
+    pub rating: Rating,
     /// The name of the newest backup that is complete, still there and not known to be damaged.
     pub backup: Option<String>,
     pub snapshot: Option<String>,
@@ -79,8 +79,8 @@ pub struct ItemBackup {
 pub struct TargetSafety {
     pub name: String,
     /// The worst of the items that it does not exclude, as if there were no other target.
-    pub verdict: Verdict,
-    /// The items with that verdict, unless it is `Safe`.
+    pub rating: Rating,
+    /// The items with that rating, unless it is `Safe`.
     pub items: Vec<String>,
     pub hardware: Vec<Hardware>,
     /// Whether it is on a disk that is not plugged in.

@@ -1,11 +1,11 @@
 //! The one answer to "is this safe?", which every screen, command and notification shows.
 //!
-//! [`Situation::assess`] is a pure function. `read` collects its input from the store and the machines, anew for each
+//! [`Situation::assess`] is a pure function. `read` collects its input from the store and the machines, for each
 //! request, so that a moved folder or a pulled drive changes the answer at once. It wakes no disk.
 
 use std::collections::BTreeMap;
 
-use hearth_api::safety::{DiskSafety, ItemBackup, ItemSafety, PlaceSafety, Safety, TargetSafety, Verdict};
+use hearth_api::safety::{DiskSafety, ItemBackup, ItemSafety, PlaceSafety, Rating, Safety, TargetSafety};
 use hearth_backends::repositories;
 use hearth_backends::sensors::Mount;
 use hearth_kinds::backup::Item;
@@ -67,25 +67,25 @@ impl Situation {
     pub(crate) fn assess(&self) -> Safety {
         let targets = Vec::from_iter(self.targets.iter().map(|target| self.locate(target)));
         let mut items = Vec::from_iter(self.items.iter().map(|data| self.assess_item(data, &targets)));
-        let own = BTreeMap::from_iter(items.iter().map(|item| (item.item.clone(), item.verdict)));
+        let own = BTreeMap::from_iter(items.iter().map(|item| (item.item.clone(), item.rating)));
         for (item, data) in items.iter_mut().zip(&self.items) {
             let of_folders = data.folders.iter().filter_map(|folder| own.get(folder).copied());
-            item.verdict =
-                of_folders.filter(|verdict| *verdict != Verdict::Excluded).fold(item.verdict, Verdict::max);
+            item.rating =
+                of_folders.filter(|rating| *rating != Rating::Excluded).fold(item.rating, Rating::max);
         }
-        items.sort_by_key(|item| (item.verdict == Verdict::Excluded, std::cmp::Reverse(item.verdict)));
-        let (verdict, names) = find_worst(items.iter().map(|item| (item.item.as_str(), item.verdict)));
-        let included = items.iter().filter(|item| item.verdict != Verdict::Excluded);
+        items.sort_by_key(|item| (item.rating == Rating::Excluded, std::cmp::Reverse(item.rating)));
+        let (rating, names) = find_worst(items.iter().map(|item| (item.item.as_str(), item.rating)));
+        let included = items.iter().filter(|item| item.rating != Rating::Excluded);
         let times = included.map(|item| item.backups.first()?.time.as_deref()?.parse::<Timestamp>().ok());
         let excluded = Vec::from_iter(
-            items.iter().filter(|it| it.verdict == Verdict::Excluded).map(|it| it.item.as_str()),
+            items.iter().filter(|it| it.rating == Rating::Excluded).map(|it| it.item.as_str()),
         );
         Safety {
-            verdict,
-            message: match verdict {
+            rating,
+            message: match rating {
                 _ if targets.is_empty() => "nothing is backed up".into(),
-                Verdict::Safe => describe(verdict, &excluded),
-                _ => describe(verdict, &names),
+                Rating::Safe => describe(rating, &excluded),
+                _ => describe(rating, &names),
             },
             backed_up_at: times.min().flatten().map(|time| time.to_string()),
             targets: targets.iter().map(|target| assess_target(target, &items)).collect(),
@@ -145,13 +145,13 @@ impl Situation {
 
     fn assess_item(&self, data: &Data, targets: &[Located<'_>]) -> ItemSafety {
         let mut backups = Vec::from_iter(targets.iter().map(|target| self.assess_backup(data, target)));
-        backups.sort_by_key(|backup| (backup.verdict, std::cmp::Reverse(backup.time.clone())));
-        let best = backups.first().map_or(Verdict::NoBackup, |backup| backup.verdict);
+        backups.sort_by_key(|backup| (backup.rating, std::cmp::Reverse(backup.time.clone())));
+        let best = backups.first().map_or(Rating::NoBackup, |backup| backup.rating);
         // A target that has not seen the change yet must not hide it.
         let has_changed = targets.iter().any(|target| target.has_mass_change(&data.item));
         ItemSafety {
             item: data.item.clone(),
-            verdict: if has_changed { best.max(Verdict::Changed) } else { best },
+            rating: if has_changed { best.max(Rating::Changed) } else { best },
             hardware: data.site.hardware.clone(),
             backups,
         }
@@ -162,33 +162,33 @@ impl Situation {
         let is_there = target.presence != Presence::Missing && status.unusable.is_none();
         let latest = status.latest.iter().find(|latest| latest.item == data.item && latest.uid == data.uid);
         let separation = data.site.separation(&target.site);
-        let verdict = match latest {
-            _ if target.excludes(&data.item) => Verdict::Excluded,
-            Some(_) if !is_there => Verdict::Missing,
-            Some(_) if separation == Separation::Shared => Verdict::SameHardware,
-            Some(_) if target.has_mass_change(&data.item) => Verdict::Changed,
-            Some(latest) if latest.overdue_at.0 <= self.now => Verdict::Overdue,
-            Some(_) if separation == Separation::Unknown => Verdict::UnknownHardware,
-            Some(_) => Verdict::Safe,
+        let rating = match latest {
+            _ if target.excludes(&data.item) => Rating::Excluded,
+            Some(_) if !is_there => Rating::Missing,
+            Some(_) if separation == Separation::Shared => Rating::SameHardware,
+            Some(_) if target.has_mass_change(&data.item) => Rating::Changed,
+            Some(latest) if latest.overdue_at.0 <= self.now => Rating::Overdue,
+            Some(_) if separation == Separation::Unknown => Rating::UnknownHardware,
+            Some(_) => Rating::Safe,
             None if status.damage.as_ref().is_some_and(|damage| damage.items.contains(&data.item)) => {
-                Verdict::Damaged
+                Rating::Damaged
             }
             None if status.vanished.as_ref().is_some_and(|gone| gone.items.contains(&data.item)) => {
-                Verdict::Missing
+                Rating::Missing
             }
             None if is_there
                 && separation != Separation::Shared
                 && self.is_first_backup_ahead(data, status) =>
             {
-                Verdict::Pending
+                Rating::Pending
             }
-            None => Verdict::NoBackup,
+            None => Rating::NoBackup,
         };
         let latest = latest.filter(|_| is_there);
         let field = |read: fn(&LatestBackup) -> String| latest.map(read);
         ItemBackup {
             target: target.name.to_owned(),
-            verdict,
+            rating,
             backup: field(|it| it.backup.clone()),
             snapshot: field(|it| it.snapshot.clone()),
             time: field(|it| it.time.0.to_string()),
@@ -231,44 +231,44 @@ impl Located<'_> {
 
 fn assess_target(target: &Located<'_>, items: &[ItemSafety]) -> TargetSafety {
     let own = |item: &'_ ItemSafety| {
-        item.backups.iter().find(|backup| backup.target == target.name).map(|it| it.verdict)
+        item.backups.iter().find(|backup| backup.target == target.name).map(|it| it.rating)
     };
-    let (verdict, names) = find_worst(items.iter().filter_map(|item| Some((item.item.as_str(), own(item)?))));
+    let (rating, names) = find_worst(items.iter().filter_map(|item| Some((item.item.as_str(), own(item)?))));
     TargetSafety {
         name: target.name.to_owned(),
-        verdict,
-        items: names.into_iter().filter(|_| verdict != Verdict::Safe).map(str::to_owned).collect(),
+        rating,
+        items: names.into_iter().filter(|_| rating != Rating::Safe).map(str::to_owned).collect(),
         hardware: target.site.hardware.clone(),
         is_unplugged: target.presence != Presence::There,
     }
 }
 
-/// The worst verdict of the items that are not excluded, and the items that have it.
-fn find_worst<'a>(items: impl Iterator<Item = (&'a str, Verdict)> + Clone) -> (Verdict, Vec<&'a str>) {
-    let verdicts = items.clone().map(|(_, verdict)| verdict).filter(|verdict| *verdict != Verdict::Excluded);
-    let worst = verdicts.max().unwrap_or(Verdict::Excluded);
-    (worst, items.filter(|(_, verdict)| *verdict == worst).map(|(item, _)| item).collect())
+/// The worst rating of the items that are not excluded, and the items that have it.
+fn find_worst<'a>(items: impl Iterator<Item = (&'a str, Rating)> + Clone) -> (Rating, Vec<&'a str>) {
+    let ratings = items.clone().map(|(_, rating)| rating).filter(|rating| *rating != Rating::Excluded);
+    let worst = ratings.max().unwrap_or(Rating::Excluded);
+    (worst, items.filter(|(_, rating)| *rating == worst).map(|(item, _)| item).collect())
 }
 
 /// A sentence about some items, which for `Safe` are the excluded ones.
-pub(crate) fn describe(verdict: Verdict, items: &[&str]) -> String {
+pub(crate) fn describe(rating: Rating, items: &[&str]) -> String {
     let mut names = items[..items.len().min(MAX_NAMED)].join(", ");
     if items.len() > MAX_NAMED {
         names = format!("{names} and {} more", items.len() - MAX_NAMED);
     }
-    match verdict {
-        Verdict::Safe if items.is_empty() => "everything is backed up on other hardware".into(),
-        Verdict::Safe => format!("everything is backed up on other hardware, except {names}, by your choice"),
-        Verdict::UnknownHardware => {
-            format!("it cannot be told whether the backup of {names} is on other hardware")
+    match rating {
+        Rating::Safe if items.is_empty() => "everything is backed up on other hardware".into(),
+        Rating::Safe => format!("everything is backed up on other hardware, except {names}, by your choice"),
+        Rating::UnknownHardware => {
+            format!("it is not known whether the backup of {names} is on other hardware")
         }
-        Verdict::Overdue => format!("the last backup of {names} is too old"),
-        Verdict::Changed => format!("most files of {names} have changed or vanished"),
-        Verdict::Pending => format!("the first backup of {names} is still to come"),
-        Verdict::SameHardware => format!("the only backup of {names} is on the same drive as the data"),
-        Verdict::Missing => format!("the backups of {names} are missing"),
-        Verdict::Damaged => format!("the backups of {names} are damaged"),
-        Verdict::NoBackup => format!("there is no complete backup of {names}"),
-        Verdict::Excluded => "everything is excluded from the backups".into(),
+        Rating::Overdue => format!("the last backup of {names} is too old"),
+        Rating::Changed => format!("most files of {names} have changed or vanished"),
+        Rating::Pending => format!("the first backup of {names} is still to come"),
+        Rating::SameHardware => format!("the only backup of {names} is on the same drive as the data"),
+        Rating::Missing => format!("the backups of {names} are missing"),
+        Rating::Damaged => format!("the backups of {names} are damaged"),
+        Rating::NoBackup => format!("there is no complete backup of {names}"),
+        Rating::Excluded => "everything is excluded from the backups".into(),
     }
 }

@@ -5,7 +5,7 @@ use std::collections::BTreeMap;
 use clap::Args;
 use hearth_api::doctor::{Check, CheckStatus};
 use hearth_api::overview::{Issue, Overview};
-use hearth_api::safety::{Safety, Verdict};
+use hearth_api::safety::{Rating, Safety};
 use hearth_meta::Summary;
 use hearth_server::diagnose::overview;
 use hearth_server::resource::namespace_flag;
@@ -157,7 +157,7 @@ fn headline(
     if unhealthy.is_empty() && failures == 0 {
         // A home without a target promises no backup, and the last line says so.
         let is_at_risk =
-            |it: &Safety| !it.targets.is_empty() && ![Verdict::Safe, Verdict::Pending].contains(&it.verdict);
+            |it: &Safety| !it.targets.is_empty() && ![Rating::Safe, Rating::Pending].contains(&it.rating);
         if safety.is_some_and(is_at_risk) {
             return paint(
                 Style::Pending,

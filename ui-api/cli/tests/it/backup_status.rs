@@ -79,5 +79,5 @@ async fn accept_ends_only_the_named_findings() {
     let open = read_json(&server, "get backuptarget/usb").await["status"]["massChanges"].take();
     assert!(open[0]["item"] == "home" && open[1].is_null(), "{open}");
     succeed(&server, "backup accept").await;
-    assert_eq!(read_json(&server, "backup status").await["verdict"], "Safe");
+    assert_eq!(read_json(&server, "backup status").await["rating"], "Safe");
 }

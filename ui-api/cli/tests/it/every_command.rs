@@ -47,7 +47,7 @@ const EXAMPLES: &[(&str, &str)] = &[
     ("backup add safe --folder /srv/backups", "/key"),
     ("backup key", "/key"),
     ("backup now photos", "/status/items/0/item"),
-    ("backup status", "/items/0/verdict"),
+    ("backup status", "/items/0/rating"),
     ("backup accept", "/items"),
     ("backup show latest photos", "/entries"),
     ("backup restore photos --dry-run", "/backup"),

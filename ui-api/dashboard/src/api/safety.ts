@@ -10,7 +10,7 @@ import type { App, Disk, Folder } from './resources';
 
 export type Safety = Responses['Safety'];
 export type ItemSafety = Responses['ItemSafety'];
-export type Verdict = Safety['verdict'];
+export type Rating = Safety['rating'];
 export type Hardware = ItemSafety['hardware'][number];
 
 /** A backup becomes overdue, and a drive is unplugged, without any event. */

@@ -1,19 +1,19 @@
 import { expect, test } from 'vitest';
-import { endangers, type Safety, type Verdict } from '../api/safety';
-import { describeSafety, narrowToTarget, VERDICT_MARKS } from './safety-words';
+import { endangers, type Safety, type Rating } from '../api/safety';
+import { describeSafety, narrowToTarget, RATING_MARKS } from './safety-words';
 
 const now = new Date('2026-03-04T12:00:00Z');
 const time = '2026-03-04T09:00:00Z';
-const item = (item: string, verdict: Verdict, hardware: object[] = []) => {
-  const hasBackup = !['NoBackup', 'Pending', 'Missing', 'Excluded'].includes(verdict);
-  return { item, verdict, hardware, backups: [{ target: 'usb', verdict, time: hasBackup ? time : undefined }] };
+const item = (item: string, rating: Rating, hardware: object[] = []) => {
+  const hasBackup = !['NoBackup', 'Pending', 'Missing', 'Excluded'].includes(rating);
+  return { item, rating, hardware, backups: [{ target: 'usb', rating, time: hasBackup ? time : undefined }] };
 };
-const answer = (verdict: Verdict, items: object[], more = {}) =>
+const answer = (rating: Rating, items: object[], more = {}) =>
   ({
-    verdict,
+    rating,
     items,
     backedUpAt: time,
-    targets: [{ name: 'usb', verdict, hardware: [] }],
+    targets: [{ name: 'usb', rating, hardware: [] }],
     ...more,
   }) as unknown as Safety;
 const read = (safety: Parameters<typeof describeSafety>[0]) => {
@@ -41,12 +41,12 @@ test.each([
 });
 
 test('only what is safe gets a tick', () => {
-  expect(Object.entries(VERDICT_MARKS).filter(([, mark]) => mark === 'ready')).toEqual([['Safe', 'ready']]);
+  expect(Object.entries(RATING_MARKS).filter(([, mark]) => mark === 'ready')).toEqual([['Safe', 'ready']]);
 });
 
 test('a target does not borrow the tick of another', () => {
-  const backups = [...home.backups, { target: 'nas', verdict: 'Damaged' }];
-  const safety = answer('Safe', [{ ...home, backups }], { targets: [{ name: 'nas', verdict: 'Damaged' }] });
+  const backups = [...home.backups, { target: 'nas', rating: 'Damaged' }];
+  const safety = answer('Safe', [{ ...home, backups }], { targets: [{ name: 'nas', rating: 'Damaged' }] });
   expect(read(narrowToTarget(safety, 'nas'))).toBe('fault A backup is damaged. It affects home.');
 });
 

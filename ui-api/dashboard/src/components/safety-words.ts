@@ -1,5 +1,5 @@
 /** The server's answer about backups in the language of this person. Pure. */
-import type { Hardware, ItemSafety, Safety, Verdict } from '../api/safety';
+import type { Hardware, ItemSafety, Safety, Rating } from '../api/safety';
 import { ago } from '../lib/format';
 import { t } from '../texts/texts';
 import type { MarkName } from '../ui/mark';
@@ -7,7 +7,7 @@ import { list } from './issue-words';
 
 const texts = t.safety;
 
-export const VERDICT_MARKS: Record<Verdict, MarkName> = {
+export const RATING_MARKS: Record<Rating, MarkName> = {
   Safe: 'ready',
   UnknownHardware: 'flaw',
   Overdue: 'flaw',
@@ -27,7 +27,7 @@ export interface SafetyWords {
   notes: string[];
 }
 
-type Subject = Pick<Safety, 'verdict' | 'items' | 'backedUpAt'> & { targets: { hardware: Hardware[] }[] };
+type Subject = Pick<Safety, 'rating' | 'items' | 'backedUpAt'> & { targets: { hardware: Hardware[] }[] };
 
 export function describeHardware(hardware: Hardware[]): string {
   const names = hardware.map(({ class: sort, name }) => texts.hardware[sort]?.(name) ?? name);
@@ -38,27 +38,27 @@ export function describeHardware(hardware: Hardware[]): string {
 export const backupTime = ({ backups }: ItemSafety) => backups.find(({ time }) => time)?.time;
 
 /** `Backed up 3 hours ago`, or what is wrong. */
-export function describeVerdict(verdict: Verdict, time: string | null | undefined, now: Date): string {
-  return verdict === 'Safe' && time ? texts.backedUp(ago(new Date(time), now)) : texts.verdicts[verdict];
+export function describeRating(rating: Rating, time: string | null | undefined, now: Date): string {
+  return rating === 'Safe' && time ? texts.backedUp(ago(new Date(time), now)) : texts.ratings[rating];
 }
 
 export function describeSafety(safety: Subject | undefined, nameOf: (item: string) => string, now: Date): SafetyWords {
   if (!safety) return { mark: 'wait', sentence: texts.unknown, notes: [] };
-  const { verdict, items, targets, backedUpAt } = safety;
-  const isEmpty = verdict === 'Excluded' || (['NoBackup', 'Pending'].includes(verdict) && !items.some(backupTime));
-  if (isEmpty) return { mark: verdict === 'Pending' ? 'wait' : 'flaw', sentence: t.backups.nothing, notes: [] };
-  const unsafe = new Set([verdict, ...items.map((item) => item.verdict)].filter((other) => other !== 'Safe'));
+  const { rating, items, targets, backedUpAt } = safety;
+  const isEmpty = rating === 'Excluded' || (['NoBackup', 'Pending'].includes(rating) && !items.some(backupTime));
+  if (isEmpty) return { mark: rating === 'Pending' ? 'wait' : 'flaw', sentence: t.backups.nothing, notes: [] };
+  const unsafe = new Set([rating, ...items.map((item) => item.rating)].filter((other) => other !== 'Safe'));
   const notes = [...unsafe].flatMap((other) => {
-    const names = list(items.filter((item) => item.verdict === other).map(({ item }) => nameOf(item)));
+    const names = list(items.filter((item) => item.rating === other).map(({ item }) => nameOf(item)));
     if (!names) return [];
-    return other === verdict ? t.issues.affects(names) : `${texts.pair(texts.verdicts[other], names)}.`;
+    return other === rating ? t.issues.affects(names) : `${texts.pair(texts.ratings[other], names)}.`;
   });
-  const doubtful = items.filter((item) => item.verdict === 'UnknownHardware');
+  const doubtful = items.filter((item) => item.rating === 'UnknownHardware');
   const hardware = doubtful.length > 0 ? [...doubtful, ...targets].flatMap((holder) => holder.hardware) : [];
   const unknown = hardware.filter((part) => part.class === 'Unknown' || part.class === 'Virtual');
   if (unknown.length > 0) notes.push(`${describeHardware(unknown)}.`);
-  const last = verdict === 'Safe' && backedUpAt && t.backups.last(ago(new Date(backedUpAt), now));
-  return { mark: VERDICT_MARKS[verdict], sentence: last || texts.sentences[verdict], notes };
+  const last = rating === 'Safe' && backedUpAt && t.backups.last(ago(new Date(backedUpAt), now));
+  return { mark: RATING_MARKS[rating], sentence: last || texts.sentences[rating], notes };
 }
 
 /** The answer as if there were only this target. */
@@ -68,9 +68,9 @@ export function narrowToTarget(safety: Safety | undefined, name: string): Subjec
   const items = safety.items.flatMap((item) =>
     item.backups
       .filter((backup) => backup.target === name)
-      .map((backup) => ({ ...item, verdict: backup.verdict, backups: [backup] })),
+      .map((backup) => ({ ...item, rating: backup.rating, backups: [backup] })),
   );
-  const times = items.filter(({ verdict }) => verdict !== 'Excluded').flatMap((item) => backupTime(item) ?? []);
+  const times = items.filter(({ rating }) => rating !== 'Excluded').flatMap((item) => backupTime(item) ?? []);
   const [backedUpAt] = times.toSorted((a, b) => Date.parse(a) - Date.parse(b));
-  return { verdict: target.verdict, items, targets: [target], backedUpAt: backedUpAt ?? null };
+  return { rating: target.rating, items, targets: [target], backedUpAt: backedUpAt ?? null };
 }

@@ -1,4 +1,4 @@
-use hearth_api::safety::Verdict::{self, *};
+use hearth_api::safety::Rating::{self, *};
 use hearth_backends::repositories;
 use hearth_backends::sensors::{Mount, MountAccess};
 use hearth_kinds::hardware::{Hardware, HardwareClass};
@@ -59,9 +59,9 @@ fn home(change: impl FnOnce(&mut Value)) -> Situation {
     }
 }
 
-fn verdict(mut home: Situation, change: impl FnOnce(&mut Situation)) -> Verdict {
+fn rating(mut home: Situation, change: impl FnOnce(&mut Situation)) -> Rating {
     change(&mut home);
-    home.assess().verdict
+    home.assess().rating
 }
 
 #[test]
@@ -80,14 +80,16 @@ fn green_needs_a_good_backup_that_is_not_overdue() {
         (json!({ "unusable": "The key does not open it" }), Missing),
         (json!({ "massChanges": change }), Changed),
     ] {
-        let home = home(|target| target["status"].as_object_mut().unwrap().extend(status.as_object().unwrap().clone()));
-        assert_eq!(home.assess().verdict, expected, "{status}");
+        let home = home(|target| {
+            target["status"].as_object_mut().unwrap().extend(status.as_object().unwrap().clone())
+        });
+        assert_eq!(home.assess().rating, expected, "{status}");
     }
-    assert_eq!(verdict(home(|_| {}), |it| it.now = "2026-03-04T03:30:00Z".parse().unwrap()), Overdue);
-    assert_eq!(verdict(home(|_| {}), |it| it.items[0].uid = Some("its successor".into())), NoBackup);
-    assert_eq!(verdict(home(|_| {}), |it| it.targets.clear()), NoBackup);
+    assert_eq!(rating(home(|_| {}), |it| it.now = "2026-03-04T03:30:00Z".parse().unwrap()), Overdue);
+    assert_eq!(rating(home(|_| {}), |it| it.items[0].uid = Some("its successor".into())), NoBackup);
+    assert_eq!(rating(home(|_| {}), |it| it.targets.clear()), NoBackup);
     assert_eq!(
-        home(|it| it["spec"]["exclude"] = json!(["folder/household/photos"])).assess().verdict,
+        home(|it| it["spec"]["exclude"] = json!(["folder/household/photos"])).assess().rating,
         Excluded
     );
 }
@@ -109,7 +111,7 @@ fn green_needs_other_hardware() {
         ("attic", vec![usb()], usb(), Safe),
         ("attic", vec![drive(Internal, "a")], nas, SameHardware),
     ] {
-        let found = verdict(home(|_| {}), |it| {
+        let found = rating(home(|_| {}), |it| {
             let address = (node == "attic").then(|| "192.0.2.7".to_owned());
             it.items[0].site = Site { address, ..Site::on(node, data.clone()) };
             it.attached = vec![attach("1", target.clone())];
@@ -121,21 +123,21 @@ fn green_needs_other_hardware() {
 #[test]
 fn only_a_disk_with_nothing_but_backups_may_be_away() {
     let unplug = |it: &mut Situation| it.attached.clear();
-    assert_eq!(verdict(home(|_| {}), unplug), Safe);
+    assert_eq!(rating(home(|_| {}), unplug), Safe);
     let built_in = home(|it| it["status"]["hardware"] = json!([drive(HardwareClass::Internal, "second")]));
-    assert_eq!(verdict(built_in, unplug), Missing);
+    assert_eq!(rating(built_in, unplug), Missing);
     let lose_photos =
         |it: &mut Situation| it.items[0].site = Site { is_missing: true, ..Site::on("main", Vec::new()) };
-    assert_eq!(verdict(home(|_| {}), lose_photos), Safe);
+    assert_eq!(rating(home(|_| {}), lose_photos), Safe);
     assert_eq!(
-        verdict(home(|_| {}), |it| [unplug, lose_photos].iter().for_each(|change| change(it))),
+        rating(home(|_| {}), |it| [unplug, lose_photos].iter().for_each(|change| change(it))),
         Missing
     );
     // The same drive has another file system.
-    assert_eq!(verdict(home(|_| {}), |it| it.attached = vec![attach("2", usb())]), Missing);
+    assert_eq!(rating(home(|_| {}), |it| it.attached = vec![attach("2", usb())]), Missing);
     let in_folder = home(|it| it["spec"] = json!({ "folder": "/mnt/usb/backups" }));
     assert_eq!(
-        in_folder.assess().targets.iter().map(|it| (it.verdict, it.is_unplugged)).next(),
+        in_folder.assess().targets.iter().map(|it| (it.rating, it.is_unplugged)).next(),
         Some((Safe, true))
     );
 }

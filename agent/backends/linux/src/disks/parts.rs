@@ -1,7 +1,7 @@
 //! Finds the files that a file system has left out without an error.
 //!
 //! mergerfs skips a part that it cannot read, so the files on it just seem not to exist. FAT does the same with a directory
-//! on a drive that was pulled. Whoever has read a whole tree asks here before taking what it has for complete.
+//! on a drive that was pulled. Code that has read a whole tree asks here before taking what it has for complete.
 
 use std::ffi::CStr;
 use std::fs::File;

@@ -108,7 +108,7 @@ impl Sysfs {
         let content = CONTENT_KEYS.iter().find_map(|key| self.read_udev(drive, key));
         let content = content.map(|uuid| format!("content {uuid} {size}"));
         let ids = match (class, serial) {
-            // Many USB bridges report one serial number for every drive. Without more to go by, alike counts as same.
+            // Many USB bridges report one serial number for every drive. Without further facts, alike counts as same.
             (HardwareClass::External, serial) => {
                 vec![content.unwrap_or_else(|| format!("usb {model} {} {size}", serial.unwrap_or_default()))]
             }

@@ -78,8 +78,8 @@ impl Story<'_> {
         let safety = self.home.ask("hearth/v1/safety");
         for item in safety["items"].as_array().unwrap() {
             let (name, backups) = (item["item"].as_str().unwrap(), item["backups"].as_array().unwrap());
-            let safe = Vec::from_iter(backups.iter().filter(|backup| backup["verdict"] == "Safe"));
-            assert!(item["verdict"] != "Safe" || !safe.is_empty(), "{item:#}");
+            let safe = Vec::from_iter(backups.iter().filter(|backup| backup["rating"] == "Safe"));
+            assert!(item["rating"] != "Safe" || !safe.is_empty(), "{item:#}");
             for backup in safe {
                 let target = TARGETS.iter().position(|target| backup["target"] == *target).unwrap();
                 assert!(!self.home.shares_drive(name, target), "{name} is safe on its own drive: {item:#}");

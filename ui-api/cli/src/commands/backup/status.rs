@@ -1,6 +1,6 @@
 //! `hearth backup status`, and the same answer in other commands: whether data would come back if its drive were lost.
 
-use hearth_api::safety::{self, ItemBackup, ItemSafety, Safety, Verdict};
+use hearth_api::safety::{self, ItemBackup, ItemSafety, Rating, Safety};
 use hearth_kinds::BackupTarget;
 use hearth_kinds::backup::Item;
 use hearth_kinds::hardware::{Hardware, HardwareClass};
@@ -23,12 +23,12 @@ pub(super) async fn run(client: &Client, out: &Output) -> Outcome {
     out.answer(json!(safety));
     out.line(&summary(&safety, client.now(), out));
     out.line("");
-    let mut table = Table::new(&["ITEM", "VERDICT", "DATA ON", "NEWEST GOOD BACKUPS"]);
-    for ItemSafety { item, verdict, hardware, backups } in &safety.items {
+    let mut table = Table::new(&["ITEM", "RATING", "DATA ON", "NEWEST GOOD BACKUPS"]);
+    for ItemSafety { item, rating, hardware, backups } in &safety.items {
         let backups = Vec::from_iter(backups.iter().map(|backup| describe_backup(backup, client.now())));
         table.push(vec![
             item.clone(),
-            format!("{verdict:?}"),
+            format!("{rating:?}"),
             describe_hardware(hardware),
             backups.join(", "),
         ]);
@@ -44,11 +44,11 @@ pub(super) async fn run(client: &Client, out: &Output) -> Outcome {
     Ok(Exit::Done)
 }
 
-fn describe_backup(ItemBackup { target, verdict, time, .. }: &ItemBackup, now: Timestamp) -> String {
-    match (time, verdict) {
-        (Some(time), Verdict::Safe) => format!("{target} {} ago", age(time, now)),
-        (Some(time), _) => format!("{target} {} ago ({verdict:?})", age(time, now)),
-        (None, _) => format!("{target} none ({verdict:?})"),
+fn describe_backup(ItemBackup { target, rating, time, .. }: &ItemBackup, now: Timestamp) -> String {
+    match (time, rating) {
+        (Some(time), Rating::Safe) => format!("{target} {} ago", age(time, now)),
+        (Some(time), _) => format!("{target} {} ago ({rating:?})", age(time, now)),
+        (None, _) => format!("{target} none ({rating:?})"),
     }
 }
 
@@ -87,13 +87,13 @@ fn summary(safety: &Safety, now: Timestamp, out: &Output) -> String {
     if safety.targets.is_empty() {
         return "Nothing is backed up; see `hearth backup --help`".into();
     }
-    let (Verdict::Safe, Some(time)) = (safety.verdict, &safety.backed_up_at) else {
-        return match safety.verdict {
-            Verdict::Pending => paint(Style::Pending, &format!("{} {}", out.symbol("●"), safety.message)),
+    let (Rating::Safe, Some(time)) = (safety.rating, &safety.backed_up_at) else {
+        return match safety.rating {
+            Rating::Pending => paint(Style::Pending, &format!("{} {}", out.symbol("●"), safety.message)),
             _ => paint(Style::Error, &format!("{} {}", out.symbol("✗"), safety.message)),
         };
     };
-    let excluded = safety.items.iter().filter(|item| item.verdict == Verdict::Excluded);
+    let excluded = safety.items.iter().filter(|item| item.rating == Rating::Excluded);
     let excluded = Vec::from_iter(excluded.map(|item| item.item.as_str())).join(", ");
     let except = if excluded.is_empty() { excluded } else { format!("; left out: {excluded}") };
     format!("{} Last complete backup: {} ago{except}", paint(Style::Success, out.symbol("✓")), age(time, now))
@@ -104,7 +104,7 @@ pub(in crate::commands) fn print_safety(answer: &Result<Safety, Failure>, client
     match answer {
         Ok(safety) => {
             out.add_fields(json!({ "safety": safety }));
-            let is_plain = safety.verdict == Verdict::Safe || safety.targets.is_empty();
+            let is_plain = safety.rating == Rating::Safe || safety.targets.is_empty();
             let more = if is_plain { "" } else { " (see `hearth backup status`)" };
             out.line(&format!("\n{}{more}", summary(safety, client.now(), out)));
         }
@@ -120,7 +120,7 @@ pub(in crate::commands) fn last_backup(safety: &Safety) -> Option<&str> {
     fn newest(item: &ItemSafety) -> Option<&str> {
         item.backups.iter().filter_map(|backup| backup.time.as_deref()).max()
     }
-    let counts = |item: &&ItemSafety| !matches!(item.verdict, Verdict::Excluded | Verdict::Pending);
+    let counts = |item: &&ItemSafety| !matches!(item.rating, Rating::Excluded | Rating::Pending);
     safety.items.iter().filter(counts).map(newest).min().flatten()
 }
 

@@ -716,7 +716,7 @@ export interface components {
             snapshot: string | null;
             target: string;
             time: string | null;
-            verdict: components["schemas"]["Verdict"];
+            rating: components["schemas"]["Rating"];
         };
         ItemKind: ("AppData" | "Snapshots" | "Folder") | "RemovedApp" | "BackupCopy";
         ItemSafety: {
@@ -727,7 +727,7 @@ export interface components {
             /** @description `home`, or such as `app/immich` or `folder/photos`. */
             item: string;
             /** @description The best of its backups. An app is no better than the Folders that its data directories have become. */
-            verdict: components["schemas"]["Verdict"];
+            rating: components["schemas"]["Rating"];
         };
         /** @description What lets one computer join. It is shown only once, and ends every earlier token of that machine. */
         JoinToken: {
@@ -1283,7 +1283,7 @@ export interface components {
             message: string;
             targets: components["schemas"]["TargetSafety"][];
             /** @description The worst of the items that are not excluded. */
-            verdict: components["schemas"]["Verdict"];
+            rating: components["schemas"]["Rating"];
         };
         /** @description An item of `GET /hearth/v1/backup-targets/NAME/backups`, newest first. */
         SavedBackup: {
@@ -1464,11 +1464,11 @@ export interface components {
             hardware: components["schemas"]["Hardware"][];
             /** @description Whether it is on a disk that is not plugged in. */
             isUnplugged: boolean;
-            /** @description The items with that verdict, unless it is `Safe`. */
+            /** @description The items with that rating, unless it is `Safe`. */
             items: string[];
             name: string;
             /** @description The worst of the items that it does not exclude, as if there were no other target. */
-            verdict: components["schemas"]["Verdict"];
+            rating: components["schemas"]["Rating"];
         };
         TestResult: {
             /** @description Why the message was not delivered; absent if the channel's server has accepted it. */
@@ -1572,7 +1572,7 @@ export interface components {
             toVersion?: string;
         };
         /** @description The best first. Only `Safe` is green. */
-        Verdict: "Safe" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "SameHardware" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
+        Rating: "Safe" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "SameHardware" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
         /** @description The answer of `POST versions/restore`, and of `GET versions/restore?id=`. */
         VersionRestore: {
             id: string;

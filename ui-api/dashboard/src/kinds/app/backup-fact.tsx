@@ -1,7 +1,7 @@
 import { itemOf, useTargets } from '../../api/backup-targets';
 import type { App } from '../../api/resources';
 import { findItem, useSafety } from '../../api/safety';
-import { ItemVerdict } from '../../components/item-verdict';
+import { ItemRating } from '../../components/item-rating';
 import { describeHardware } from '../../components/safety-words';
 import { paths } from '../../paths';
 import { t } from '../../texts/texts';
@@ -26,7 +26,7 @@ export function BackupFact({ app }: { app: App }) {
   const note = item && item.hardware.length > 0 && t.safety.dataOn(describeHardware(item.hardware));
   return (
     <Fact label={texts.title} {...{ action, note }}>
-      <ItemVerdict item={item} />
+      <ItemRating item={item} />
     </Fact>
   );
 }

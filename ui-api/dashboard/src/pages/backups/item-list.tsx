@@ -2,7 +2,7 @@
 import { useId } from 'react';
 import type { BackupTarget } from '../../api/resources';
 import type { ItemSafety } from '../../api/safety';
-import { ItemVerdict } from '../../components/item-verdict';
+import { ItemRating } from '../../components/item-rating';
 import { describeHardware } from '../../components/safety-words';
 import { dayAndTime } from '../../lib/format';
 import { t } from '../../texts/texts';
@@ -14,8 +14,8 @@ const texts = t.safety;
 export function ItemList({ items, targets }: { items: ItemSafety[]; targets: BackupTarget[] }) {
   const heading = useId();
   const { nameOf } = useItems();
-  const describeBackup = ({ target, verdict, time }: ItemSafety['backups'][number]) => {
-    const parts = [time && dayAndTime(new Date(time)), verdict !== 'Safe' && texts.verdicts[verdict]];
+  const describeBackup = ({ target, rating, time }: ItemSafety['backups'][number]) => {
+    const parts = [time && dayAndTime(new Date(time)), rating !== 'Safe' && texts.ratings[rating]];
     return texts.pair(nameOfTarget(target, targets), parts.filter(Boolean).join(' · '));
   };
   return (
@@ -33,7 +33,7 @@ export function ItemList({ items, targets }: { items: ItemSafety[]; targets: Bac
               </p>
             </div>
             <div>
-              <ItemVerdict item={item} />
+              <ItemRating item={item} />
               {item.backups.map((backup) => (
                 <p key={backup.target} className="small soft">
                   {describeBackup(backup)}

@@ -131,7 +131,7 @@ function Result({ target }: { target: BackupTarget }) {
   const { mark, sentence, notes } = describeSafety(safety, useItems().nameOf, useNow());
   return (
     <Row icon={<Mark name={mark} />} title={texts.complete}>
-      <p>{safety?.verdict === 'Safe' ? texts.next : [sentence, ...notes].join(' ')}</p>
+      <p>{safety?.rating === 'Safe' ? texts.next : [sentence, ...notes].join(' ')}</p>
     </Row>
   );
 }

@@ -7,7 +7,7 @@ import { isOn, machineOf, ShownMachine } from '../../api/machines';
 import { type App, type Disk, type Folder, isRestoreTest } from '../../api/resources';
 import { findItem, type Safety } from '../../api/safety';
 import { listMounted, moveApp, moveAppFiles, moveFolder, ownDiskName } from '../../api/storage';
-import { ItemVerdict } from '../../components/item-verdict';
+import { ItemRating } from '../../components/item-rating';
 import { SheetButton } from '../../components/sheet-button';
 import { appName } from '../../kinds/app/status';
 import { capitalise } from '../../lib/field-name';
@@ -99,7 +99,7 @@ function MovableRow({ object: { spec, status }, path, safety, choices, ...data }
     <PlaceRow {...data} lead={texts.moveLead} choices={others}>
       <p className="soft">{path ?? diskName(place, machine)}</p>
       <p className="small">
-        <ItemVerdict item={findItem(safety, data.item)} />
+        <ItemRating item={findItem(safety, data.item)} />
       </p>
       {desired !== place && <p>{moving}</p>}
       {status?.message && !['Progressing', 'Ready'].includes(status.summary ?? '') && (

@@ -40,7 +40,7 @@ export function BackupLine({ now }: { now: Date }) {
   }
   if (isLoading) return <div className="backup-line" />;
   const { mark, sentence, notes } = describeSafety(safety, nameOf, now);
-  if (safety?.verdict === 'Pending' && isBackingUp) return <Line mark="busy">{texts.firstRunning}</Line>;
+  if (safety?.rating === 'Pending' && isBackingUp) return <Line mark="busy">{texts.firstRunning}</Line>;
   // A test that has failed is an issue of its own.
   const tested = targets.find(({ status }) => status?.lastRestoreTest && status.lastRestoreTest.result !== 'Failed');
   const test = mark === 'ready' && tested && testSentence(tested, nameOf, now);

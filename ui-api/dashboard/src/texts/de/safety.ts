@@ -16,7 +16,7 @@ export const safety: Translation['safety'] = {
     Damaged: 'Eine Sicherung ist beschädigt.',
     NoBackup: 'Nicht alles ist gesichert.',
   },
-  verdicts: {
+  ratings: {
     Safe: 'Gesichert',
     UnknownHardware: 'Sicherung vielleicht auf demselben Laufwerk',
     Overdue: 'Sicherung überfällig',

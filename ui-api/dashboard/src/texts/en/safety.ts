@@ -17,7 +17,7 @@ export const safety = {
     NoBackup: 'Not everything is backed up.',
   },
   /** About one app or folder. */
-  verdicts: {
+  ratings: {
     Safe: 'Backed up',
     UnknownHardware: 'Backup perhaps on the same drive',
     Overdue: 'Backup overdue',

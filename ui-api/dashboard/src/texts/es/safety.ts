@@ -16,7 +16,7 @@ export const safety: Translation['safety'] = {
     Damaged: 'Una copia de seguridad está dañada.',
     NoBackup: 'No todo tiene copia de seguridad.',
   },
-  verdicts: {
+  ratings: {
     Safe: 'Con copia de seguridad',
     UnknownHardware: 'Copia quizá en la misma unidad',
     Overdue: 'Copia atrasada',

@@ -16,7 +16,7 @@ export const safety: Translation['safety'] = {
     Damaged: 'Une sauvegarde est endommagée.',
     NoBackup: 'Tout n’est pas sauvegardé.',
   },
-  verdicts: {
+  ratings: {
     Safe: 'Sauvegarde faite',
     UnknownHardware: 'Sauvegarde peut-être sur le même disque',
     Overdue: 'Sauvegarde en retard',

@@ -1,7 +1,7 @@
 //! Reports the answer of [`crate::safety`]. What a target's own status reports already becomes no second issue.
 
 use hearth_api::doctor::Check;
-use hearth_api::safety::{ItemSafety, Verdict};
+use hearth_api::safety::{ItemSafety, Rating};
 use hearth_engine::Store;
 use hearth_kinds::backup::Item;
 use hearth_meta::ObjectRef;
@@ -10,17 +10,17 @@ use super::backends::with_timeout;
 use crate::machine::MachineAccess;
 use crate::safety::{Situation, describe};
 
-const CHECKS: [(&str, Verdict, &str); 4] = [
+const CHECKS: [(&str, Rating, &str); 4] = [
     (
         "backup-drive",
-        Verdict::SameHardware,
+        Rating::SameHardware,
         "add a target on another drive with `hearth backup add`, or move the data",
     ),
-    ("backup-missing", Verdict::Missing, "plug it in, or add another target with `hearth backup add`"),
-    ("backup-overdue", Verdict::Overdue, "run `hearth backup now`"),
+    ("backup-missing", Rating::Missing, "plug it in, or add another target with `hearth backup add`"),
+    ("backup-overdue", Rating::Overdue, "run `hearth backup now`"),
     (
         "backup-hardware",
-        Verdict::UnknownHardware,
+        Rating::UnknownHardware,
         "see the drives with `hearth backup status`, and add a target elsewhere if in doubt",
     ),
 ];
@@ -31,25 +31,24 @@ pub(super) async fn check_backups(store: &Store, machine: &MachineAccess) -> Vec
         Err(error) => return vec![super::vitals::unreadable("backups", &error)],
     };
     let safety = situation.assess();
-    let check = |&(name, verdict, next): &(&str, Verdict, &str)| {
+    let check = |&(name, rating, next): &(&str, Rating, &str)| {
         let is_reported = |item: &ItemSafety| {
-            matches!(verdict, Verdict::Missing | Verdict::Overdue)
+            matches!(rating, Rating::Missing | Rating::Overdue)
                 && item
                     .backups
                     .iter()
-                    .any(|backup| backup.verdict == verdict && situation.reports_fault(&backup.target))
+                    .any(|backup| backup.rating == rating && situation.reports_fault(&backup.target))
         };
         let items =
-            Vec::from_iter(safety.items.iter().filter(|item| item.verdict == verdict && !is_reported(item)));
+            Vec::from_iter(safety.items.iter().filter(|item| item.rating == rating && !is_reported(item)));
         let affects = items.iter().filter_map(|item| find_reference(&item.item)).collect();
         let names = Vec::from_iter(items.iter().map(|item| item.item.as_str()));
-        (!items.is_empty())
-            .then(|| Check { affects, ..Check::warning(name, describe(verdict, &names), next) })
+        (!items.is_empty()).then(|| Check { affects, ..Check::warning(name, describe(rating, &names), next) })
     };
     let mut checks = Vec::from_iter(CHECKS.iter().filter_map(check));
     if checks.iter().all(|check| check.message != safety.message) {
-        checks.push(match safety.verdict {
-            Verdict::Safe => Check::ok("backups", safety.message),
+        checks.push(match safety.rating {
+            Rating::Safe => Check::ok("backups", safety.message),
             _ if safety.targets.is_empty() => {
                 Check::warning("backups", safety.message, "add a target with `hearth backup add`")
             }
