@@ -186,6 +186,12 @@ export interface components {
             title: string;
             value: string;
         };
+        ChosenItem: {
+            item: string;
+            /** @description For `spec.snapshots` of a Restore. */
+            snapshot: string;
+            source: components["schemas"]["RestoreSource"];
+        };
         /** @description Something that is taken, and what the app gets instead. */
         Conflict: {
             holder: string;
@@ -713,10 +719,10 @@ export interface components {
         ItemBackup: {
             /** @description The name of the newest backup that is complete, still there and not known to be damaged. */
             backup: string | null;
+            rating: components["schemas"]["Rating"];
             snapshot: string | null;
             target: string;
             time: string | null;
-            rating: components["schemas"]["Rating"];
         };
         ItemKind: ("AppData" | "Snapshots" | "Folder") | "RemovedApp" | "BackupCopy";
         ItemSafety: {
@@ -998,6 +1004,20 @@ export interface components {
             /** @description For `spec.uuid` of a Disk. */
             uuid: string | null;
         };
+        /** @description Why a newer backup is not used. */
+        PassOverCause: "Empty" | "OtherInstallation" | "OtherObject" | "AfterMassChange" | "Damaged" | "Incomplete";
+        /** @description The newer backups that are not used for one cause. */
+        PassedOver: {
+            /** @description Name of the newest of them. */
+            backup: string;
+            /** @description Why they are not used. */
+            cause: components["schemas"]["PassOverCause"];
+            /**
+             * Format: int64
+             * @description How many they are.
+             */
+            count: number;
+        };
         /** @description Access to resources outside the app. Only an admin may add a grant. */
         Permissions: {
             /** @description Apps that the app may call at their URLs, by name, in its own namespace or in `household`. */
@@ -1139,8 +1159,10 @@ export interface components {
         };
         /** @description The kind of answer to a question. */
         QuestionType: "Text" | "Password" | "Number" | "Boolean" | "Choice";
+        /** @description The best first. Only `Safe` is green. */
+        Rating: "Safe" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "SameHardware" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
         /** @description A stable code for the state of an object. */
-        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorFailing" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
+        Reason: "InSync" | "AllServicesHealthy" | "Stopped" | "Completed" | "Ejected" | "Applying" | "Pulling" | "Starting" | "DependencyNotReady" | "WaitingForInstallSlot" | "DeviceMissing" | "FolderMissing" | "DiskMissing" | "Removing" | "StepFailed" | "StepHadNoEffect" | "Stalled" | "BackendUnavailable" | "AgentUnavailable" | "ImagePullFailed" | "HealthCheckFailing" | "HealthDeadlineExceeded" | "JobFailed" | "Restarting" | "CrashLoopBackOff" | "Drifted" | "ConflictingWriters" | "Paused" | "ObserveOnly" | "AgentRefused" | "ApprovalRequired" | "NotManaged" | "DataMissing" | "DataNotWritable" | "DiskFull" | "DiskUnusable" | "DiskLocked" | "DiskKeyUnconfirmed" | "MirrorDegraded" | "MirrorFailing" | "MirrorDamaged" | "EraseFailed" | "NetworkUnconfirmed" | "NetworkReverted" | "DnsRecordWrong" | "CertificateFailed" | "DomainUnreachable" | "ExposureBlocked" | "RemoteAccessBlocked" | "TailscaleNeedsSignIn" | "DeviceNotPaired" | "UnsafePath" | "SandboxWeakened" | "Interrupted" | "NameConflict" | "PortUnavailable" | "SecretNotFound" | "BackupTargetUnavailable" | "BackupKeyRequired" | "BackupKeyUnconfirmed" | "BackupFailed" | "BackupOverdue" | "BackupDamaged" | "BackupsVanished" | "FilesChanged" | "RestoreFailed" | "RestoreNeedsDisk" | "ImportFailed" | "MoveFailed" | "CopyLeftBehind" | "DeliveryFailed" | "InvalidSpec" | "ImageNotPresent";
         RecoveredItem: {
             /** @description The name of that backup. */
             backup: string | null;
@@ -1150,6 +1172,16 @@ export interface components {
             problem: string | null;
             /** @description The name of the Restore that is working on it. */
             restore: string | null;
+            /**
+             * @description The ID of the item's snapshot in that backup.
+             * @default null
+             */
+            snapshot: string | null;
+            /**
+             * @description Who made that backup, and which newer ones are passed over.
+             * @default null
+             */
+            source: components["schemas"]["RestoreSource"] | null;
             /** @description The BackupTarget with its last backup. */
             target: string | null;
             /** @description The time of that backup. */
@@ -1228,6 +1260,36 @@ export interface components {
             /** @description That of the server, if one made the checks. */
             version?: string;
         };
+        /**
+         * @description `GET /hearth/v1/backup-targets/NAME/choice?item=ITEM`, optionally with `backup`, `installation` and `test`: what a
+         *     Restore with these fields would take now.
+         */
+        RestoreChoice: {
+            /** @description The item, followed by the others of a whole home. */
+            items: components["schemas"]["ChosenItem"][];
+        };
+        /** @description The backup that an item is restored from. */
+        RestoreSource: {
+            /** @description Name of the backup. */
+            backup: string;
+            /** @description ID of the installation that made it, which tells machines of the same name apart. */
+            installation: string;
+            /** @description Whether some of its data is known to be damaged. */
+            isDamaged?: boolean;
+            /** @description Whether it lacks files that could not be read. */
+            isIncomplete?: boolean;
+            /** @description Whether this installation made it. */
+            isOwn: boolean;
+            /** @description Name of the first machine of the home that made it. Older backups lack it. */
+            machine?: string;
+            /** @description Why newer backups of the item are not used. It is empty if the Restore names its backup. */
+            passedOver?: components["schemas"]["PassedOver"][];
+            /**
+             * Format: date-time
+             * @description Time at which the item was saved.
+             */
+            time: string;
+        };
         /** @description What both kinds of plans have. */
         RollbackPlan: {
             /** @default [] */
@@ -1281,12 +1343,17 @@ export interface components {
             items: components["schemas"]["ItemSafety"][];
             /** @description The same as an English sentence, with the items that it is about. */
             message: string;
-            targets: components["schemas"]["TargetSafety"][];
             /** @description The worst of the items that are not excluded. */
             rating: components["schemas"]["Rating"];
+            targets: components["schemas"]["TargetSafety"][];
         };
         /** @description An item of `GET /hearth/v1/backup-targets/NAME/backups`, newest first. */
         SavedBackup: {
+            /**
+             * @description For `spec.installation` of a Restore. It tells machines and backups of the same name apart.
+             * @default
+             */
+            installation: string;
             /** @description Whether this installation made it, and not an earlier or another one. */
             isOwn: boolean;
             items: components["schemas"]["SavedBackupItem"][];
@@ -1314,6 +1381,11 @@ export interface components {
              * @default false
              */
             isDamaged: boolean;
+            /**
+             * @description Whether a restore of this item takes it unless another is named.
+             * @default false
+             */
+            isDefault: boolean;
             /**
              * @description Whether it is the last one before most files changed or vanished, and no admin has accepted that yet.
              * @default false
@@ -1571,8 +1643,6 @@ export interface components {
             spec: unknown;
             toVersion?: string;
         };
-        /** @description The best first. Only `Safe` is green. */
-        Rating: "Safe" | "UnknownHardware" | "Overdue" | "Changed" | "Pending" | "SameHardware" | "Missing" | "Damaged" | "NoBackup" | "Excluded";
         /** @description The answer of `POST versions/restore`, and of `GET versions/restore?id=`. */
         VersionRestore: {
             id: string;
