@@ -153,7 +153,9 @@ test('an old disk is adopted, and an app’s photos move to a new one', LONG, ({
     await timed('its State follows, and is backed up and restored there', async () => {
       await server.run('hearth disk move app/album new');
       await expectUploads(server);
-      await server.run(`ls ${ROOT}/new/hearth-data/apps/*/data/state/last; ! ls /var/lib/hearth/instances/*/data/state`);
+      await server.run(
+        `ls ${ROOT}/new/hearth-data/apps/*/data/state/last; ! ls /var/lib/hearth/instances/*/data/state`,
+      );
       expect(await server.run('hearth disk')).toContain('household/album, on the disk new');
       await apply(server, 'BackupTarget', 'usb', { folder: '/srv/backups', suspend: true });
       await server.run('hearth agent approve backuptarget/usb --yes');

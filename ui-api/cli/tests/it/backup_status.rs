@@ -9,6 +9,13 @@ use super::full_server::FullServer;
 const FILMS: &str = "9b2e61d4-30c7-4f58-a1e9-6d04c8b7f253";
 const PORTABLE: &str = "3f1c9a52-7b0e-4d6a-9c41-58e2d07a6b13";
 
+async fn start_with_photos() -> FullServer {
+    let server = FullServer::start().await;
+    let folder = "apiVersion: hearth.dev/v1\nkind: Folder\nmetadata: { name: photos }\nspec: {}\n";
+    server.apply(folder, &["--wait", "--timeout", "60s"]).await;
+    server
+}
+
 /// Runs a command that must succeed, and returns all that it has printed.
 async fn succeed(server: &FullServer, command: &str) -> String {
     let output = server.run(&Vec::from_iter(command.split(' '))).await;
@@ -23,7 +30,7 @@ async fn read_json(server: &FullServer, command: &str) -> Value {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn data_beside_its_only_backup_gets_no_tick() {
-    let server = FullServer::start().await;
+    let server = start_with_photos().await;
     succeed(&server, "disk add safe /dev/sdb").await;
     succeed(&server, &format!("backup add usb --disk {FILMS}")).await;
     server.until(&["status"], "✓ Last complete backup").await;
@@ -56,7 +63,7 @@ async fn data_beside_its_only_backup_gets_no_tick() {
 
 #[tokio::test(flavor = "multi_thread")]
 async fn accept_ends_only_the_named_findings() {
-    let server = FullServer::start().await;
+    let server = start_with_photos().await;
     assert_eq!(
         server.run(&["backup", "add", "usb", "--disk", PORTABLE, "--upload-limit", "5M"]).await.exit,
         Exit::Usage

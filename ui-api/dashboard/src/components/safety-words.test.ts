@@ -1,5 +1,5 @@
 import { expect, test } from 'vitest';
-import { endangers, type Safety, type Rating } from '../api/safety';
+import { endangers, type Rating, type Safety } from '../api/safety';
 import { describeSafety, narrowToTarget, RATING_MARKS } from './safety-words';
 
 const now = new Date('2026-03-04T12:00:00Z');

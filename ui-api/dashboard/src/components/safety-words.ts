@@ -1,5 +1,5 @@
 /** The server's answer about backups in the language of this person. Pure. */
-import type { Hardware, ItemSafety, Safety, Rating } from '../api/safety';
+import type { Hardware, ItemSafety, Rating, Safety } from '../api/safety';
 import { ago } from '../lib/format';
 import { t } from '../texts/texts';
 import type { MarkName } from '../ui/mark';

@@ -144,7 +144,13 @@ fn tries(place: &str, kind: &Kind, namespace: &str, name: &str) -> Vec<Try> {
     for form in [table, "application/json;as=PartialObjectMetadata;v=v1;g=meta.k8s.io"] {
         tries.push(Try { head: vec![("accept", form.to_owned())], ..one(Method::GET, path.clone()) });
     }
-    // Hearth's own endpoints.
+    tries.extend(own_tries(kind, namespace, name, &whole));
+    tries
+}
+
+/// Hearth's own endpoints.
+fn own_tries(kind: &Kind, namespace: &str, name: &str, whole: &Value) -> Vec<Try> {
+    let mut tries = Vec::new();
     let beside = if kind.namespaced { format!("{namespace}/{name}") } else { name.to_owned() };
     tries.push(one(Method::GET, format!("/hearth/v1/history/{}/{beside}", kind.plural)));
     for answer in ["PutBack", "Keep"] {
@@ -165,7 +171,7 @@ fn tries(place: &str, kind: &Kind, namespace: &str, name: &str) -> Vec<Try> {
     }
     tries.push(one(Method::POST, format!("/hearth/v1/notifications/{namespace}/{name}/test")));
     tries.push(one(Method::GET, format!("/hearth/v1/usage/apps?namespace={namespace}&name={name}")));
-    tries.push(with(Method::POST, "/hearth/v1/diff".into(), JSON, &whole));
+    tries.push(with(Method::POST, "/hearth/v1/diff".into(), JSON, whole));
     tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/containers/{name}/logs?tail=1")));
     tries.push(one(Method::GET, format!("/hearth/v1/namespaces/{namespace}/containers/{name}/health")));
     tries

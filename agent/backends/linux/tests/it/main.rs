@@ -27,6 +27,7 @@ mod tailnet;
 #[cfg(test)]
 #[path = "../../../../../testbed/released/unpack.rs"]
 mod record;
+#[cfg(test)]
 mod releases;
 #[cfg(test)]
 mod relay;

@@ -55,7 +55,7 @@ async fn long_restores_only_the_named_paths() {
 async fn long_restores_odd_names_without_duplicates() {
     let Some(fixture) = Fixture::new() else { return };
     let tree = r#"mkdir -p $'d\xe9/empty' $'d\xe8' $'cut\xe2\x82'; ln -s a $'d\xe9/link'; : > $'d\xe9/nothing'
-        for name in $'d\xe9/'{a,b} $'d\xe8/a' $'cut\xe2\x82/a' $'caf\xe9.txt' $'caf\xe8.txt' café.txt $'two\nlines' $'end\n' end; do
+        for name in $'d\xe9/'{a,b} $'d\xe8/a' $'cut\xe2\x82/a' $'ol\xe9.txt' $'ol\xe8.txt' olé.txt $'two\nlines' $'end\n' end; do
             head -c 100 /dev/urandom > "$name"
         done"#;
     fixture.fill_photos(tree).await;
@@ -63,22 +63,22 @@ async fn long_restores_odd_names_without_duplicates() {
     fixture.shell(&format!("cp -a {PHOTOS} expected"));
     for (loss, paths) in [
         ("true", &[][..]),
-        (r"rm $'caf\xe9.txt'", &["caf\u{fffd}.txt"]),
+        (r"rm $'ol\xe9.txt'", &["ol\u{fffd}.txt"]),
         (r"rm $'two\nlines' $'end\n'", &["two\nlines", "end\n"]),
         (r"rm $'d\xe9/a'", &["d\u{fffd}/a"]),
         (r"rm -r cut*", &["cut\u{fffd}\u{fffd}"]),
         (r"rm -r $'d\xe9'/{a,link,empty,nothing}", &[]),
-        (r"rm -r $'d\xe8' $'caf\xe8.txt'", &[]),
+        (r"rm -r $'d\xe8' $'ol\xe8.txt'", &[]),
     ] {
         fixture.shell(&format!("cd {PHOTOS}; {loss}"));
         let report = fixture.complete(restore_photos(&from, paths)).await;
         assert_eq!((report.unreadable, report.kept_files), (vec![], 0), "{loss}");
         fixture.shell(&format!("diff -r --no-dereference {PHOTOS} expected"));
     }
-    fixture.shell(&format!(r"cd {PHOTOS}; echo edit > café.txt; rm $'caf\xe9.txt'"));
-    let report = fixture.complete(restore_photos(&from, &["caf\u{fffd}.txt", "typo"])).await;
+    fixture.shell(&format!(r"cd {PHOTOS}; echo edit > olé.txt; rm $'ol\xe9.txt'"));
+    let report = fixture.complete(restore_photos(&from, &["ol\u{fffd}.txt", "typo"])).await;
     assert_eq!((report.absent_paths, report.kept_files), (1, 0));
-    assert_eq!(fixture.shell(&format!("cat {PHOTOS}/café.txt")), "edit");
+    assert_eq!(fixture.shell(&format!("cat {PHOTOS}/olé.txt")), "edit");
 }
 
 #[tokio::test]
