@@ -188,7 +188,10 @@ impl RestoreProcedure {
             Err(error @ BackendError::ApprovalRequired(_)) => return Err(Halt::Retry(step_error(error))),
             other => other?,
         }
-        let saved = self.0.backends.repositories.list(target).await?;
+        let saved = match self.0.backends.repositories.list(target).await {
+            Err(BackendError::Failed(message)) => return Err(Halt::TargetFailed(message)),
+            other => other?,
+        };
         phase.run.items =
             list_items(&restore.spec, &saved, &Installation::read(&self.0.store, &restore.spec.item))?;
         phase.run.phase = RunPhase::Running;

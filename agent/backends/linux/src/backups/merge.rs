@@ -80,7 +80,7 @@ impl Merge<'_> {
         if is_directory(&stat) && live.as_ref().is_some_and(is_directory) {
             return merge_below(self, &walk::open_dir(into, name.to_bytes())?);
         }
-        // Names that are not UTF-8 cannot always be told apart, so more may have been fetched than differs.
+        // Names that are not UTF-8 cannot always be distinguished, so more may have been fetched than differs.
         if let Some(live) = &live
             && (self.only_missing || self.is_equal((from, &stat), (into, live), name)?)
         {

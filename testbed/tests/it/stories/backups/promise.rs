@@ -44,7 +44,7 @@ struct Story<'a> {
 
 #[test]
 fn real_what_is_called_backed_up_comes_back() {
-    on_real(async |server| assert!(live(server, 1, 6).await > 0));
+    on_real(async |server| assert!(live(server, 1, 3).await > 0));
 }
 
 #[test]
