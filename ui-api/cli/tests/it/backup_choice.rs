@@ -28,7 +28,10 @@ async fn every_answer_names_backup_and_machine() {
     }
     server.until(&["get", "restores"], "not in this backup").await;
     let status = server.run(&["status"]).await;
-    assert!(status.stdout.contains("Root causes (1)") && !status.stdout.contains("RestoreFailed"), "{status:?}");
+    assert!(
+        status.stdout.contains("Root causes (1)") && !status.stdout.contains("RestoreFailed"),
+        "{status:?}"
+    );
     let output = server.run(&["backup", "restore", "photos", "--installation", "other", "--dry-run"]).await;
     assert!(output.exit == Exit::NotFound && output.stderr.contains("installation other"), "{output:?}");
     server.running.stop().await;
