@@ -56,7 +56,7 @@ test('a home with a second disk returns with that disk, and without it', LONG, a
         await press(anna, 'Restore it there');
         await expectHome(server, anna);
         expect(await checksums(server, ON_SYSTEM)).toBe(before);
-        await server.run('hearth backup restore home');
+        await restoreHomeAgain(server);
         expect(await server.run('hearth get disks')).not.toContain('tank');
       });
     });
@@ -117,4 +117,14 @@ async function expectHome(server: Box, anna: Page): Promise<void> {
   await anna.goto(DASHBOARD);
   await expect(anna.getByRole('region', { name: 'Backups' })).toBeVisible();
   await expect(anna.getByRole('main')).not.toContainText('Nothing is backed up');
+}
+
+/** It replaces people's passwords, and so needs an approval. */
+async function restoreHomeAgain(server: Box): Promise<void> {
+  await server.run('hearth backup restore home --no-wait');
+  const names = await server.run("hearth get restores -o 'jsonpath={.items[*].metadata.name}'");
+  const restore = `restore/${names.split(' ').find((name) => name !== 'restored')}`;
+  await expectStatus(server, restore, 'NeedsYou ApprovalRequired');
+  await server.run(`hearth agent approve ${restore} --yes`);
+  await expectStatus(server, restore, 'Ready');
 }
