@@ -37,7 +37,7 @@ export const safety = {
   drive: 'Drive',
   unplugged: 'Not plugged in. Plug it in before the next backup.',
   size: 'Size',
-  /** By its class. Other hardware goes by its name. */
+  /** Labels by hardware class. Other hardware is shown with its own name. */
   hardware: {
     Unknown: (name: string) => `Unknown drive (${name})`,
     Virtual: (name: string) => `Virtual drive (${name})`,
