@@ -174,14 +174,19 @@ async fn get_lists_problems_first_and_supports_formats() {
     )
     .await;
     let output = server.run_wide(200, &["get", "apps"]).await;
+    // A second may begin between two of the apps, so each has an age of its own.
+    let (rows, ages): (Vec<_>, Vec<_>) =
+        output.stdout.lines().map(|line| line.rsplit_once(' ').unwrap()).unzip();
     assert_eq!(
-        output.stdout,
-        "NAME    STATUS     VERSION  ADDRESS             WHY                                                   AGE\n\
-         photos  ● Waiting                               Waits for volume photos-data: its disk was not found  0s\n\
-         album   ✓ Ready             http://album.local                                                        0s\n\
-         vault                                                                                                 0s\n"
-            .replace("0s", &output.stdout[output.stdout.len() - 3..output.stdout.len() - 1]),
+        rows,
+        [
+            "NAME    STATUS     VERSION  ADDRESS             WHY                                                  ",
+            "photos  ● Waiting                               Waits for volume photos-data: its disk was not found ",
+            "album   ✓ Ready             http://album.local                                                       ",
+            "vault                                                                                                ",
+        ]
     );
+    assert!(ages[0] == "AGE" && ages[1..].iter().all(|age| age.ends_with('s')), "{ages:?}");
     let output = server.run_wide(80, &["get", "apps"]).await;
     assert!(output.stdout.lines().all(|line| line.chars().count() <= 80), "{}", output.stdout);
     assert_eq!(server.run(&["get", "apps", "-o", "name"]).await.stdout, "app/album\napp/photos\napp/vault\n");
