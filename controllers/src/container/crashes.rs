@@ -1,8 +1,8 @@
 //! Detects crash loops from Docker's restart count, because events may be lost.
 //!
 //! A crash loop starts with more than five crashes within a minute. Docker then restarts the container with
-//! increasing delays, so crashes become rarer. The loop ends only when the container has run for five minutes
-//! or was created again. The status keeps what is known, so a restart of the server changes nothing.
+//! increasing delays, so crashes become rarer. The loop ends only when the container has run for five minutes,
+//! was created again, or was stopped by Hearth. The status keeps what is known, so a restart of the server changes nothing.
 
 use hearth_backends::containers::{Health, ObservedContainer};
 use hearth_engine::controller::{Desired, StatusEvent};
@@ -36,7 +36,16 @@ pub(super) struct CrashHistory {
     pub(super) recovered_at: Option<Timestamp>,
 }
 
-pub(super) fn crash_history(desired: &Desired<Container>, container: &ObservedContainer) -> CrashHistory {
+/// `lacks_grant` says that its disk or device is missing. That explains its crashes, so they do not count once it is back.
+pub(super) fn crash_history(
+    desired: &Desired<Container>,
+    container: &ObservedContainer,
+    lacks_grant: bool,
+) -> CrashHistory {
+    let has_ended = !container.state.running && container.state.status != "restarting";
+    if lacks_grant || has_ended && desired.object.spec.power == Power::Stopped {
+        return CrashHistory::default();
+    }
     let now = desired.now;
     let new_container = ContainerStatus::default();
     let status = desired.object.status.as_ref();

@@ -139,8 +139,9 @@ impl ContainerController {
             let message = "Its data belongs to another version of the app";
             volumes.values_mut().for_each(|volume| *volume = Err(message.to_owned()));
         }
-        let mut crashes =
-            own_container.map(|container| crash_history(desired, container)).unwrap_or_default();
+        let grants = self.resolve_grants(desired, container.as_ref().filter(|_| exists)).await?;
+        let history = own_container.map(|container| crash_history(desired, container, grants.is_lost));
+        let mut crashes = history.unwrap_or_default();
         crashes.is_recovering &= readiness.awaited_port().is_none();
         Ok(ContainerObservation {
             last_run: self.last_run(desired, own_container).await?,
@@ -156,7 +157,7 @@ impl ContainerController {
             volumes,
             files: self.observe_mounted_files(desired).await?,
             has_leftover_files: !exists && self.has_mounted_files(desired).await?,
-            grants: self.resolve_grants(desired, container.as_ref().filter(|_| exists)).await?,
+            grants,
             networks: self.networks(desired)?,
             stack_owner: self.find_stack_owner(desired).await?,
             unmet_dependencies: unmet_dependencies(&self.store, desired)?,

@@ -157,7 +157,7 @@ fn status_of_run<'a>(
 
 /// In a crash loop, a check that passes just before each crash must not count as a recovery.
 fn may_crash_again(desired: &Desired<Container>, container: &ObservedContainer) -> bool {
-    crash_history(desired, container).looping_since.is_some() && age(desired, container) < STABLE_AFTER
+    crash_history(desired, container, false).looping_since.is_some() && age(desired, container) < STABLE_AFTER
 }
 
 /// When Docker's next check has ended at the latest.

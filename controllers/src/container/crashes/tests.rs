@@ -19,13 +19,14 @@ fn at(seconds: f64) -> Timestamp {
 struct Sample {
     desired: Desired<Container>,
     container: ObservedContainer,
+    lacks_grant: bool,
 }
 
 impl Sample {
     fn new() -> Self {
         let mut container = observed().container.unwrap();
         container.state.started_at = Some(at(0.0));
-        Self { desired: desired(spec()), container }
+        Self { desired: desired(spec()), container, lacks_grant: false }
     }
 
     /// It crashes at this time, and Docker has counted this many restarts.
@@ -46,7 +47,7 @@ impl Sample {
     /// Observes the container and updates the status.
     fn observe(&mut self, seconds: f64) -> CrashHistory {
         self.desired.now = at(seconds);
-        let history = crash_history(&self.desired, &self.container);
+        let history = crash_history(&self.desired, &self.container, self.lacks_grant);
         let status = ContainerStatus {
             container_id: Some(self.container.id.clone()),
             restarts: Some(self.container.state.restarts),
@@ -163,6 +164,17 @@ fn crash_loop_ends_after_recovery_recreation_or_stop() {
     object.spec.power = Power::Stopped;
     sample.desired.object = Arc::new(object);
     assert_eq!(sample.observe(11.0).looping_since, None);
+}
+
+#[test]
+fn crashes_without_its_disk_are_forgotten() {
+    let mut sample = Sample::new();
+    sample.observe(0.0);
+    assert!(sample.crash(10.0, 6).observe(10.1).looping_since.is_some());
+    sample.lacks_grant = true;
+    sample.crash(14.0, 7).observe(14.1);
+    (sample.lacks_grant, sample.container.state.restarts) = (false, 0);
+    assert_eq!(sample.run(30.0).observe(30.1).looping_since, None);
 }
 
 #[test]
