@@ -165,6 +165,9 @@ pub struct BackupTargetStatus {
     /// The last restore test that has ended.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub last_restore_test: Option<TestRecord>,
+    /// For each app that a test could not restore, the first such test. It stays until a test of that app succeeds.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub failed_tests: Vec<TestRecord>,
     /// Time at which the last backup of everything was requested, even one that was cancelled.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     #[schemars(with = "Option<hearth_meta::schema_types::DateTime>")]
@@ -241,7 +244,7 @@ pub enum TestResult {
     NotStarted,
     /// A share of the repository was read back. There was no app to restore.
     Read,
-    /// The repository is damaged or could not be read.
+    /// The repository is damaged or could not be read, or the app could not be restored.
     Failed,
 }
 

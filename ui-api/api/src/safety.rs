@@ -39,6 +39,8 @@ pub enum Rating {
     Pending,
     /// Its backup is on hardware that also holds the data.
     SameHardware,
+    /// A test could not restore it, and none has since.
+    TestFailed,
     /// Its backups have disappeared, or their place has.
     Missing,
     /// Its backups are damaged.

@@ -165,6 +165,7 @@ impl Situation {
         let rating = match latest {
             _ if target.excludes(&data.item) => Rating::Excluded,
             Some(_) if !is_there => Rating::Missing,
+            Some(_) if target.has_failed_test(&data.item) => Rating::TestFailed,
             Some(_) if separation == Separation::Shared => Rating::SameHardware,
             Some(_) if target.has_mass_change(&data.item) => Rating::Changed,
             Some(latest) if latest.overdue_at.0 <= self.now => Rating::Overdue,
@@ -224,6 +225,10 @@ impl Located<'_> {
         self.target.spec.exclude.iter().any(|excluded| excluded.parse::<Item>() == item.parse())
     }
 
+    fn has_failed_test(&self, item: &str) -> bool {
+        self.status.failed_tests.iter().any(|test| test.item.as_deref() == Some(item))
+    }
+
     fn has_mass_change(&self, item: &str) -> bool {
         self.status.mass_changes.iter().any(|change| change.item == item)
     }
@@ -266,6 +271,7 @@ pub(crate) fn describe(rating: Rating, items: &[&str]) -> String {
         Rating::Changed => format!("most files of {names} have changed or vanished"),
         Rating::Pending => format!("the first backup of {names} is still to come"),
         Rating::SameHardware => format!("the only backup of {names} is on the same drive as the data"),
+        Rating::TestFailed => format!("a test could not restore {names}"),
         Rating::Missing => format!("the backups of {names} are missing"),
         Rating::Damaged => format!("the backups of {names} are damaged"),
         Rating::NoBackup => format!("there is no complete backup of {names}"),

@@ -1,7 +1,7 @@
 //! What has happened to a target, and when its next backup is due. Its status remembers runs whose objects were deleted.
 
 use hearth_engine::controller::Desired;
-use hearth_kinds::backup::{ItemPhase, RunPhase};
+use hearth_kinds::backup::{Item, ItemPhase, RunPhase};
 use hearth_kinds::backup_target::{BackupRecord, Schedule, TestRecord, TestResult};
 use hearth_kinds::{Backup, BackupTarget, BackupTargetStatus, Restore};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
@@ -49,6 +49,7 @@ pub(super) fn read(
         last_success,
         last_requested_at: requested.chain(before.last_requested_at).filter(is_past).max(),
         last_restore_test: tests.filter(|it| is_past(&it.time)).max_by_key(|it| it.time.0),
+        failed_tests: list_failed_tests(target, observed, before.failed_tests),
         ..BackupTargetStatus::default()
     };
     super::contents::add_to_status(&mut status, desired, observed, zone);
@@ -87,6 +88,39 @@ fn test_record(restore: &Restore) -> Option<TestRecord> {
         result,
         message: run.problem().or_else(|| app?.message.clone()),
     })
+}
+
+/// The test of another app says nothing about one that has failed.
+fn list_failed_tests(
+    target: &BackupTarget,
+    observed: &TargetObservation,
+    mut failed: Vec<TestRecord>,
+) -> Vec<TestRecord> {
+    let judge = |restore: &Restore| {
+        let [repository, app] = restore.status.as_ref()?.run.items.as_slice() else { return None };
+        let is_restored = app.phase != ItemPhase::Failed;
+        // A damaged repository is a finding of its own.
+        test_record(restore)
+            .filter(|_| is_restored || repository.phase != ItemPhase::Failed)
+            .map(|test| (test, is_restored))
+    };
+    let mut tests = Vec::from_iter(observed.restores.iter().filter_map(|it| judge(it)));
+    tests.sort_by_key(|(test, is_restored)| (test.time.0, *is_restored));
+    for (test, is_restored) in tests {
+        if is_restored {
+            failed.retain(|it| it.item != test.item || it.time > test.time);
+        } else if failed.iter().all(|it| it.item != test.item) {
+            failed.push(test);
+        }
+    }
+    failed.retain(|test| {
+        let series = observed.series.iter().find(|it| test.item.as_ref() == Some(&it.item));
+        series.is_some_and(|series| {
+            series.since.as_ref().is_none_or(|since| *since <= test.time)
+                && target.spec.exclude.iter().all(|it| it.parse::<Item>() != series.item.parse())
+        })
+    });
+    failed
 }
 
 fn next_backup(target: &BackupTarget, status: &BackupTargetStatus, zone: &TimeZone) -> Option<Timestamp> {

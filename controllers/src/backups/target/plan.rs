@@ -182,13 +182,19 @@ fn is_test_due(desired: &Desired<BackupTarget>, status: &BackupTargetStatus, res
     days > 0 && !spec.suspend && is_reachable && due <= desired.now
 }
 
-/// The apps take turns.
+/// The apps take turns. One that has failed gets a second try first, and another one after a repair.
 fn next_tested_item(backups: &[RunObject], status: &BackupTargetStatus) -> String {
+    let last_test = status.last_restore_test.as_ref();
+    let failed =
+        status.failed_tests.iter().find(|it| last_test.is_none_or(|last| last.restore == it.restore));
+    if let Some(item) = failed.and_then(|test| test.item.clone()) {
+        return item;
+    }
     let last =
         backups.iter().find(|it| status.last_attempt.as_ref().is_some_and(|last| last.backup == it.key.name));
     let saved = last.into_iter().flat_map(|it| &it.run.items).filter(|it| it.phase == ItemPhase::Succeeded);
     let apps = saved.map(|it| &it.item).filter(|item| item.starts_with("app/"));
-    let previous = status.last_restore_test.as_ref().and_then(|test| test.item.as_ref());
+    let previous = last_test.and_then(|test| test.item.as_ref());
     apps.min_by_key(|item| (Some(*item) <= previous, *item)).cloned().unwrap_or_else(|| "home".into())
 }
 
@@ -212,6 +218,7 @@ fn find_problem(
         .as_ref()
         .and_then(|attempt| Some((attempt.target_failed, attempt.failure.as_ref()?)));
     let failed_test = status.last_restore_test.as_ref().filter(|test| test.result == TestResult::Failed);
+    let failed_test = failed_test.or(status.failed_tests.first());
     let is_key_confirmed = status
         .key_confirmed_at
         .as_ref()
@@ -230,7 +237,11 @@ fn find_problem(
         }
         (_, Some(test)) => (
             Reason::BackupFailed,
-            format!("The restore test failed: {}", test.message.as_deref().unwrap_or_default()),
+            format!(
+                "The restore test failed: {}; test again with `hearth backup restore {} --test`",
+                test.message.as_deref().unwrap_or_default(),
+                test.item.as_deref().unwrap_or("home")
+            ),
         ),
         _ if finding.is_some() => finding?,
         _ if is_key_confirmed => return None,

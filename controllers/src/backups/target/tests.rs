@@ -1,14 +1,14 @@
 use std::sync::Arc;
 
-use hearth_backends::repositories::RepositoryState;
+use hearth_backends::repositories::{RepositoryState, Series};
 use hearth_engine::controller::Desired;
 use hearth_kinds::BackupTarget;
 use hearth_meta::Time;
 use k8s_openapi::jiff::tz::TimeZone;
 use serde_json::{Value, json};
 
-use super::TargetObservation;
 use super::plan::{TargetStep, plan};
+use super::{TargetObservation, history};
 
 /// What a target in Berlin does at this time, after a backup at 03:30 on the 27th of March. Summer time begins on the 29th.
 fn next_action(now: &str, spec: Value, attempt: Value) -> String {
@@ -66,5 +66,69 @@ fn follows_schedule_and_reports_what_is_wrong() {
         ("2026-07-04T00:00:00Z", &json!({"suspend": true}), &none, "BackupKeyUnconfirmed"),
     ] {
         assert_eq!(next_action(now, spec.clone(), attempt.clone()), expected, "{now} {spec} {attempt}");
+    }
+}
+
+/// Each test is of an app on a day of March, and fails if its name is in capitals.
+fn after_tests(apps: &str) -> (Vec<String>, String, String) {
+    let target = json!({
+        "metadata": {"name": "usb", "creationTimestamp": "2026-01-01T00:00:00Z"},
+        "spec": {"folder": "/mnt/usb"},
+        "status": {"lastRequestedAt": "2026-03-27T03:30:00Z", "lastAttempt": {"backup": "usb-1", "time": "2026-03-27T03:30:00Z"}},
+    });
+    let series = |item: &str| Series { home: String::new(), item: item.into(), uid: None, since: None };
+    let items = ["app/a", "app/b"];
+    let saved = items.map(|item| json!({"item": item, "phase": "Succeeded"}));
+    let backup = json!({
+        "metadata": {"name": "usb-1"}, "spec": {"target": "usb"},
+        "status": {"phase": "Succeeded", "startedAt": "2026-03-27T03:30:00Z", "items": saved},
+    });
+    let mut observed = TargetObservation {
+        repository: RepositoryState {
+            id: Some("1".into()),
+            location: Some("/mnt/usb".into()),
+            ..RepositoryState::default()
+        },
+        backups: vec![Arc::new(serde_json::from_value(backup).unwrap())],
+        series: items.map(series).into(),
+        ..TargetObservation::default()
+    };
+    let object: Arc<BackupTarget> = Arc::new(serde_json::from_value(target).unwrap());
+    let mut desired =
+        Desired { object, deleting: false, now: "2026-03-27T09:00:00Z".parse().unwrap(), is_held: false };
+    for (day, app) in (1..).zip(apps.chars()) {
+        let phase = if app.is_uppercase() { "Failed" } else { "Succeeded" };
+        let item = format!("app/{}", app.to_lowercase());
+        let test = json!({
+            "metadata": {"name": format!("test-{day}")}, "spec": {"target": "usb", "item": item, "test": true},
+            "status": {
+                "phase": phase, "startedAt": format!("2026-03-0{day}T05:00:00Z"),
+                "items": [{"item": "repository", "phase": "Succeeded"}, {"item": item, "phase": phase}],
+            },
+        });
+        // The objects of earlier tests are deleted.
+        observed.restores = vec![Arc::new(serde_json::from_value(test).unwrap())];
+        let status = history::read(&desired, &observed, &TimeZone::UTC);
+        Arc::make_mut(&mut desired.object).status = Some(status);
+    }
+    let failed =
+        desired.object.status.iter().flat_map(|it| &it.failed_tests).filter_map(|it| it.item.clone());
+    let failed = Vec::from_iter(failed);
+    let Some(TargetStep::Create(next)) = plan(&desired, &observed, &TimeZone::UTC).steps.pop() else {
+        panic!("no test is due")
+    };
+    Arc::make_mut(&mut desired.object).spec.suspend = true;
+    let reason = plan(&desired, &observed, &TimeZone::UTC).blocked.unwrap().reason;
+    (failed, next.spec()["item"].as_str().unwrap().into(), reason.to_string())
+}
+
+#[test]
+fn failed_test_of_an_app_stays_until_that_app_passes() {
+    for (apps, failed, next) in
+        [("A", true, "app/a"), ("AA", true, "app/b"), ("AAb", true, "app/a"), ("Aba", false, "app/b")]
+    {
+        let reason = if failed { "BackupFailed" } else { "BackupKeyUnconfirmed" };
+        let failed = Vec::from_iter(failed.then(|| "app/a".to_owned()));
+        assert_eq!(after_tests(apps), (failed, next.into(), reason.into()), "{apps}");
     }
 }

@@ -14,6 +14,7 @@ export const RATING_MARKS: Record<Rating, MarkName> = {
   Changed: 'need',
   Pending: 'wait',
   SameHardware: 'flaw',
+  TestFailed: 'fault',
   Missing: 'fault',
   Damaged: 'fault',
   NoBackup: 'flaw',

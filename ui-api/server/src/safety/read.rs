@@ -98,11 +98,13 @@ impl Reader<'_> {
     fn locate_folder(&self, object: &Object) -> Option<Site> {
         let (node, Folder { spec, status, .. }) = (object.node(), object.typed::<Folder>().ok()?);
         let status = status.unwrap_or_default();
-        let path = status.path.or(spec.path);
+        let (may_be_remote, path) = (spec.path.is_some(), status.path.or(spec.path));
         let on_disk = path.as_deref().and_then(disk::split_path).map(|(disk, _)| disk);
         Some(match status.storage.as_deref().or(on_disk) {
             Some(disk) => self.locate_disk(node, disk),
-            None if status.common.reason == Some(Reason::FolderMissing) => self.missing(node),
+            None if status.common.reason == Some(Reason::FolderMissing) => {
+                Site { may_be_remote, ..self.missing(node) }
+            }
             None => self.locate_path(node, path.as_deref()),
         })
     }

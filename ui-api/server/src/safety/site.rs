@@ -15,6 +15,8 @@ pub(super) struct Site {
     pub(super) hardware: Vec<Hardware>,
     /// Whether its drive is not attached, which then is not the drive of anything that is.
     pub(super) is_missing: bool,
+    /// Whether it is a missing directory that a person has mounted, perhaps from a server.
+    pub(super) may_be_remote: bool,
 }
 
 /// The best first.
@@ -37,7 +39,7 @@ pub(super) enum Presence {
 
 impl Site {
     pub(super) fn on(node: &str, hardware: Vec<Hardware>) -> Self {
-        Self { node: node.to_owned(), address: None, hardware, is_missing: false }
+        Self { node: node.to_owned(), address: None, hardware, is_missing: false, may_be_remote: false }
     }
 
     pub(super) fn separation(&self, target: &Self) -> Separation {
@@ -49,7 +51,14 @@ impl Site {
         let pairs =
             self.hardware.iter().flat_map(|one| target.hardware.iter().map(move |other| (one, other)));
         let separations = pairs.map(|(one, other)| compare(one, other, self.node == target.node));
-        separations.max().unwrap_or(if self.is_missing { Separation::Apart } else { Separation::Unknown })
+        // A server counts as being there, although it may be the one that has just gone.
+        let is_in_doubt =
+            self.may_be_remote && target.hardware.iter().any(|it| it.class == HardwareClass::Server);
+        separations.max().unwrap_or(if self.is_missing && !is_in_doubt {
+            Separation::Apart
+        } else {
+            Separation::Unknown
+        })
     }
 }
 

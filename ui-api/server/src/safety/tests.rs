@@ -71,7 +71,9 @@ fn green_needs_a_good_backup_that_is_not_overdue() {
         "id": "1", "item": "folder/photos", "since": "2026-03-02T04:00:00Z", "files": 9, "filesBefore": 9,
         "keptBackup": "usb-0", "keptSnapshot": "0",
     }]);
+    let tests = json!([{ "restore": "test", "time": "2026-03-01T04:00:00Z", "item": "folder/photos", "result": "Failed" }]);
     for (status, expected) in [
+        (json!({ "failedTests": tests }), TestFailed),
         (json!({}), Safe),
         (json!({ "latest": [] }), NoBackup),
         (json!({ "latest": [], "lastAttempt": null }), Pending),
@@ -140,6 +142,19 @@ fn only_a_disk_with_nothing_but_backups_may_be_away() {
         in_folder.assess().targets.iter().map(|it| (it.rating, it.is_unplugged)).next(),
         Some((Safe, true))
     );
+}
+
+#[test]
+fn folder_that_is_missing_may_have_been_on_the_server() {
+    let on_nas = home(|it| {
+        it["spec"] = json!({ "folder": "/mnt/nas/backups" });
+        it["status"]["hardware"] = json!([drive(HardwareClass::Server, "192.0.2.7")]);
+    });
+    let lose_photos = |it: &mut Situation| {
+        it.items[0].site = Site { is_missing: true, may_be_remote: true, ..Site::on("main", Vec::new()) }
+    };
+    assert_eq!(rating(on_nas, lose_photos), UnknownHardware);
+    assert_eq!(rating(home(|_| {}), lose_photos), Safe);
 }
 
 #[test]

@@ -1376,6 +1376,25 @@ export interface components {
                      */
                     since: string;
                 } | null;
+                /** @description For each app that a test could not restore, the first such test. It stays until a test of that app succeeds. */
+                failedTests?: {
+                    /** @description The app that was restored; absent if the backups hold none. */
+                    item?: string | null;
+                    /** @description Why it failed, or why the app did not start. */
+                    message?: string | null;
+                    /** @description Name of the Restore. */
+                    restore: string;
+                    /**
+                     * @description How far the test got.
+                     * @enum {string}
+                     */
+                    result: "Started" | "NotStarted" | "Read" | "Failed";
+                    /**
+                     * Format: date-time
+                     * @description Time at which it started.
+                     */
+                    time: string;
+                }[];
                 /** @description What held the repository when it was last opened. */
                 hardware?: {
                     /**
