@@ -6,6 +6,7 @@
 use std::sync::Arc;
 
 use hearth_backends::transfers::Saved;
+use hearth_backends::volumes::DataDirState;
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
 use hearth_kinds::app::DataClass;
@@ -24,6 +25,7 @@ use super::procedure::{Halt, write_options};
 use crate::disk::is_usable;
 use crate::relocation::{assign_app, find_move_with_original, is_original_complete};
 use crate::typed::ResourceExt;
+use crate::volume::data_dir;
 
 /// Annotation on a Folder, with the name of the lost machine.
 pub(super) const RECOVERING_FROM: &str = "hearth.dev/recovering-from";
@@ -181,6 +183,16 @@ pub(super) async fn forget_parts(store: &Store, app: &App) -> Result<(), Halt> {
     for child in store.dependents(app.uid()) {
         if child.is::<Container>() || is_cache(app, &child) {
             forget(store, &child).await?;
+        }
+    }
+    Ok(())
+}
+
+/// No backup has the Cache. The app would wait for one that was lost with its disk, instead of creating it again.
+pub(super) async fn forget_lost_caches(home: &Home, app: &App) -> Result<(), Halt> {
+    for child in home.store.dependents(app.uid()).iter().filter(|child| is_cache(app, child)) {
+        if home.backends.volumes.inspect(&data_dir(&child.typed()?)).await? == DataDirState::Absent {
+            forget(&home.store, child).await?;
         }
     }
     Ok(())

@@ -10,14 +10,20 @@ use hearth_engine::{Key, Object, Store, WriteError};
 use hearth_kinds::disk::split_path;
 use hearth_kinds::{Disk, Folder};
 use hearth_meta::labels::AWAITS_FILES;
+use serde_json::Value;
 
 use super::joined::find_object;
 use super::procedure::{Halt, write_options};
 use super::{Home, find_series, lost};
 use crate::folder::folder_ref;
 
+/// Annotation on a Folder of a combined disk: that disk and the UUIDs of its parts at the last backup or restore, such as
+/// `big:UUID,UUID`.
+const PARTS: &str = "hearth.dev/parts";
+
 /// Fails if the item must not be backed up yet.
 pub(super) async fn check(home: &Home, target: &Target, item: &str) -> Result<(), Halt> {
+    note_parts(&home.store, item).await?;
     let Some(object) = find_object(&home.store, item) else { return Ok(()) };
     let is_waiting = match object.annotation(AWAITS_FILES) {
         Some("false") => false,
@@ -38,6 +44,42 @@ pub(super) async fn check(home: &Home, target: &Target, item: &str) -> Result<()
     .into())
 }
 
+/// A combined disk that goes on without a part shows no sign of the files that were on it.
+async fn note_parts(store: &Store, item: &str) -> Result<(), WriteError> {
+    let Some(folder) = find_object(store, item).filter(|it| it.is::<Folder>()) else { return Ok(()) };
+    let Some(parts) =
+        describe_parts(store, &folder).filter(|it| folder.annotation(PARTS) != Some(it.as_str()))
+    else {
+        return Ok(());
+    };
+    let (before, now) = (folder.annotation(PARTS).and_then(|it| it.split_once(':')), parts.split_once(':'));
+    let has_lost_part = before.zip(now).is_some_and(|((disk, before), (same, now))| {
+        disk == same && before.split(',').any(|part| !now.contains(part))
+    });
+    let change = move |stored: &Object| {
+        let mut new = stored.clone();
+        new.metadata.annotations.get_or_insert_default().insert(PARTS.into(), parts.clone());
+        if has_lost_part {
+            mark_new(&mut new);
+        }
+        Ok(new)
+    };
+    store.update(&folder.key(), &write_options(), change).await.map(drop)
+}
+
+/// `None` on another sort of disk, and while a part has no Disk.
+fn describe_parts(store: &Store, folder: &Object) -> Option<String> {
+    let find = |name: &str| store.get(&Key::of::<Disk>("", name))?.typed::<Disk>().ok();
+    let name = find_disk_of(folder.status()).or_else(|| find_disk_of(folder.spec()))?;
+    let parts: Option<Vec<_>> = find(name)?.spec.combine.iter().map(|part| find(part)?.spec.uuid).collect();
+    parts.filter(|all| !all.is_empty()).map(|all| format!("{name}:{}", all.join(",")))
+}
+
+/// The Disk that the spec or the status of a Folder names.
+pub(super) fn find_disk_of(fields: &Value) -> Option<&str> {
+    fields["storage"].as_str().or_else(|| Some(split_path(fields["path"].as_str()?)?.0))
+}
+
 /// Whether a Folder was deleted and added again without its files, which only the backups of the earlier one have.
 async fn replaces_lost_folder(
     home: &Home,
@@ -50,8 +92,7 @@ async fn replaces_lost_folder(
     history.sort_by_key(|row| row.resource_version);
     let Some(deletion) = history.iter().rposition(|row| row.verb == "delete") else { return Ok(false) };
     let spec = history[..=deletion].iter().map(|row| &row.spec).rfind(|spec| spec.is_object());
-    let disk =
-        spec.and_then(|it| it["storage"].as_str().or_else(|| Some(split_path(it["path"].as_str()?)?.0)));
+    let disk = spec.and_then(find_disk_of);
     // A new drive may have the name of the lost one.
     let since = history[..deletion].last().map(|row| row.at);
     let is_lost = |name: &str| {
@@ -105,11 +146,13 @@ pub(super) async fn mark(store: &Store, item: &str) -> Result<(), WriteError> {
 pub(super) async fn release(store: &Store, item: &str) -> Result<(), WriteError> {
     let is_marked = |it: &Object| it.is::<Folder>() || it.annotation(AWAITS_FILES).is_some();
     let Some(object) = find_object(store, item).filter(|it| is_marked(it)) else { return Ok(()) };
-    let change = |stored: &Object| {
+    let parts = describe_parts(store, &object);
+    let change = move |stored: &Object| {
         let mut new = stored.clone();
         let annotations = new.metadata.annotations.get_or_insert_default();
         annotations.insert(AWAITS_FILES.into(), "restored".into());
         annotations.remove(lost::RECOVERING_FROM);
+        annotations.extend(parts.clone().map(|parts| (PARTS.to_owned(), parts)));
         Ok(new)
     };
     store.update(&object.key(), &write_options(), change).await.map(drop)

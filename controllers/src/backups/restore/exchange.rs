@@ -116,6 +116,8 @@ async fn exchange(
     backends.instance_files.save_files(instance, &files).await?;
     if let Some(app) = lost {
         lost::forget_parts(store, app).await?;
+    } else if let Some(app) = replaced {
+        lost::forget_lost_caches(home, app).await?;
     }
     reserve_volumes(home, &restored.app, instance).await?;
     if let Some(app) = lost {

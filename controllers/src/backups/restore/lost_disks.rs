@@ -5,12 +5,12 @@
 
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, Query, Store, WriteError};
-use hearth_kinds::disk::split_path;
 use hearth_kinds::restore::LostDisk;
 use hearth_kinds::{Disk, Folder, Restore};
 use hearth_meta::node::MAIN;
 use serde_json::{Value, json};
 
+use crate::backups::missing_files::find_disk_of;
 use crate::backups::procedure::{Halt, write_options};
 use crate::disk::is_usable;
 
@@ -37,10 +37,6 @@ pub(in crate::backups) fn relocate(store: &Store, restore: &Restore, spec: &mut 
     let Some(disk) = find_disk_of(spec).filter(|disk| !exists(store, disk)) else { return false };
     set_storage(spec, find_place(store, restore, Some(disk)));
     true
-}
-
-fn find_disk_of(spec: &Value) -> Option<&str> {
-    spec["storage"].as_str().or_else(|| Some(split_path(spec["path"].as_str()?)?.0))
 }
 
 pub(super) fn set_storage(spec: &mut Value, disk: Option<String>) {

@@ -6,7 +6,6 @@
 use hearth_engine::controller::Wait;
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::backup::{ItemPhase, ItemStatus, Run};
-use hearth_kinds::disk::split_path;
 use hearth_kinds::{App, Disk, Folder, Restore};
 use hearth_meta::{ObjectRef, Reason, Summary};
 
@@ -44,9 +43,7 @@ pub(super) async fn park(
             list_disks(store, disk.as_deref()).into_iter().chain(folders).collect()
         }
         (_, Some(folder)) => {
-            let spec = folder.spec();
-            let disk = spec["storage"].as_str().or_else(|| Some(split_path(spec["path"].as_str()?)?.0));
-            let mut needs = list_disks(store, disk);
+            let mut needs = list_disks(store, missing_files::find_disk_of(folder.spec()));
             if needs.iter().all(|disk| !is_blocked(store, &phase.run, item, disk)) {
                 super::files::prepare_folder(home, restore, description, phase).await?;
                 needs.push(folder.key().reference());
@@ -114,9 +111,19 @@ fn find_withdrawal(store: &Store, item: &ItemStatus) -> Option<&'static str> {
     }
 }
 
+/// The item may have begun to wait for one part of a combined disk before the machine had looked for another in vain.
+fn has_absent_part(store: &Store, run: &Run, item: &ItemStatus, by: &ObjectRef) -> bool {
+    let folder = find_object(store, &item.item).filter(|it| it.is::<Folder>() && by.kind == "Disk");
+    let disks =
+        folder.map(|it| list_disks(store, missing_files::find_disk_of(it.spec()))).unwrap_or_default();
+    !is_absent(store, &by.name)
+        && disks.first().is_some_and(|it| is_absent(store, &it.name) && is_blocked(store, run, item, it))
+}
+
 fn can_continue(store: &Store, restore: &Restore, run: &Run, item: &ItemStatus) -> bool {
     item.waiting_for.as_ref().is_some_and(|by| {
         !is_blocked(store, run, item, by)
+            || has_absent_part(store, run, item, by)
             || find_withdrawal(store, item).is_some()
             || lost_disks::has_answer_to_apply(store, restore)
     })

@@ -2,7 +2,8 @@
 
 use std::time::Duration;
 
-use hearth_backends::contract::disks::photos;
+use hearth_backends::Backends;
+use hearth_backends::contract::disks::{disk, erasure, photos};
 use hearth_fake::FILMS_UUID;
 use hearth_meta::labels::AWAITS_FILES;
 use hearth_simulation::settle::key;
@@ -13,7 +14,7 @@ use super::{
     Running, backup, cluster_object, complete, home, kill_during, read_state, restore, status, succeed,
     wait_until, wait_until_ready,
 };
-use crate::manifests::{object, page, with};
+use crate::manifests::{app, object, page, with};
 use crate::simulation::Simulation;
 use crate::updates::ledger::{self, OLD};
 
@@ -154,6 +155,34 @@ fn long_home_returns_to_what_is_left_of_combined_disk() {
 }
 
 #[test]
+fn long_folder_waits_for_the_files_of_a_lost_part() {
+    let mut home = home(Simulation::split(87));
+    let backends = Backends::of(home.machine.clone());
+    let erased = home.block_on(erasure(&backends, &disk("spare"), &["/dev/sdc"]));
+    let combine = |home: &mut Simulation, parts: &[&str]| {
+        home.apply(&cluster_object("Disk", "big", &json!({ "combine": parts })));
+        for _ in 0..3 {
+            Running::wait(home, Duration::from_mins(1)).unwrap();
+            home.approve_grants().unwrap();
+        }
+        wait_until(home, "the folder", |it| status(it, "Folder", "photos")["summary"] == "Ready");
+    };
+    home.apply(&cluster_object("Disk", "tank", &json!({ "uuid": FILMS_UUID })));
+    home.apply(&cluster_object("Disk", "spare", &json!({ "uuid": erased.uuid })));
+    home.apply(&cluster_object("Erasure", "spare", &json!(erased)));
+    home.apply(&object("Folder", "photos", &json!({ "storage": "big" })));
+    for (name, parts) in [("first", &["tank"][..]), ("with-new-part", &["tank", "spare"][..])] {
+        combine(&mut home, parts);
+        succeed(&mut home, &backup(name));
+    }
+    combine(&mut home, &["tank"]);
+    assert_eq!(list_waiting(&mut home, "without-it"), ["folder/photos"]);
+    let back = succeed(&mut home, &restore("back", json!({ "item": "folder/photos" })));
+    assert_eq!(back["items"][0]["source"]["backup"], "with-new-part");
+    succeed(&mut home, &backup("afterwards"));
+}
+
+#[test]
 fn long_home_without_disk_survives_kill_after_every_change() {
     let (new, lost) = (open_backups_of(&home_on_tank(83)), json!([{ "name": "tank" }]));
     new.machine.plug_drive(DRIVE, None);
@@ -182,6 +211,22 @@ fn items_of_removed_disk_are_restored_and_end_their_failures() {
         ["/early", "/too-early"].iter().all(|name| status(it, "Restore", name).is_null())
     });
     succeed(&mut home, &backup("second"));
+}
+
+#[test]
+fn long_app_of_a_lost_disk_gets_a_new_cache() {
+    let mut home = home_on_tank(88);
+    let services =
+        json!({ "web": { "image": "registry.home/web:1", "volumes": ["./rows:/rows", "./cache:/cache"] } });
+    let settings = json!({ "storage": "tank", "data": [{ "path": "./cache", "class": "Cache" }] });
+    home.apply(&with(app("album", &services), &settings));
+    wait_until_ready(&mut home, "album");
+    succeed(&mut home, &backup("second"));
+    home.machine.plug_drive(DRIVE, None);
+    home.delete("Disk", "/tank");
+    wait_until(&mut home, "the removal", |it| it.store().get(&key("Disk", "/tank")).is_none());
+    let back = succeed(&mut home, &restore("back", json!({ "item": "app/album" })));
+    assert_eq!(back["items"][0]["phase"], "Succeeded", "{back:#}");
 }
 
 #[test]
