@@ -135,6 +135,15 @@ pub struct ItemLabel {
     /// The name of the first machine, for people.
     #[serde(default)]
     pub machine: Option<String>,
+    /// Whether the hook `beforeBackup` has failed. What it should have written is missing, so the snapshot is incomplete.
+    #[serde(default)]
+    pub has_failed_hook: bool,
+}
+
+impl ItemLabel {
+    pub fn is_same_item(&self, other: &Self) -> bool {
+        (&self.home, &self.item) == (&other.home, &other.item)
+    }
 }
 
 #[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize)]

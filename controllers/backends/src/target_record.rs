@@ -56,13 +56,21 @@ impl TargetRecord {
     pub fn contents(&self) -> Contents {
         let good = self.list().into_iter().filter(|item| item.label.home == self.home && item.is_good());
         let newest = BTreeMap::from_iter(good.map(|it| ((it.label.item.clone(), it.label.uid.clone()), it)));
+        let name_kept = |change: &MassChange| match self.find_kept(change) {
+            Some(SavedItem { label, snapshot, .. }) => MassChange {
+                kept_backup: label.backup.clone(),
+                kept_snapshot: snapshot.clone(),
+                ..change.clone()
+            },
+            None => change.clone(),
+        };
         Contents {
             is_surveyed: self.surveyed_at.is_some(),
             newest: newest.into_values().collect(),
             unusable: self.unusable.clone(),
             damage: self.damage.clone(),
             vanished: self.vanished.clone(),
-            mass_changes: self.mass_changes.clone(),
+            mass_changes: self.mass_changes.iter().map(name_kept).collect(),
         }
     }
 
@@ -77,6 +85,16 @@ impl TargetRecord {
 
     pub fn is_damaged(&self) -> bool {
         self.damage.is_some()
+    }
+
+    /// In a damaged repository, an old backup may be the only good one. The data of backups that have vanished is still
+    /// there, and may be the only copy too.
+    pub fn may_prune(&self) -> bool {
+        self.damage.is_none() && self.vanished.is_none()
+    }
+
+    pub fn has_mass_change(&self, item: &str) -> bool {
+        self.mass_changes.iter().any(|change| change.item == item)
     }
 
     pub fn has_unfinished_uploads(&self) -> bool {
@@ -96,21 +114,35 @@ impl TargetRecord {
     }
 
     fn add_findings(&self, item: SavedItem) -> SavedItem {
+        let mut changes = self.mass_changes.iter().filter(|change| change.item == item.label.item);
         SavedItem {
             is_damaged: self.damage.is_some() && !self.sound.contains(&item.snapshot),
-            is_held: self.mass_changes.iter().any(|change| change.kept_snapshot == item.snapshot),
+            // Only the target says what another installation holds.
+            is_held: item.is_held && item.label.home != self.home
+                || changes.any(|it| self.find_kept(it).is_some_and(|kept| kept.snapshot == item.snapshot)),
             ..item
         }
     }
 
-    /// The good snapshot that the next one with this label is compared with.
-    pub fn find_baseline(&self, label: &ItemLabel) -> Option<SavedItem> {
-        self.list().into_iter().rfind(|item| {
-            let known = &item.label;
-            (&known.home, &known.item) == (&label.home, &label.item)
-                && (known.uid.is_none() || known.uid == label.uid)
-                && item.is_good()
+    /// If the snapshot from before a change is lost, the complete one before that takes its place.
+    fn find_kept(&self, change: &MassChange) -> Option<&SavedItem> {
+        self.saved.iter().find(|item| item.snapshot == change.kept_snapshot).or_else(|| {
+            let own =
+                self.saved.iter().filter(|it| it.label.home == self.home && it.label.item == change.item);
+            own.rev().find(|item| !item.is_incomplete && item.time < change.since)
         })
+    }
+
+    /// The complete snapshot that the next one with this label is compared with. One damaged photo may be in all of them,
+    /// and must not hide a change of the others.
+    pub fn find_baseline(&self, label: &ItemLabel) -> Option<SavedItem> {
+        let complete = self.list().into_iter().filter(|item| {
+            let known = &item.label;
+            known.is_same_item(label)
+                && (known.uid.is_none() || known.uid == label.uid)
+                && !item.is_incomplete
+        });
+        complete.max_by_key(|item| !item.is_damaged)
     }
 
     pub fn begin_upload(&mut self, label: &ItemLabel) {
@@ -130,6 +162,9 @@ impl TargetRecord {
     pub fn survey(&mut self, home: &str, listed: Vec<SavedItem>, now: &Time) {
         home.clone_into(&mut self.home);
         self.note_missing(&self.snapshots(), &listed, now);
+        if self.surveyed_at.is_none() {
+            self.mass_changes.extend(find_held_changes(home, &listed));
+        }
         self.saved = listed.into_iter().map(|item| self.complete(item)).collect();
         self.begun.clear();
         self.surveyed_at = Some(now.clone());
@@ -225,6 +260,17 @@ pub fn describe_mass_change(
         kept_backup: kept.label.backup.clone(),
         kept_snapshot: kept.snapshot.clone(),
     }
+}
+
+/// What the markers of a target still say after its record was lost, or after it was removed and added again.
+fn find_held_changes(home: &str, listed: &[SavedItem]) -> Vec<MassChange> {
+    let held = listed.iter().enumerate().filter(|(_, item)| item.is_held && item.label.home == home);
+    let describe = |(index, kept): (usize, &SavedItem)| {
+        let found = listed[index + 1..].iter().find(|it| it.label.is_same_item(&kept.label))?;
+        let files = found.changes.and_then(|it| u64::try_from(it.changed + it.removed).ok());
+        Some(describe_mass_change(kept, found, files.unwrap_or(kept.files).min(kept.files), kept.files))
+    };
+    held.filter_map(describe).collect()
 }
 
 fn finding_id(sort: &str, snapshot: &str) -> String {

@@ -124,6 +124,7 @@ impl Procedure for BackupProcedure {
                     item: phase.item.item.clone(),
                     uid: super::find_series(&self.0.store, &phase.item.item).and_then(|series| series.uid),
                     machine: super::home::machine_name(&self.0).await,
+                    has_failed_hook: app::find_hook_failure(&phase.item).is_some(),
                 };
                 self.back_up_item(backup, Upload { target, label }, phase).await
             }
@@ -315,11 +316,7 @@ fn note_upload(phase: &mut Phase<'_>, report: Report) -> Result<(), Halt> {
     (item.snapshot, item.bytes, item.added_bytes) =
         (report.snapshot, report.bytes.try_into().ok(), report.added_bytes.try_into().ok());
     let Some(first) = report.unreadable.first().cloned() else {
-        return item
-            .message
-            .clone()
-            .filter(|it| it.starts_with(app::HOOK_FAILURE))
-            .map_or(Ok(()), |it| Err(it.into()));
+        return app::find_hook_failure(item).map_or(Ok(()), |it| Err(it.clone().into()));
     };
     item.left_out = report.unreadable;
     Err(format!("Some files could not be read and are missing from the backup, such as {first}").into())

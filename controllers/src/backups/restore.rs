@@ -316,13 +316,13 @@ fn list_items(
 
 /// An incomplete snapshot is still restored, since the last complete one may be months older.
 fn describe_gap(item: &SavedItem, saved: &[SavedItem]) -> Option<String> {
-    let is_complete = |it: &&SavedItem| {
-        !it.is_incomplete
-            && (&it.label.home, &it.label.item) == (&item.label.home, &item.label.item)
-            && it.time < item.time
-    };
+    let is_complete =
+        |it: &&SavedItem| !it.is_incomplete && it.label.is_same_item(&item.label) && it.time < item.time;
     let advice =
         saved.iter().rfind(is_complete).map(|it| format!("; the backup {} is complete", it.label.backup));
-    item.is_incomplete
-        .then(|| format!("those that could not be read during the backup{}", advice.unwrap_or_default()))
+    let gap = match item.label.has_failed_hook {
+        true => "its hook beforeBackup has failed to write",
+        false => "could not be read during the backup",
+    };
+    item.is_incomplete.then(|| format!("those that {gap}{}", advice.unwrap_or_default()))
 }

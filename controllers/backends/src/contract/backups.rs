@@ -106,6 +106,7 @@ async fn sealed_state_replaces_live_data(fixture: &dyn BackupFixture, target: Ta
         item: "app/notes".into(),
         uid: Some("notes".into()),
         machine: Some("attic".into()),
+        has_failed_hook: false,
     };
     let source = Source::SealedApp { instance: instance.clone(), live_paths: Vec::new() };
     let upload = Work::Upload { target: target.clone(), label: label.clone(), source };

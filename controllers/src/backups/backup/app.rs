@@ -20,7 +20,7 @@ use crate::typed::ResourceExt;
 use crate::volume::data_dir;
 
 /// How the message of an item begins whose hook has failed.
-pub(super) const HOOK_FAILURE: &str = "Its data was saved, but its hook beforeBackup failed";
+const HOOK_FAILURE: &str = "Its data was saved, but its hook beforeBackup failed";
 const HOOK_DEADLINE: SignedDuration = SignedDuration::from_hours(1);
 
 pub(super) struct AppContents {
@@ -98,6 +98,10 @@ impl AppContents {
 /// The result of the hook `beforeBackup` for this backup.
 fn find_hook_result<'a>(app: &'a App, backup: &Backup) -> Option<&'a HookResult> {
     app.status.as_ref()?.last_hook.as_ref().filter(|last| last.occasion == backup.uid())
+}
+
+pub(super) fn find_hook_failure(item: &ItemStatus) -> Option<&String> {
+    item.message.as_ref().filter(|message| message.starts_with(HOOK_FAILURE))
 }
 
 /// `None` also after the deadline.

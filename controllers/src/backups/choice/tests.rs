@@ -19,6 +19,7 @@ fn list(lines: &str) -> Vec<SavedItem> {
                 item: (*item.unwrap_or(&"folder/photos")).into(),
                 uid: (!has("home") && !has("released")).then(|| uid.into()),
                 machine: Some("hearth".into()),
+                has_failed_hook: false,
             },
             snapshot: at.to_string(),
             time: Time(Timestamp::from_second(at as i64).unwrap()),

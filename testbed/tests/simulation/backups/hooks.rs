@@ -77,6 +77,13 @@ fn long_failing_hook_stops_an_update_but_no_backup() {
     let run = complete(&mut simulation, &backup("second"));
     let item = run["items"].as_array().unwrap().iter().find(|item| item["item"] == "app/ledger").unwrap();
     assert!(item["phase"] == "Failed" && item["snapshot"].is_string(), "{item}");
+    // It lacks what the hook should have written, so it earns no tick and pushes out no complete backup.
+    wait_until(&mut simulation, "the status", |it| {
+        status(it, "BackupTarget", "/nas")["lastAttempt"]["backup"] == "second"
+    });
+    let latest = status(&simulation, "BackupTarget", "/nas")["latest"].take();
+    let latest = latest.as_array().unwrap().iter().find(|it| it["item"] == "app/ledger").unwrap();
+    assert_eq!(latest["backup"], "first");
     wait_until_ready(&mut simulation, "ledger");
     simulation.apply(&manifest(NEW));
     wait_until(&mut simulation, "the end of the update", |it| {

@@ -42,7 +42,12 @@ pub(super) fn survey(state: &mut State, target: &Target, home: &str) -> Result<(
     let record = record(state, target);
     record.unusable = None;
     record.survey(home, listed, &now);
-    if record.is_damaged() {
+    let (known, is_damaged) = (record.list(), record.is_damaged());
+    // The real target gets markers.
+    for (stored, known) in state.backups.open(target)?.items.iter_mut().zip(known) {
+        stored.saved.is_held = known.is_held;
+    }
+    if is_damaged {
         drop(check(state, target));
     }
     Ok(())
@@ -107,7 +112,7 @@ pub(super) fn prune(
 ) -> Result<(), BackendError> {
     let now = state.now.wall.0;
     let record = record(state, target);
-    let saved = if record.is_damaged() { Vec::new() } else { record.list() };
+    let saved = if record.may_prune() { record.list() } else { Vec::new() };
     let expired = Vec::from_iter(series.iter().flat_map(|it| find_expired(&saved, it, keep, now)));
     record.forget(&expired);
     state.backups.open(target)?.items.retain(|item| !expired.contains(&item.saved.snapshot));

@@ -159,7 +159,7 @@ fn upload(
         time: state.now.wall.clone(),
         bytes,
         files,
-        is_incomplete: !unreadable.is_empty(),
+        is_incomplete: !unreadable.is_empty() || label.has_failed_hook,
         is_damaged: false,
         is_held: false,
         changes: None,

@@ -1,6 +1,6 @@
 //! Reads what a repository holds. That takes no lock, so it also works on a full or read-only target.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::time::Duration;
 
 use hearth_backends::BackendError;
@@ -12,13 +12,16 @@ use serde::Deserialize;
 use super::diagnosis::Failure;
 use super::keys::TargetFiles;
 use super::restic::{Call, Line, Restic, Summary};
-use super::upload::{BACKUP_TAG, HOST_PREFIX, INCOMPLETE_TAG, ITEM_TAG, MACHINE_TAG, UID_TAG};
+use super::upload::{
+    AFTER_TAG, BACKUP_TAG, FAILED_HOOK_TAG, HELD_TAG, HOST_PREFIX, INCOMPLETE_TAG, ITEM_TAG, MACHINE_TAG,
+    UID_TAG,
+};
 
 /// The first call on a machine downloads the index of the repository.
 pub(super) const READ_TIME: Duration = Duration::from_mins(10);
 /// restic gives it to what a repair has left of a snapshot.
 const REPAIRED_TAG: &str = "repaired";
-const MARKER_FILE: &str = "incomplete";
+const MARKER_FILE: &str = "marker";
 
 #[derive(Deserialize)]
 struct Snapshot {
@@ -39,10 +42,19 @@ struct Snapshot {
 pub(super) struct Listing {
     /// Oldest first.
     pub(super) items: Vec<SavedItem>,
-    /// The ID and the home of each marker, by the ID of the incomplete snapshot.
-    markers: BTreeMap<String, (String, String)>,
+    markers: Vec<Marker>,
     /// The copies that a repair has made, by the IDs of their originals, where those still exist.
     pub(super) repaired: BTreeMap<String, String>,
+}
+
+/// A small snapshot that says something about another one, since no tag can be added on a target that refuses deletions.
+struct Marker {
+    id: String,
+    home: String,
+    /// The ID of the other snapshot.
+    subject: String,
+    /// The snapshot that was held when the subject was saved. Without one, the subject is incomplete.
+    held: Option<String>,
 }
 
 #[derive(Deserialize)]
@@ -94,6 +106,11 @@ impl Snapshot {
         self.tags.iter().flatten().any(|tag| tag == REPAIRED_TAG)
     }
 
+    fn find_marker(&self) -> Option<Marker> {
+        let subject = self.find_tag(INCOMPLETE_TAG).or_else(|| self.find_tag(AFTER_TAG))?;
+        Some(Marker { id: self.id.clone(), home: self.find_home()?, subject, held: self.find_tag(HELD_TAG) })
+    }
+
     fn find_label(&self) -> Option<ItemLabel> {
         Some(ItemLabel {
             home: self.find_home()?,
@@ -101,6 +118,7 @@ impl Snapshot {
             item: self.find_tag(ITEM_TAG)?,
             uid: self.find_tag(UID_TAG),
             machine: self.find_tag(MACHINE_TAG),
+            has_failed_hook: self.find_tag(FAILED_HOOK_TAG).is_some(),
         })
     }
 }
@@ -108,8 +126,8 @@ impl Snapshot {
 impl Listing {
     pub(super) fn stale_markers(&self, home: &str) -> Vec<String> {
         let is_absent = |id: &String| self.items.iter().all(|item| item.snapshot != *id);
-        let stale = self.markers.iter().filter(|(id, (_, owner))| owner == home && is_absent(id));
-        stale.map(|(_, (marker, _))| marker.clone()).collect()
+        let stale = self.markers.iter().filter(|marker| marker.home == home && is_absent(&marker.subject));
+        stale.map(|marker| marker.id.clone()).collect()
     }
 }
 
@@ -118,20 +136,25 @@ pub(super) fn list(restic: &Restic<'_>) -> Result<Listing, Failure> {
     let output = restic.output(&Call::new(&["snapshots", "--no-lock"]).within(READ_TIME))?;
     let snapshots: Vec<Snapshot> = serde_json::from_slice(&output)
         .map_err(|error| Failure::Other(format!("cannot read the list of backups: {error}")))?;
-    let marker = |it: &Snapshot| Some((it.find_tag(INCOMPLETE_TAG)?, (it.id.clone(), it.find_home()?)));
-    let markers = BTreeMap::from_iter(snapshots.iter().filter_map(marker));
+    let markers = Vec::from_iter(snapshots.iter().filter_map(Snapshot::find_marker));
+    let incomplete = BTreeSet::from_iter(markers.iter().filter(|it| it.held.is_none()).map(|it| &it.subject));
     let sizes = BTreeMap::from_iter(snapshots.iter().map(|it| (&it.id, it.summary.total_files_processed)));
     let item = |snapshot: &Snapshot| {
         let files_before = snapshot.parent.as_ref().map_or(Some(0), |parent| sizes.get(parent).copied());
         let item = describe(snapshot.find_label()?, &snapshot.id, &snapshot.time, &snapshot.summary)?;
         Some(SavedItem {
-            is_incomplete: markers.contains_key(&snapshot.id) || snapshot.is_repaired(),
+            is_incomplete: item.is_incomplete || incomplete.contains(&snapshot.id) || snapshot.is_repaired(),
             changes: files_before.map(|count| count_changes(&item, &snapshot.summary, count)),
             ..item
         })
     };
     let mut items = Vec::from_iter(snapshots.iter().filter_map(item));
     items.sort_by_key(|item| item.time.0);
+    // A hold lasts while the newest snapshot of its item repeats it, so ending one deletes nothing.
+    let newest = BTreeMap::from_iter(items.iter().map(|it| ((&it.label.home, &it.label.item), &it.snapshot)));
+    let current = markers.iter().filter(|marker| newest.values().any(|id| **id == marker.subject));
+    let held = BTreeSet::from_iter(current.filter_map(|marker| marker.held.as_ref()));
+    items.iter_mut().for_each(|item| item.is_held = held.contains(&item.snapshot));
     let copies = snapshots.iter().filter(|snapshot| snapshot.is_repaired());
     let original = |copy: &Snapshot| copy.original.clone().filter(|id| sizes.contains_key(id));
     let repaired = copies.filter_map(|copy| Some((original(copy)?, copy.id.clone()))).collect();
@@ -145,12 +168,12 @@ pub(super) fn describe(label: ItemLabel, id: &str, time: &str, summary: &Summary
     // Its description is no file of the item.
     let files = summary.total_files_processed.saturating_sub(1);
     Some(SavedItem {
+        is_incomplete: label.has_failed_hook,
         label,
         snapshot: id.to_owned(),
         time: Time(instant),
         bytes: if files == 0 { 0 } else { summary.total_bytes_processed },
         files,
-        is_incomplete: false,
         is_damaged: false,
         is_held: false,
         changes: None,
@@ -172,18 +195,41 @@ pub(super) fn count_changes(item: &SavedItem, summary: &Summary, files_before: u
     }
 }
 
-/// Saves a small snapshot that names an incomplete one, since no tag can be added on a target that refuses deletions.
 pub(super) fn mark_incomplete(
     restic: &Restic<'_>,
     files: &TargetFiles,
     item: &SavedItem,
 ) -> Result<(), Failure> {
-    files.save(MARKER_FILE, "The snapshot that the tag names lacks files.\n", 0o600)?;
-    let (host, tag) = (
-        format!("--host={HOST_PREFIX}{}", item.label.home),
-        format!("--tag={INCOMPLETE_TAG}{}", item.snapshot),
-    );
-    let call = Call { directory: Some(&files.directory), ..Call::new(&["backup", &host, &tag, MARKER_FILE]) };
+    let text = "The snapshot that the tag names lacks files.\n";
+    save_marker(restic, files, item, (&format!("{INCOMPLETE_TAG}{}", item.snapshot), text))
+}
+
+/// `newest` is the last snapshot of the same item.
+pub(super) fn mark_held(
+    restic: &Restic<'_>,
+    files: &TargetFiles,
+    held: &SavedItem,
+    newest: &SavedItem,
+) -> Result<(), Failure> {
+    let tags = format!("{AFTER_TAG}{},{HELD_TAG}{}", newest.snapshot, held.snapshot);
+    save_marker(
+        restic,
+        files,
+        held,
+        (&tags, "Most files have changed or vanished since the held snapshot.\n"),
+    )
+}
+
+fn save_marker(
+    restic: &Restic<'_>,
+    files: &TargetFiles,
+    item: &SavedItem,
+    (tags, text): (&str, &str),
+) -> Result<(), Failure> {
+    files.save(MARKER_FILE, text, 0o600)?;
+    let (host, tags) = (format!("--host={HOST_PREFIX}{}", item.label.home), format!("--tag={tags}"));
+    let call =
+        Call { directory: Some(&files.directory), ..Call::new(&["backup", &host, &tags, MARKER_FILE]) };
     restic.run(&call.within(READ_TIME), |_| Ok(())).map(drop)
 }
 

@@ -103,19 +103,31 @@ pub(super) fn take_over_list(
         (record.listed, record.stale_markers) =
             (Some(inventory.snapshots.clone()), listing.stale_markers(home));
     })?;
-    // A new machine has no record, and learns only from a marker that a snapshot lacks files.
-    let is_marked =
-        |item: &SavedItem| listing.items.iter().any(|it| it.snapshot == item.snapshot && it.is_incomplete);
-    for item in record.known.list().iter().filter(|item| item.is_incomplete && !is_marked(item)) {
-        if let Err(failure) = catalog::mark_incomplete(restic, &file.0, item) {
-            tracing::warn!(error = failure.into_message(), "cannot mark a snapshot as incomplete");
-            file.update(|record| record.listed = None)?;
+    if let Err(failure) = add_markers(restic, file, (&record.known.list(), &listing.items)) {
+        tracing::warn!(error = failure.into_message(), "cannot mark a snapshot as incomplete or as held");
+        file.update(|record| record.listed = None)?;
+    }
+    Ok(())
+}
+
+/// A new machine has no record, and learns only from a marker that a snapshot lacks files or is held.
+fn add_markers(
+    restic: &Restic<'_>,
+    file: &RecordFile,
+    (known, listed): (&[SavedItem], &[SavedItem]),
+) -> Result<(), Failure> {
+    for (item, listed) in known.iter().zip(listed) {
+        if item.is_incomplete && !listed.is_incomplete {
+            catalog::mark_incomplete(restic, &file.0, item)?;
+        }
+        if item.is_held && !listed.is_held {
+            let newest = known.iter().rfind(|it| it.label.is_same_item(&item.label));
+            catalog::mark_held(restic, &file.0, item, newest.unwrap_or(item))?;
         }
     }
     Ok(())
 }
 
-/// Removes nothing from a damaged repository, where an old backup may be the only good one.
 pub(super) fn prune(
     restic: &Restic<'_>,
     file: &RecordFile,
@@ -125,7 +137,7 @@ pub(super) fn prune(
     let record = file.load()?;
     let (saved, now) = (record.known.list(), now().0);
     let mut expired = Vec::from_iter(series.iter().flat_map(|it| find_expired(&saved, it, keep, now)));
-    if record.known.is_damaged() || expired.is_empty() && !(removes_waste && record.has_waste) {
+    if !record.known.may_prune() || expired.is_empty() && !(removes_waste && record.has_waste) {
         return Ok(());
     }
     if removes_waste {

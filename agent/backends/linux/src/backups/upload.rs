@@ -13,13 +13,13 @@ use hearth_kinds::backup::Item;
 use hearth_kinds::backup_target::MassChange;
 use hearth_meta::name::{check_dns_label, check_dns_subdomain};
 
-use super::changes::{Comparison, Loss};
+use super::changes::{Comparison, Loss, Outcome};
 use super::diagnosis::{Failure, shorten};
-use super::record::{Record, RecordFile, name_uploader};
+use super::record::{Record, RecordFile, name_uploader, now};
 use super::restic::{Call, Ending, Line, Message, Restic, Summary};
 use super::{Machine, catalog};
 use crate::accounts::hashes;
-use crate::disks::parts;
+use crate::disks::parts::{self, Reading};
 use crate::folders::mounts::mount_points;
 use crate::volumes::directory::Directory;
 
@@ -30,8 +30,12 @@ pub(super) const BACKUP_TAG: &str = "backup=";
 pub(super) const ITEM_TAG: &str = "item=";
 pub(super) const UID_TAG: &str = "uid=";
 pub(super) const MACHINE_TAG: &str = "machine=";
+pub(super) const FAILED_HOOK_TAG: &str = "hook=failed";
 /// With the ID of a snapshot that lacks files, on a small snapshot that exists only to say so.
 pub(super) const INCOMPLETE_TAG: &str = "incomplete=";
+/// On such a marker too: the ID of a snapshot, and that of the one from before a mass change, which was held at its time.
+pub(super) const AFTER_TAG: &str = "after=";
+pub(super) const HELD_TAG: &str = "held=";
 
 /// A disk or a network that hangs must not keep an app stopped.
 const UPLOAD_PATIENCE: Duration = Duration::from_mins(10);
@@ -83,22 +87,28 @@ impl Machine {
             record.is_unverified |= record.uploader.is_some() && record.uploader != uploader;
             record.uploader = uploader;
         })?;
+        let started_at = now().0.as_second();
         let (mut item, summary, mut report) = save(restic, label, &tags, &top)?;
         if let Source::Kept { unreadable, .. } = source {
             report.unreadable.extend_from_slice(unreadable);
         }
+        // The description is no file of the item.
+        let reading = Reading { started_at, files: summary.total_files_processed.saturating_sub(1) };
+        let reading = report.unreadable.is_empty().then_some(reading);
         report
             .unreadable
-            .extend(directories.iter().flat_map(|(it, _)| parts::find_unreadable(it, restic.job)));
+            .extend(directories.iter().flat_map(|(it, _)| parts::find_unreadable(it, reading, restic.job)));
         report.bytes = summary.total_bytes_processed.saturating_sub(description.len() as u64);
-        item.is_incomplete = !report.unreadable.is_empty();
+        item.is_incomplete |= !report.unreadable.is_empty();
         let paths = Vec::from_iter(directories.into_iter().map(|(_, path)| path));
         let upload = Upload { restic, live: &top.join("data"), paths: &paths, summary: &summary };
         let (change, is_undone) = upload.compare(&mut item, &before)?;
         file.update(|record| {
             // The new snapshot may use a directory that restic could not read from the earlier one.
             record.is_unverified |= restic.has_suspects();
-            if is_undone {
+            // The files may have been restored just before the answer, so it lasts for one more backup.
+            let is_answered = !item.is_incomplete && !record.known.has_mass_change(&label.item);
+            if is_undone || is_answered {
                 record.before_change.remove(&label.item);
             }
             if let Some(change) = &change {
@@ -106,7 +116,7 @@ impl Machine {
             }
             record.known.finish_upload(item.clone(), change);
         })?;
-        if item.is_incomplete {
+        if !report.unreadable.is_empty() {
             catalog::mark_incomplete(restic, &file.0, &item)?;
         }
         Ok(Transfer::Done(Report { changes: item.changes, ..report }))
@@ -198,8 +208,7 @@ impl Upload<'_> {
             return Ok((None, false));
         };
         // restic has counted against the newest snapshot, whether or not that is good.
-        let is_of_item =
-            |it: &SavedItem| (&it.label.home, &it.label.item) == (&item.label.home, &item.label.item);
+        let is_of_item = |it: &SavedItem| it.label.is_same_item(&item.label);
         let is_parent = !before.known.has_unfinished_uploads()
             && before.known.list().into_iter().rfind(is_of_item).as_ref() == Some(&baseline);
         let touched = files_before.saturating_sub(self.summary.files_unmodified);
@@ -223,6 +232,8 @@ impl Upload<'_> {
                 item.changes = Some(outcome.changes);
                 outcome.loss
             }
+            // The backup that repairs the damage must not fail over it.
+            Err(_) if baseline.is_damaged => self.restic.job.advance(0).map(|()| None)?,
             // Keeping a backup too many is the smaller harm.
             Err(Failure::Other(_)) => {
                 self.restic.job.advance(0)?;
@@ -232,8 +243,11 @@ impl Upload<'_> {
         };
         // A restore of the files from before a change replaces as many as the change did.
         let is_undone = |earlier: &String| {
-            item.files * 3 >= files_before
-                && compare_with(earlier).is_ok_and(|outcome| outcome.loss.is_none())
+            let files =
+                before.known.list().iter().find(|it| it.snapshot == *earlier).map_or(0, |it| it.files);
+            let is_back =
+                |Outcome { changes, loss }| loss.is_none() && changes.removed.unsigned_abs() * 2 <= files;
+            item.files * 3 >= files_before && compare_with(earlier).is_ok_and(is_back)
         };
         let Some(Loss { directory, files, files_before }) = loss else { return Ok((None, false)) };
         if before.before_change.get(&name).is_some_and(is_undone) {
@@ -253,6 +267,9 @@ fn format_tags(label: &ItemLabel) -> Result<String, BackendError> {
             check_dns_label(value).map_err(BackendError::Rejected)?;
             tags.push_str(&format!(",{prefix}{value}"));
         }
+    }
+    if label.has_failed_hook {
+        tags.push_str(&format!(",{FAILED_HOOK_TAG}"));
     }
     Ok(tags)
 }

@@ -21,17 +21,32 @@ use crate::hardware::{Branches, MERGERFS, Sysfs, Topology};
 use crate::transient::host_path;
 use crate::volumes::directory::Directory;
 use crate::volumes::snapshots::job::Job;
+use crate::volumes::snapshots::pass::changed_at;
 use crate::volumes::snapshots::walk;
 
-/// Returns some of what cannot be read in this tree, each as `PATH: CAUSE`. Only a combined disk is walked for that.
-pub(crate) fn find_unreadable(tree: &Directory, job: &Job) -> Vec<String> {
-    find_missing(tree, None, job)
+/// What a program has seen of a tree.
+#[derive(Clone, Copy)]
+pub(crate) struct Reading {
+    /// In seconds since 1970.
+    pub(crate) started_at: i64,
+    /// How many regular files.
+    pub(crate) files: u64,
 }
 
-/// The same, and what a part has and the copy lacks, since a part may have failed only while it was copied.
+/// Returns some of what cannot be read in this tree, each as `PATH: CAUSE`. Only a combined disk is walked for that. A part
+/// may have failed only for a while, so it is a fault too if the reading has seen fewer files than were there all along.
+pub(crate) fn find_unreadable(tree: &Directory, reading: Option<Reading>, job: &Job) -> Vec<String> {
+    search(tree, None, reading, job)
+}
+
+/// Also returns what a part has and the copy lacks.
 pub(crate) fn find_missing(tree: &Directory, copy: Option<&Directory>, job: &Job) -> Vec<String> {
-    let mut search = Search { part: String::new(), found: Vec::new(), job };
-    if let Err(error) = search.visit_tree(tree, copy) {
+    search(tree, copy, None, job)
+}
+
+fn search(tree: &Directory, copy: Option<&Directory>, reading: Option<Reading>, job: &Job) -> Vec<String> {
+    let mut search = Search { part: String::new(), found: Vec::new(), reading, old_files: 0, job };
+    if let Err(error) = search.visit_tree(tree, copy).and_then(|()| search.compare_counts(tree)) {
         search.found.push(format!("{}: {}", tree.path().display(), describe(&error)));
     }
     search.found.truncate(MAX_UNREADABLE);
@@ -42,6 +57,9 @@ struct Search<'a> {
     /// The name of the part that is being walked.
     part: String,
     found: Vec<String>,
+    reading: Option<Reading>,
+    /// The regular files that have been in their places since before the reading.
+    old_files: u64,
     job: &'a Job,
 }
 
@@ -75,6 +93,21 @@ impl Search<'_> {
                 None => self.visit_part(branch.as_ref(), &inner, copy.as_ref()),
             };
             self.note(b"all files", visited);
+        }
+        Ok(())
+    }
+
+    fn compare_counts(&mut self, tree: &Directory) -> io::Result<()> {
+        let Some(Reading { files, .. }) = self.reading.filter(|it| it.files < self.old_files) else {
+            return Ok(());
+        };
+        if self.found.is_empty() {
+            // Two parts may have a file with the same name, of which the whole shows one.
+            self.old_files = 0;
+            self.visit_directory(&walk::open_dir(tree.fd(), b".")?, None, b"", 0)?;
+            let unseen = self.old_files.saturating_sub(files);
+            let cause = "a part of the combined disk did not show them for a while";
+            self.found.extend((unseen > 0).then(|| format!("{unseen} of its files: {cause}")));
         }
         Ok(())
     }
@@ -122,16 +155,21 @@ impl Search<'_> {
         depth: usize,
     ) -> io::Result<()> {
         let uncopied = |_| io::Error::other("it is missing in the copy");
-        match walk::file_type(&walk::stat(parent.as_fd(), name)?) {
+        let stat = walk::stat(parent.as_fd(), name)?;
+        let (changed, file_type) = (changed_at(&stat), walk::file_type(&stat));
+        let is_old = self.reading.is_some_and(|reading| changed.0 < reading.started_at);
+        self.old_files += u64::from(is_old && file_type == FileType::RegularFile);
+        match file_type {
             FileType::Directory => {
                 let copy =
                     copy.map(|copy| walk::open_dir(copy, name.to_bytes())).transpose().map_err(uncopied)?;
-                self.visit_directory(
-                    &walk::open_dir(parent, name.to_bytes())?,
-                    copy.as_ref(),
-                    path,
-                    depth + 1,
-                )
+                let (before, directory) = (self.old_files, walk::open_dir(parent, name.to_bytes())?);
+                let visited = self.visit_directory(&directory, copy.as_ref(), path, depth + 1);
+                // A new entry sets both times of a directory. Moving it sets only one, and none of its files.
+                if !is_old && changed != (stat.stx_mtime.tv_sec, stat.stx_mtime.tv_nsec) {
+                    self.old_files = before;
+                }
+                visited
             }
             FileType::RegularFile | FileType::Symlink => {
                 copy.map_or(Ok(()), |copy| walk::stat(copy.as_fd(), name).map(drop).map_err(uncopied))

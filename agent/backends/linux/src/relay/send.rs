@@ -13,7 +13,7 @@ use rustix::io::Errno;
 
 use super::wire::{self, Wire};
 use super::{content, ledger};
-use crate::disks::parts;
+use crate::disks::parts::{self, Reading};
 use crate::moves::verified::name_file;
 use crate::volumes::directory::Directory;
 use crate::volumes::snapshots::job::Job;
@@ -37,6 +37,8 @@ struct Sender<'a> {
     unreadable: Vec<String>,
     /// An entry that has changed since this second may change again without getting another time.
     started_at: i64,
+    /// How many regular files it has met.
+    files: u64,
     /// The first path of each file that has several names, by its inode.
     linked: HashMap<u64, Vec<u8>>,
     offers: Vec<Offer>,
@@ -63,6 +65,7 @@ pub(super) fn run(top: &Directory, side: &Side, wire: &mut Wire, job: &Job) -> i
         side,
         unreadable: Vec::new(),
         started_at,
+        files: 0,
         linked: HashMap::new(),
         offers: Vec::new(),
         wire,
@@ -70,7 +73,8 @@ pub(super) fn run(top: &Directory, side: &Side, wire: &mut Wire, job: &Job) -> i
     };
     sender.offer_directory(top, b".", 0)?;
     // Before the last batch, with which the receiver takes its copy for complete.
-    let hidden = parts::find_unreadable(tree, job);
+    let reading = sender.unreadable.is_empty().then_some(Reading { started_at, files: sender.files });
+    let hidden = parts::find_unreadable(tree, reading, job);
     if let Some(first) = hidden.first().filter(|_| !side.skips_unreadable()) {
         return Err(io::Error::other(first.clone()));
     }
@@ -155,6 +159,7 @@ impl Sender<'_> {
     }
 
     fn offer_entry(&mut self, name: &[u8], path: Vec<u8>, stat: &Statx) -> io::Result<()> {
+        self.files += u64::from(walk::file_type(stat) == FileType::RegularFile);
         let is_linked = stat.stx_nlink > 1;
         if is_linked {
             let first = self.linked.entry(stat.stx_ino).or_insert_with(|| path.clone()).clone();

@@ -157,9 +157,9 @@ fn looks_random(head: &[u8]) -> bool {
 
 fn is_database(path: &str, head: &[u8]) -> bool {
     let name = Path::new(path).file_name().and_then(|name| name.to_str()).unwrap_or_default();
-    // PostgreSQL and Time Machine number their files.
-    let is_numbered =
-        name.split('_').next().is_some_and(|it| it.bytes().all(|digit| digit.is_ascii_hexdigit()));
+    // PostgreSQL and Time Machine number their files. So do phones, but with an extension.
+    let is_numbered = !name.contains('.')
+        && name.split('_').next().is_some_and(|it| it.bytes().all(|digit| digit.is_ascii_hexdigit()));
     head.starts_with(b"SQLite format 3") || is_listed(DATABASE_EXTENSIONS, &extension(path)) || is_numbered
 }
 

@@ -1,6 +1,7 @@
 //! A disaster in the data is a finding, and ordinary use is none.
 
-use super::{Fixture, PHOTOS, restore_photos};
+use super::{Fixture, PHOTOS, check, restore_photos};
+use hearth_backends::repositories::Target;
 use hearth_backends::transfers::Saved;
 use hearth_kinds::backup::FileChanges;
 
@@ -58,7 +59,7 @@ const ORDINARY: [(&str, &str, &str); 13] = [
     ("emptied recycle bin", "letters '#recycle/old'; echo kept > kept", "rm -r '#recycle'"),
 ];
 
-const DISASTERS: [(&str, &str, &str); 12] = [
+const DISASTERS: [(&str, &str, &str); 13] = [
     ("overwritten", "letters .", "for f in *; do noise $(stat -c %s $f) > ../new; mv ../new $f; done"),
     (
         "encrypted with new names",
@@ -90,6 +91,11 @@ const DISASTERS: [(&str, &str, &str); 12] = [
     ("other text", "letters .", "for f in *; do base64 -w0 $f > ../new; mv ../new $f; done"),
     ("deleted, with one new photo", "photos . 1 20", "rm *; photos . 21 21"),
     ("deleted through a share", "photos 2026 1 20", "mkdir '#recycle'; mv 2026 '#recycle'"),
+    (
+        "names of a phone, all but the header",
+        "photos . 1 20; for f in *; do mv $f 20260101_${f#IMG_}; done",
+        "for f in *; do (head -c 16 $f; noise 9000) > ../new; mv ../new $f; done",
+    ),
     ("in archives", "letters .", "gzip *"),
 ];
 
@@ -106,6 +112,90 @@ async fn tells_scrambled_files_from_ordinary_use() {
 #[tokio::test]
 async fn long_tells_other_disasters_from_ordinary_use() {
     assert_findings(&ORDINARY[3..], &DISASTERS[2..]).await;
+}
+
+async fn list_held(fixture: &Fixture, target: &Target) -> Vec<String> {
+    let listed = fixture.backends.repositories.list(target).await.unwrap();
+    listed.into_iter().filter(|item| item.is_held).map(|item| item.snapshot).collect()
+}
+
+async fn accept(fixture: &Fixture, target: &Target) {
+    let ids = Vec::from_iter(fixture.contents(target).await.mass_changes.into_iter().map(|it| it.id));
+    fixture.backends.repositories.accept(&target.uid, &ids).await.unwrap();
+}
+
+/// Returns the snapshot from before.
+async fn scramble_letters(fixture: &Fixture, target: &Target) -> String {
+    fixture.fill_photos(&format!("{TOOLS} letters .")).await;
+    let good = fixture.back_up(target).await.snapshot.unwrap();
+    fixture.fill_photos(&format!("{TOOLS} for f in *; do noise 3000 > $f; done")).await;
+    fixture.back_up(target).await;
+    good
+}
+
+#[tokio::test]
+async fn long_hold_outlasts_the_record_of_the_machine() {
+    let Some(fixture) = Fixture::new() else { return };
+    let target = fixture.open_quick_folder().await;
+    let good = [scramble_letters(&fixture, &target).await];
+    fixture.back_up(&target).await;
+    // A new machine restores it by default, and a target that is added again has the finding again.
+    fixture.shell("rm state/target/record.json");
+    assert_eq!(list_held(&fixture, &target).await, good);
+    fixture.back_up(&target).await;
+    let changes = fixture.contents(&target).await.mass_changes;
+    assert_eq!(Vec::from_iter(changes.iter().map(|it| (&it.kept_snapshot, it.files))), [(&good[0], 20)]);
+    accept(&fixture, &target).await;
+    assert!(list_held(&fixture, &target).await.is_empty());
+    fixture.back_up(&target).await;
+    fixture.shell("rm state/target/record.json");
+    assert!(list_held(&fixture, &target).await.is_empty());
+}
+
+#[tokio::test]
+async fn long_hold_passes_to_the_backup_before_a_lost_one() {
+    let Some(fixture) = Fixture::new() else { return };
+    let target = fixture.open_quick_folder().await;
+    fixture.fill_photos(&format!("{TOOLS} letters .")).await;
+    let older = [fixture.back_up(&target).await.snapshot.unwrap()];
+    fixture.shell(&format!("rm repository/snapshots/{}", scramble_letters(&fixture, &target).await));
+    assert_eq!(list_held(&fixture, &target).await, older);
+    assert_eq!(fixture.contents(&target).await.mass_changes[0].kept_snapshot, older[0]);
+}
+
+#[tokio::test]
+async fn long_damage_in_every_backup_hides_no_change() {
+    let Some(fixture) = Fixture::new() else { return };
+    let target = fixture.open_quick_folder().await;
+    fixture.fill_photos(&format!("{TOOLS} noise 300000 > .film")).await;
+    fixture.back_up(&target).await;
+    fixture.shell("printf damage | dd bs=1 seek=50 conv=notrunc of=$(ls -S repository/data/*/* | head -1)");
+    fixture.fail(check(&target, 100)).await;
+    let before = scramble_letters(&fixture, &target).await;
+    assert_eq!(list_held(&fixture, &target).await, [before]);
+}
+
+#[tokio::test]
+async fn long_earlier_change_excuses_no_later_loss() {
+    let Some(fixture) = Fixture::new() else { return };
+    let target = fixture.open_quick_folder().await;
+    let back_up_after = async |change: &str| {
+        fixture.fill_photos(&format!("{TOOLS} {change}")).await;
+        fixture.back_up(&target).await;
+        fixture.contents(&target).await.mass_changes.len()
+    };
+    let mut findings = vec![back_up_after("letters a").await, back_up_after("rm -r a").await];
+    accept(&fixture, &target).await;
+    // The letters are back, and the folder is as it was then once it has lost the new photos.
+    for change in ["letters a; photos b 1 30", "rm -r b"] {
+        findings.push(back_up_after(change).await);
+    }
+    accept(&fixture, &target).await;
+    // While a finding is open, files that have merely taken the place of the lost ones are no restore.
+    for change in ["rm -r a", "photos c 1 30; photos d 31 50", "rm -r c"] {
+        findings.push(back_up_after(change).await);
+    }
+    assert_eq!(findings, [0, 1, 0, 1, 1, 1, 2]);
 }
 
 #[tokio::test]
@@ -127,13 +217,9 @@ async fn long_backup_before_a_change_is_held_until_accepted() {
     // Getting the letters back is no second disaster.
     fixture.shell(&format!("rm {PHOTOS}/*before*"));
     fixture.back_up(&target).await;
-    let held = async || {
-        let listed = fixture.backends.repositories.list(&target).await.unwrap();
-        Vec::from_iter(listed.into_iter().filter(|item| item.is_held).map(|item| item.snapshot))
-    };
+    let held = async || list_held(&fixture, &target).await;
     assert_eq!(held().await, [good]);
-    let id = fixture.contents(&target).await.mass_changes.remove(0).id;
-    fixture.backends.repositories.accept(&target.uid, &[id]).await.unwrap();
+    accept(&fixture, &target).await;
     assert!(held().await.is_empty());
     fixture.shell(&format!("rm {PHOTOS}/*"));
     fixture.back_up(&target).await;

@@ -1,5 +1,6 @@
 //! What is removed from a target, and what is not.
 
+use hearth_backends::transfers::Work;
 use hearth_kinds::backup_target::Retention;
 use serde_json::Value;
 
@@ -57,6 +58,36 @@ async fn incomplete_backups_push_out_no_complete_one() {
     fixture.complete(prune(&target, Retention { daily: 2, weekly: 0, monthly: 0 })).await;
     let listed = fixture.backends.repositories.list(&target).await.unwrap();
     assert_eq!(Vec::from_iter(listed.iter().map(|item| item.is_incomplete)), [false, false, true, true]);
+}
+
+#[tokio::test]
+async fn long_backup_after_a_failed_hook_is_incomplete() {
+    let Some(fixture) = Fixture::new() else { return };
+    let target = fixture.open_quick_folder().await;
+    fixture.fill_photos("touch dump.sql").await;
+    let mut upload = upload_photos(&target);
+    if let Work::Upload { label, .. } = &mut upload {
+        label.has_failed_hook = true;
+    }
+    fixture.complete(upload).await;
+    // A new machine knows it too.
+    fixture.shell("rm state/target/record.json");
+    assert!(fixture.backends.repositories.list(&target).await.unwrap()[0].is_incomplete);
+}
+
+#[tokio::test]
+async fn long_data_of_a_vanished_backup_is_not_pruned() {
+    let Some(fixture) = Fixture::new() else { return };
+    let target = fixture.open_quick_folder().await;
+    let save = format!("for day in 1 2 3 7; do echo $day > letter; {SAVE} \"2026-01-0$day 03:30:00\"; done");
+    fixture.with_restic("repository", &save);
+    fixture.complete(survey(&target)).await;
+    let newest = fixture.contents(&target).await.newest.remove(0).snapshot;
+    fixture.shell(&format!("mv repository/snapshots/{newest} ."));
+    fixture.complete(survey(&target)).await;
+    fixture.complete(prune(&target, Retention { daily: 1, weekly: 0, monthly: 0 })).await;
+    let read = format!("mv {newest} repository/snapshots; restic --no-cache dump {newest} letter");
+    assert_eq!(fixture.with_restic("repository", &read), "7");
 }
 
 #[tokio::test]

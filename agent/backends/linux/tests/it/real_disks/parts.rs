@@ -7,6 +7,7 @@ use hearth_backends::contract::disks::{
 use hearth_backends::disks::{DiskRef, DiskSource};
 use hearth_backends::moves::{MoveWork, Place};
 use hearth_backends::relay::{Tree, copy_readable};
+use hearth_backends::repositories::Target;
 use hearth_backends::transfers::{BackupTree, Destination};
 use serde_json::json;
 
@@ -62,6 +63,24 @@ async fn failing_part_makes_the_backup_incomplete() {
 
     fixture.pull(&right);
     assert_eq!(send().await, ["all files: the drive was unplugged on the part right"]);
+}
+
+#[tokio::test]
+async fn long_part_that_fails_only_meanwhile_is_noticed() {
+    let Some(fixture) = Fixture::new() else { return };
+    fill_both(&fixture).await;
+    let (target, _) = add_target(&fixture, "nas", json!({ "folder": "/mnt/repository" })).await;
+    let upload = upload_photos(&Target { upload_limit: Some(800), ..target });
+    // The part is back once restic has seen all files and sends them, which takes some seconds.
+    shell(&format!(
+        "cd /mnt/hearth-disks; head -c 600000 /dev/urandom > left/{INNER}/film; touch left/{INNER}/twin right/{INNER}/twin
+         mv right/{INNER} right/away; sleep 2
+         (timeout 60 sh -c 'until ls /mnt/repository/data/*/*-tmp-*; do sleep 0.1; done'; mv right/away right/{INNER}) >/dev/null 2>&1 &"
+    ));
+    let unreadable = complete_transfer(&*fixture.backends.transfers, &upload).await.unreadable;
+    assert_eq!(unreadable, ["1 of its files: a part of the combined disk did not show them for a while"]);
+    // The twins count as one file.
+    assert_eq!(complete_transfer(&*fixture.backends.transfers, &upload).await.unreadable, [""; 0]);
 }
 
 #[tokio::test]
