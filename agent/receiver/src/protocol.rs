@@ -125,8 +125,8 @@ impl Server {
     async fn receive(&self, id: FileId, length: u64, mut body: BodyDataStream) -> io::Result<()> {
         let stored = async {
             let upload = self.run(move |space| Upload::begin(space, id, length)).await?;
-            let (mut file, mut hash) = (File::create(upload.path()).await?, Sha256::new());
-            let mut left = length;
+            let mut file = File::options().write(true).open(upload.path()).await?;
+            let (mut hash, mut left) = (Sha256::new(), length);
             while let Some(chunk) = next_chunk(&mut body).await? {
                 // A body in chunks is not bound to its declared length.
                 left = left.checked_sub(chunk.len() as u64).ok_or(ErrorKind::InvalidData)?;
@@ -162,7 +162,38 @@ fn parse_range(text: &str, size: u64) -> Option<Range<u64>> {
 
 #[cfg(test)]
 mod tests {
-    use super::parse_range;
+    use std::sync::{Arc, mpsc};
+
+    use futures::FutureExt as _;
+    use tempfile::TempDir;
+    use tokio::task::spawn_blocking;
+
+    use super::{Body, FileId, Server, Space, parse_range};
+
+    #[test]
+    fn closed_connection_leaves_no_file() {
+        let directory = TempDir::new().unwrap();
+        let space = Arc::new(Space::open(directory.path(), 1 << 20).unwrap());
+        let server = Server { space, password_sha256: None };
+        // With one thread, the work on files is done in the order in which it was requested.
+        let runtime =
+            tokio::runtime::Builder::new_current_thread().max_blocking_threads(1).enable_time().build();
+        runtime.unwrap().block_on(async {
+            for last_step in 0..3 {
+                let (id, body) = (FileId::parse("config").unwrap(), Body::from("a").into_data_stream());
+                let mut upload = Some(Box::pin(server.receive(id, 1, body)));
+                for step in 0..=last_step {
+                    let (resume, paused) = mpsc::channel::<()>();
+                    spawn_blocking(move || paused.recv());
+                    assert!(upload.as_mut().unwrap().now_or_never().is_none());
+                    drop(upload.take_if(|_| step == last_step));
+                    drop(resume);
+                    spawn_blocking(|| ()).await.unwrap();
+                }
+                assert_eq!(directory.path().join("incoming").read_dir().unwrap().count(), 0, "{last_step}");
+            }
+        });
+    }
 
     #[test]
     fn range_stays_within_the_file() {

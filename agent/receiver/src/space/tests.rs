@@ -5,8 +5,10 @@ use std::time::{Duration, SystemTime, UNIX_EPOCH};
 
 use hearth_backends::receivers::ReceiverReport;
 use hearth_meta::Time;
+use rustix::fs::{StatVfs, statvfs};
 use tempfile::TempDir;
 
+use super::upload::leaves_reserves;
 use super::{BLOCK_BYTES, FileId, Space, Upload};
 
 fn day(number: u64) -> SystemTime {
@@ -127,4 +129,26 @@ fn uploads_share_the_quota_and_a_full_space_takes_locks() {
     drop(interrupted);
     store(&space, &id("data", 'b'), "", 0).unwrap();
     assert_eq!(usage(&open(&directory, 2)), (1, 0));
+}
+
+#[test]
+fn simultaneous_uploads_do_not_fill_the_disk() {
+    let directory = TempDir::new().unwrap();
+    let (space, disk) = (open(&directory, u64::MAX / BLOCK_BYTES), statvfs(directory.path()).unwrap());
+    // Together, these are larger than the whole disk.
+    let count = disk.f_blocks * disk.f_frsize / (256 << 20) + 1;
+    let uploads = (0..count).map(|_| Upload::begin(space.clone(), id("data", 'a'), 256 << 20));
+    let error = uploads.collect::<io::Result<Vec<_>>>().err().map(|error| error.kind());
+    assert_eq!(error, Some(ErrorKind::QuotaExceeded));
+}
+
+#[test]
+fn disk_keeps_a_reserve_of_bytes_and_of_inodes() {
+    for (f_bavail, f_files, f_favail, expected) in
+        [(101, 1000, 100, true), (100, 1000, 100, false), (900, 1000, 99, false), (900, 0, 0, true)]
+    {
+        let disk =
+            StatVfs { f_frsize: 1, f_blocks: 1000, f_bavail, f_files, f_favail, ..statvfs("/").unwrap() };
+        assert_eq!(leaves_reserves(&disk, 1), expected, "{f_bavail} {f_files} {f_favail}");
+    }
 }

@@ -7,6 +7,8 @@ use std::sync::Arc;
 use std::sync::atomic::{AtomicU64, Ordering};
 use std::time::SystemTime;
 
+use rustix::fs::StatVfs;
+
 use super::{BLOCK_BYTES, FileId, Kind, Space, charge, lock, rename_durably};
 
 /// Twice the largest pack that restic can be set to write.
@@ -15,6 +17,13 @@ const MAX_FILE_BYTES: u64 = 256 << 20;
 const MAX_LOCKS: usize = 1000;
 /// The home's own data keeps a tenth of the disk, or this much if that is less.
 const RESERVED_BYTES: u64 = 10 << 30;
+
+/// Whether the disk keeps its reserve after it has taken these bytes, and a tenth of its inodes: ext4 has one for four
+/// blocks, so small files use those up first. A disk without a limit of files reports none.
+pub(super) fn leaves_reserves(disk: &StatVfs, bytes: u64) -> bool {
+    disk.f_bavail * disk.f_frsize >= RESERVED_BYTES.min(disk.f_blocks * disk.f_frsize / 10) + bytes
+        && disk.f_favail >= disk.f_files / 10
+}
 
 /// Removes what it has received if it is dropped.
 pub(crate) struct Upload {
@@ -32,12 +41,13 @@ impl Upload {
             return Err(ErrorKind::FileTooLarge.into());
         }
         let (charge, disk) = (charge(id.kind, bytes), rustix::fs::statvfs(&space.root)?);
-        let reserved = RESERVED_BYTES.min(disk.f_blocks * disk.f_frsize / 10);
-        let has_room = match id.kind {
-            Kind::Locks => space.list(Kind::Locks)?.len() < MAX_LOCKS,
-            _ => disk.f_bavail * disk.f_frsize >= reserved + charge,
-        };
+        let has_too_many_locks = id.kind == Kind::Locks && space.list(Kind::Locks)?.len() >= MAX_LOCKS;
         let mut usage = lock(&space.usage);
+        let has_room = match id.kind {
+            Kind::Locks => !has_too_many_locks,
+            // The other uploads may not have written anything yet.
+            _ => leaves_reserves(&disk, usage.incoming_bytes + charge),
+        };
         let used = usage.stored_bytes + usage.deleted_bytes + usage.incoming_bytes;
         if !has_room || charge > 0 && used + charge > space.quota_bytes {
             return Err(ErrorKind::QuotaExceeded.into());
@@ -45,10 +55,12 @@ impl Upload {
         usage.incoming_bytes += charge;
         drop(usage);
         let path = space.root.join(format!("incoming/{}", BEGUN.fetch_add(1, Ordering::Relaxed)));
-        Ok(Self { space, id, charge, path })
+        let upload = Self { space, id, charge, path };
+        fs::File::create(&upload.path).map(|_| upload)
     }
 
-    /// Where the caller writes the content, and makes it durable.
+    /// The empty file into which the caller writes the content, and which it makes durable. The caller must not create it:
+    /// that could happen after a closed connection has dropped the upload, and leave a file that no quota counts.
     pub(crate) fn path(&self) -> &Path {
         &self.path
     }
