@@ -30,6 +30,7 @@ use crate::private_file;
 
 pub(crate) mod check;
 pub(crate) mod codes;
+mod public_paths;
 
 /// In the data directory. After its loss, browsers get new cookies without being asked.
 const KEY_FILE: &str = "app-sessions.key";

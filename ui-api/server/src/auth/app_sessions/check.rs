@@ -13,6 +13,7 @@ use hearth_kinds::User;
 use hearth_wire::Caller;
 use url::Url;
 
+use super::public_paths::is_public;
 use super::{AppSessions, RETURN_PATH, has_own_host, has_own_port, page_at};
 use crate::apps::shared_apps::can_open;
 use crate::auth::browser;
@@ -152,35 +153,5 @@ impl Visit<'_> {
         self.sessions.find_caller(&code.cookie, self.route, &self.url)?;
         let is_same_browser = self.cookies(MARK).any(|mark| hash_token(mark) == code.browser);
         is_same_browser.then(|| self.redirect_with_cookie(&code.target, SESSION, &code.cookie))
-    }
-}
-
-/// Whether the path is a public one or below it. Apps normalize paths in different ways, so a path that any of them could
-/// read as another one is never public.
-fn is_public(public_paths: &[String], uri: &str) -> bool {
-    const AMBIGUOUS: [&str; 13] =
-        ["..", "//", "\\", ";", "#", "%2e", "%2f", "%5c", "%3b", "%25", "%0", "%c0", "%u"];
-    let path = uri.split('?').next().unwrap_or_default();
-    let lowercase = path.to_ascii_lowercase();
-    let mut rests = public_paths.iter().filter_map(|public| path.strip_prefix(public.trim_end_matches('/')));
-    rests.any(|rest| rest.is_empty() || rest.starts_with('/'))
-        && !AMBIGUOUS.iter().any(|part| lowercase.contains(part))
-}
-
-#[cfg(test)]
-mod tests {
-    use super::is_public;
-
-    #[test]
-    fn public_path_cannot_lead_to_another() {
-        let public = ["/share/".to_owned()];
-        for uri in ["/share", "/share/a%20b.jpg", "/share?back=../a"] {
-            assert!(is_public(&public, uri), "{uri}");
-        }
-        let tricks = r"/ /shared /SHARE /a?/share //share /a/../share /share/../a /share/%2E%2e/a /share/..;/a
-                       /share/%252e%252e/a /share/a\b /share/.%09./a /share%2fa /share/%c0%ae%c0%ae/a";
-        for uri in tricks.split_whitespace() {
-            assert!(!is_public(&public, uri), "{uri}");
-        }
     }
 }
