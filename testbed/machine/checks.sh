@@ -6,7 +6,7 @@ FAILED=0
 FAILED_CHECKS=()
 # Lints come late: while cargo runs for them, the test runner could not begin.
 CHECKS=(format spelling scripts slots python conformance dashboard lints)
-LONG_CHECKS=(docs benchmarks)
+LONG_CHECKS=(docs benchmarks fuzz_targets)
 # These have no type annotations, and ruff and mypy leave them alone.
 UNCHECKED_PYTHON=(
     testbed/benches/{compose_files,docker_compose,docker_relay,gate,snapshots,update_downtime,watches}.py
@@ -53,7 +53,7 @@ finish_checks() {
     done
 }
 
-check_format() { cargo fmt --all --check; }
+check_format() { cargo fmt --all --check && cargo fmt --check --manifest-path "$TESTBED/fuzz/Cargo.toml"; }
 check_lints() { nice -n 19 cargo clippy --quiet --locked --workspace --all-targets -- -D warnings; }
 check_docs() { RUSTDOCFLAGS="-D warnings" nice -n 19 cargo doc --quiet --locked --workspace --no-deps; }
 check_spelling() { typos --config .typos.toml; }
@@ -62,6 +62,12 @@ check_slots() { "$TESTBED/appliance/decisions"; }
 check_benchmarks() {
     CARGO_TARGET_DIR=$TARGET_DIR nice -n 19 cargo check --quiet --locked \
         --manifest-path "$TESTBED/benches/comparisons/Cargo.toml"
+}
+
+check_fuzz_targets() {
+    cp Cargo.lock "$TESTBED/fuzz/"
+    CARGO_TARGET_DIR=$TARGET_DIR nice -n 19 cargo check --quiet --no-default-features \
+        --manifest-path "$TESTBED/fuzz/Cargo.toml"
 }
 
 check_python() {

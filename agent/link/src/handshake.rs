@@ -79,18 +79,25 @@ pub struct Dialer<'a> {
 
 impl Dialer<'_> {
     pub async fn dial(&self, address: SocketAddr) -> Result<(Box<dyn Io>, Welcome), DialError> {
+        let greeting = async { self.greet(Box::new(upgrade(address, self.name).await?), address).await };
+        let late = |elapsed| DialError::Unreachable(address, io::Error::from(elapsed).to_string());
+        timeout(TIMEOUT, Box::pin(greeting)).await.map_err(late)?
+    }
+
+    /// Continues after the upgrade, without a time limit.
+    pub async fn greet(
+        &self,
+        io: Box<dyn Io>,
+        address: SocketAddr,
+    ) -> Result<(Box<dyn Io>, Welcome), DialError> {
         let failed = |error: io::Error| DialError::Unreachable(address, error.to_string());
-        let greeting = async {
-            let stream = upgrade(address, self.name).await?;
-            let (mut io, server) = self.identity.connect(Box::new(stream)).await.map_err(failed)?;
-            if server != self.server {
-                return Err(DialError::OtherServer(address));
-            }
-            send(&mut io, &self.hello).await.map_err(failed)?;
-            let answer: Result<Welcome, String> = receive(&mut io).await.map_err(failed)?;
-            Ok((io, answer.map_err(DialError::Refused)?))
-        };
-        timeout(TIMEOUT, Box::pin(greeting)).await.map_err(|elapsed| failed(elapsed.into()))?
+        let (mut io, server) = self.identity.connect(io).await.map_err(failed)?;
+        if server != self.server {
+            return Err(DialError::OtherServer(address));
+        }
+        send(&mut io, &self.hello).await.map_err(failed)?;
+        let answer: Result<Welcome, String> = receive(&mut io).await.map_err(failed)?;
+        Ok((io, answer.map_err(DialError::Refused)?))
     }
 }
 
