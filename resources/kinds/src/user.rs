@@ -181,6 +181,7 @@ pub fn check_name(name: &str) -> Result<(), String> {
     let shares = STANDARD_FOLDERS.map(|folder| folder.name).into_iter().chain(share::RESERVED_NAMES);
     if RESERVED_NAMES.split(' ').chain(shares).any(|reserved| reserved == name)
         || RESERVED_PREFIXES.iter().any(|prefix| name.starts_with(prefix))
+        || is_security_id(name)
     {
         return Err(format!("{name:?} is reserved; choose another name"));
     }
@@ -190,6 +191,12 @@ pub fn check_name(name: &str) -> Result<(), String> {
 /// Checks a list of names of Users. They need not exist yet.
 pub(crate) fn check_people(field: &str, names: &[String]) -> Vec<Problem> {
     check_each(field, names, check_name)
+}
+
+/// In the people of a share, Samba takes `s-1-1-0` for the group of everybody.
+fn is_security_id(name: &str) -> bool {
+    let is_number = |part: &str| part.starts_with(|c: char| c.is_ascii_digit());
+    matches!(Vec::from_iter(name.split('-'))[..], ["s", revision, authority, ..] if is_number(revision) && is_number(authority))
 }
 
 fn check_each(field: &str, items: &[String], check: fn(&str) -> Result<(), String>) -> Vec<Problem> {

@@ -53,7 +53,15 @@ pub fn check_dns_subdomain(name: &str) -> Result<(), String> {
 /// Describes the problem in one sentence.
 pub fn check_host_name(name: &str) -> Result<(), String> {
     check_length(name, MAX_SUBDOMAIN_LENGTH)?;
-    name.split('.').try_for_each(check_dns_label)
+    name.split('.').try_for_each(check_dns_label)?;
+    // The proxy rejects such a name together with all other routes.
+    let mut encoded = name.split('.').filter_map(|label| label.strip_prefix("xn--"));
+    if encoded.any(|label| idna::punycode::decode(label).is_none()) {
+        return Err(format!(
+            "{name:?} has a part with xn-- that is no internationalized name; check its spelling"
+        ));
+    }
+    Ok(())
 }
 
 /// Checks a slug: a DNS label that is not reserved and does not contain `--`, which separates the owner of a personal
@@ -87,6 +95,14 @@ mod tests {
         }
         assert!(check_host_name("photos.local").is_ok());
         assert!(check_host_name(&"a".repeat(64)).is_err());
+    }
+
+    #[test]
+    fn internationalized_host_name_must_decode() {
+        assert_eq!(check_host_name("attic.xn--bcher-kva.example"), Ok(()));
+        for name in ["xn--0.home.arpa", "attic.xn--9.example", "xn--a-b.local", "xn---a.local"] {
+            assert!(check_host_name(name).is_err(), "{name}");
+        }
     }
 
     #[test]

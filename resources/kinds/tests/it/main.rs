@@ -2,3 +2,5 @@
 
 #[cfg(test)]
 mod host_tables;
+#[cfg(test)]
+mod user_names;
