@@ -140,10 +140,13 @@ impl Configuration {
 
     /// Leaves the section marked as unfinished, so that after a crash nobody stays connected with an old right.
     fn replace(&self, name: &str, share: &ShareConfig) -> Result<(), BackendError> {
-        let text = section::render(name, share, self.registry.get(name), self.files.get("global"));
-        config_file::save(Path::new(IMPORT_FILE), text.as_bytes())?;
+        let settings = section::merge(share, self.registry.get(name), self.files.get("global"));
+        config_file::save(Path::new(IMPORT_FILE), section::render(name, &settings).as_bytes())?;
         names::notice_change();
         run(&["net", "conf", "import", IMPORT_FILE, name])?;
+        for (setting, value) in settings.iter().filter(|(_, value)| !section::fits_file(value)) {
+            run(&["net", "conf", "setparm", "--", name, setting, value])?;
+        }
         let names = self.observed.shares.keys().map(String::as_str).chain([name]);
         config_file::ensure(&names.collect(), self.has_guests())?;
         self.reload()?;

@@ -58,12 +58,7 @@ pub(super) fn parse(text: &str) -> Sections {
 }
 
 /// Keeps the settings of `existing` that Hearth does not manage, such as `hosts allow`.
-pub(super) fn render(
-    name: &str,
-    share: &ShareConfig,
-    existing: Option<&Settings>,
-    global: Option<&Settings>,
-) -> String {
+pub(super) fn merge(share: &ShareConfig, existing: Option<&Settings>, global: Option<&Settings>) -> Settings {
     let join = |people: &BTreeSet<String>| Vec::from_iter(people.iter().map(String::as_str)).join(" ");
     let (people, writers) = (join(&(&share.read | &share.write)), join(&share.write));
     let existing = existing.filter(|settings| settings.get(UID) == Some(&share.uid)).into_iter().flatten();
@@ -79,8 +74,20 @@ pub(super) fn render(
         (TIME_MACHINE, if share.time_machine { "yes" } else { "no" }),
     ]);
     settings.extend(own.map(|(name, value)| (name.to_owned(), value.to_owned())));
-    let lines: Vec<_> = settings.iter().map(|(name, value)| format!("{name} = {value}\n")).collect();
-    format!("[{name}]\n{}", lines.concat())
+    settings
+}
+
+/// The section as a file, in which some values differ; see [`fits_file`].
+pub(super) fn render(name: &str, settings: &Settings) -> String {
+    let line = |(name, value): (&String, &String)| {
+        format!("{name} = {}\n", value.trim_end_matches(|c: char| c == '\\' || c.is_ascii_whitespace()))
+    };
+    format!("[{name}]\n{}", String::from_iter(settings.iter().map(line)))
+}
+
+/// In a file, a final backslash makes the next setting a part of the value, and several spaces become one.
+pub(super) fn fits_file(value: &str) -> bool {
+    !value.ends_with('\\') && !value.contains("  ") && !value.contains('\t')
 }
 
 /// `None` if Hearth did not write the section.

@@ -192,6 +192,25 @@ async fn long_guest_share_added_by_hand_admits_strangers() {
 }
 
 #[tokio::test]
+async fn long_setting_of_an_admin_keeps_its_text() {
+    if !private_host::enter(&["--smbd"]) {
+        return;
+    }
+    let fixture = Fixture::new().await;
+    write(&fixture, "media", config(&fixture, &[], &["ben"])).await;
+    // In a file, `follow symlinks` comes after the comment.
+    let settings =
+        [("comment", r"Films of D:\"), ("veto files", "/two  spaces/"), ("volume", r#"-a ; #b "c" %U"#)];
+    for (name, value) in settings {
+        shell(&format!("net conf setparm -- media '{name}' '{value}'"));
+    }
+    write(&fixture, "media", config(&fixture, &["ben"], &[])).await;
+    for (name, value) in settings.into_iter().chain([("follow symlinks", "no")]) {
+        assert_eq!(shell(&format!("net conf getparm media '{name}'")).trim_end(), value);
+    }
+}
+
+#[tokio::test]
 async fn long_repairs_configuration_and_keeps_that_of_others() {
     if !private_host::enter(&["--smbd"]) {
         return;
