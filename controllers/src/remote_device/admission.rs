@@ -72,7 +72,10 @@ pub(super) fn decide(
         .any(|(own, new)| (&own.server_key, &own.address) != (&new.server_key, &new.address));
     let namespace = device.metadata.namespace.as_deref().unwrap_or_default();
     let person = store.get(&Key::of::<User>("", namespace)).and_then(|user| user.typed::<User>().ok());
-    let (state, message) = if last_seen_at.is_none() && !is_in_time(now) {
+    let (state, message) = if tunnel.is_some_and(|tunnel| tunnel.public_key.as_ref() == Some(key)) {
+        // WireGuard ignores such a peer, so the step that writes all peers would never be done.
+        (DeviceState::Invalid, "It has the key of the server, and needs one of its own")
+    } else if last_seen_at.is_none() && !is_in_time(now) {
         (DeviceState::Invalid, "It has not connected within five minutes, so its code is no longer valid")
     } else if is_outdated {
         (DeviceState::Invalid, "The server has another key or network than when it was added")

@@ -84,6 +84,19 @@ fn unused_code_ends_after_five_minutes() {
 }
 
 #[test]
+fn device_with_the_key_of_the_server_is_no_peer() {
+    let mut simulation = home(109);
+    turn_on(&mut simulation, &json!({}));
+    let own = status(&simulation, "RemoteAccess", "/home")["publicKey"].clone();
+    let mut copy = object("RemoteDevice", "copy", &json!({ "publicKey": own }));
+    copy["metadata"]["namespace"] = "anna".into();
+    simulation.apply(&copy);
+    simulation.wait(MOMENT).unwrap();
+    assert_eq!(status(&simulation, "RemoteDevice", "anna/copy")["state"], "Invalid");
+    assert!(simulation.machine.change_remote(|remote| remote.tunnel.as_ref().unwrap().peers.is_empty()));
+}
+
+#[test]
 fn opening_the_port_needs_its_own_approval() {
     let mut simulation = home(103);
     turn_on(&mut simulation, &json!({}));
