@@ -13,8 +13,18 @@ pub fn to_string(value: &Value) -> String {
         to_string_with_options(value, options).expect("every JSON value can be written as YAML")
     };
     // Without straight quotes, a value such as “a” would be refused as pasted text.
-    let plain = write(false);
+    let plain = write(has_block_with_leading_tab(value));
     if plain.is_ascii() || crate::text::clean(&plain).is_ok() { plain } else { write(true) }
+}
+
+/// Compose and kubectl take a tab at the start of a block for its indentation, and refuse the whole file.
+fn has_block_with_leading_tab(value: &Value) -> bool {
+    match value {
+        Value::String(text) => text.contains('\n') && text.trim_start_matches('\n').starts_with('\t'),
+        Value::Array(items) => items.iter().any(has_block_with_leading_tab),
+        Value::Object(fields) => fields.values().any(has_block_with_leading_tab),
+        _ => false,
+    }
 }
 
 #[cfg(test)]
@@ -80,6 +90,15 @@ mod tests {
         assert_round_trip(
             &json!({ "empty": {}, "none": [], "null": null, "n": [1, 2.5, true, [1, "a"], {}] }),
         );
+    }
+
+    #[test]
+    fn text_that_begins_with_a_tab_is_no_block() {
+        for text in ["\ta\nb", "\n\ta\n"] {
+            let value = json!({ "command": [text] });
+            assert!(!to_string(&value).contains('\t'), "{text:?}");
+            assert_round_trip(&value);
+        }
     }
 
     #[test]

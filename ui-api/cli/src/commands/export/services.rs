@@ -4,18 +4,22 @@
 use base64::prelude::{BASE64_STANDARD, Engine};
 use hearth_backends::containers::remapping::UNMAPPED;
 use hearth_charts::compose::escaped;
+use hearth_kinds::access::Access;
 use hearth_kinds::container::{
     ContainerType, DependencyCondition, EnvPart, EnvVar, MountedFile, PublishedPort, Restart,
 };
 use hearth_kinds::core::Secret;
 use hearth_kinds::fields::SecretKeyRef;
 use hearth_kinds::folder::split_reference;
-use hearth_kinds::{App, Audience, Container, Database, Folder, Image, Network, Power, Volume};
+use hearth_kinds::{App, Container, Database, Folder, Image, Network, Power, Volume};
 use hearth_meta::database::ManagedEngine;
 use hearth_meta::labels::SERVICE;
-use hearth_meta::quantity::parse_bytes;
+use hearth_meta::quantity::{parse_bytes, parse_millicpus};
 use kube::ResourceExt;
 use serde_json::{Map, Value, json};
+
+#[cfg(test)]
+mod tests;
 
 /// The network of the services that have the internet, if others have none.
 const UPLINK: &str = "internet";
@@ -135,7 +139,6 @@ impl Project {
             "hostname": spec.hostname, "init": spec.init, "read_only": spec.read_only_root, "tty": options.tty, "stdin_open": options.stdin_open,
             "environment": variables.collect::<Result<Map<_, _>, String>>()?,
             "volumes": self.mounts(parts, container)?,
-            "tmpfs": Vec::from_iter(spec.tmpfs.iter().map(|tmpfs| &tmpfs.path)),
             "healthcheck": health,
             "depends_on": Map::from_iter(dependencies),
             "restart": match (spec.restart, spec.r#type) {
@@ -147,6 +150,8 @@ impl Project {
             "cap_drop": ["ALL"], "cap_add": spec.capabilities, "security_opt": ["no-new-privileges:true"],
             "devices": spec.devices, "group_add": options.groups, "shm_size": options.shm_size,
             "mem_limit": spec.resources.memory_limit.as_deref().and_then(|limit| parse_bytes(limit).ok()),
+            "cpus": spec.resources.cpu_limit.as_deref().and_then(|limit| parse_millicpus(limit).ok()).map(|it| format!("{}.{:03}", it / 1000, it % 1000)),
+            "pids_limit": spec.resources.process_limit.or(options.pids_limit),
             "ulimits": Map::from_iter(options.ulimits.iter().map(|it| (it.name.clone(), json!({ "soft": it.soft, "hard": it.hard })))),
             "extra_hosts": Vec::from_iter(hosts.map(|host| format!("{}:{}", host.name, host.address))),
             "labels": Map::from_iter(spec.labels.iter().map(|label| (label.name.clone(), label.value.clone().into()))),
@@ -178,10 +183,12 @@ impl Project {
                 "Hearth kept ports of {name} to the home; Docker opens them to all who reach this machine"
             ));
         }
-        if let Some((own, public)) =
-            spec.readiness_port.zip(app.status.as_ref().and_then(|status| status.port))
-        {
-            let is_open = app.spec.access.as_ref().is_none_or(|access| access.who == Audience::Everyone);
+        let public = app.status.as_ref().and_then(|status| status.port);
+        if let Some(own) = spec.readiness_port.filter(|_| public.is_none()) {
+            self.notes.push(format!("no port leads to its pages; publish port {own} of {name} yourself"));
+        }
+        if let Some((own, public)) = spec.readiness_port.zip(public) {
+            let is_open = !app.spec.access.as_ref().is_some_and(Access::needs_sign_in);
             ports.push(format!("{}{public}:{own}", if is_open { "" } else { "127.0.0.1:" }));
             self.notes.push(match is_open {
                 true => format!(
@@ -239,6 +246,11 @@ impl Project {
                 (file.uid, file.gid, file.mode_bits().unwrap_or(0o444)),
             ));
             mounts.push(bind(format!("./{name}"), &file.path, true));
+        }
+        for tmpfs in &container.spec.tmpfs {
+            let size = tmpfs.size_limit.as_deref().and_then(|limit| parse_bytes(limit).ok());
+            let options = without_empty(json!({ "size": size, "mode": tmpfs.mode_bits() }));
+            mounts.push(without_empty(json!({ "type": "tmpfs", "target": tmpfs.path, "tmpfs": options })));
         }
         Ok(mounts)
     }
@@ -309,11 +321,13 @@ impl Parts {
         match (&file.base64, &file.of_app) {
             (Some(encoded), _) => BASE64_STANDARD.decode(encoded).map_err(|error| error.to_string()),
             (_, Some(own)) => {
-                let path = format!(
-                    "{}/{}",
-                    self.app.spec.package.as_ref().map_or("", |package| &package.path),
-                    own.path
-                );
+                let package = self.app.spec.package.as_ref().ok_or_else(|| {
+                    format!(
+                        "{} is a file of a package that the app no longer names; see `hearth why`",
+                        own.path
+                    )
+                })?;
+                let path = format!("{}/{}", package.path, own.path);
                 std::fs::read(&path).map_err(|error| format!("cannot read {path}: {error}"))
             }
             _ => self.join(&file.parts).map(String::into_bytes),
