@@ -63,9 +63,10 @@ pub(super) async fn deliver(
     })
 }
 
-/// Discord refuses a message without `content`, and Slack one without `text`. What an app has written must ping nobody.
+/// Discord refuses a message without `content`, and Slack one without `text`. What an app has written must ping nobody,
+/// and must not hide an address behind other words, as `[words](address)` does in Markdown.
 fn for_webhook(message: &Message, link: &str) -> Value {
-    let text = format!("{}\n{}", message.title, message.message);
+    let text = format!("{}\n{}", message.title, message.message).replace("](", "] (");
     let text = &text[..text.floor_char_boundary(MAX_CHAT_BYTES.saturating_sub(link.len() + 1))];
     let (mut body, text) = (json!(message), format!("{text}\n{link}"));
     body["url"] = link.into();
@@ -122,5 +123,18 @@ mod tests {
         );
         assert!(text.starts_with("This is a test\n&lt;!channel&gt;"), "{text}");
         assert_eq!(body["message"], message.message);
+    }
+
+    #[test]
+    fn name_of_an_app_is_no_link_in_a_chat() {
+        let mut message = Message::test(Timestamp::UNIX_EPOCH);
+        message.title = "[Open Hearth](https://example.org) does not run".into();
+        let body = for_webhook(&message, "http://hearth.local");
+        for field in ["content", "text"] {
+            assert!(
+                body[field].as_str().unwrap().starts_with("[Open Hearth] (https://example.org)"),
+                "{body}"
+            );
+        }
     }
 }
