@@ -39,6 +39,7 @@ mod reachability;
 mod record;
 mod remote_record;
 mod step;
+mod unused_records;
 
 use ledger::Ledger;
 pub use step::DomainStep;
@@ -112,6 +113,7 @@ pub struct DomainObservation {
     home: Option<reachability::Home>,
     remote: Option<remote_record::Remote>,
     public: public_records::PublicRecords,
+    unused: Option<unused_records::UnusedRecord>,
 }
 
 /// The result of one check, and what follows from it.
@@ -162,14 +164,13 @@ fn check_all(desired: &Desired<Domain>, observed: &DomainObservation) -> Vec<Fin
         .into_iter()
         .chain(remote_record::check(desired, observed))
         .chain(public_records::check_all(desired, observed))
+        .chain(unused_records::check(desired, observed))
         .collect()
 }
 
 fn plan(desired: &Desired<Domain>, observed: &DomainObservation) -> Plan<DomainStep> {
     let findings = check_all(desired, observed);
-    let step = findings.iter().find_map(|finding| finding.step.clone());
-    let step = step.or_else(|| public_records::plan_removal(&desired.object.spec, observed));
-    if let Some(step) = step.or_else(|| remote_record::plan_removal(&desired.object.spec, observed)) {
+    if let Some(step) = findings.iter().find_map(|finding| finding.step.clone()) {
         return Plan::steps(vec![step]);
     }
     let with = |result| findings.iter().map(|finding| &finding.check).find(|check| check.result == result);

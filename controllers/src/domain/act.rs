@@ -87,6 +87,7 @@ impl DomainController {
                     .map_err(Failure::Backend)?;
                 ledger.record_write(record, value.as_deref(), &inputs, now());
             }
+            (DomainStep::Forget(record), ..) => ledger.written.retain(|written| written.record != *record),
             (DomainStep::CreateAccount, None, _) => {
                 let email = domain.spec.acme.email.as_deref();
                 ledger.account = Some(accept(acme.create_account(&authority(domain), email).await)?);

@@ -41,11 +41,12 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation, has
     if now < kept.renew_at() {
         let finding = finding
             .found(Passed, format!("Issued by {}, valid until {}", kept.certificate.issuer, day(kept)));
-        let (record, is_paused) =
-            (record::challenge(spec), ledger.provider_pause.is_some() || observed.zone.is_err());
-        return match ledger.find_written(&record).filter(|_| !is_paused) {
-            Some(_) => finding.then(DomainStep::WriteRecord { record, value: None }),
-            None => finding.again_at(kept.renew_at()),
+        let record = record::challenge(spec);
+        let pause = ledger.provider_pause.as_ref().filter(|pause| pause.holds(&observed.inputs, now));
+        return match (ledger.find_written(&record).filter(|_| observed.zone.is_ok()), pause) {
+            (Some(_), None) => finding.then(DomainStep::WriteRecord { record, value: None }),
+            (Some(_), Some(pause)) => finding.again_at(pause.until.0),
+            (None, _) => finding.again_at(kept.renew_at()),
         };
     }
     let renewal = order(finding, desired, observed);

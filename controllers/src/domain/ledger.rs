@@ -7,9 +7,9 @@ use std::collections::BTreeMap;
 use hearth_backends::acme::{Account, Certificate, Order};
 use hearth_backends::dns::RecordKey;
 use hearth_engine::{Key, Object, Store, WriteError, WriteOptions};
-use hearth_kinds::SYSTEM;
 use hearth_kinds::core::Secret;
 use hearth_kinds::domain::DomainCertificate;
+use hearth_kinds::{Domain, SYSTEM};
 use hearth_meta::{ObjectMeta, Time, Timestamp};
 use k8s_openapi::ByteString;
 use serde::{Deserialize, Serialize};
@@ -62,6 +62,17 @@ pub(super) struct Pause {
     pub(super) count: u32,
     /// It ends when these change. `None` for a rate limit, which nothing but another authority ends.
     pub(super) inputs: Option<String>,
+}
+
+impl Written {
+    /// Whether this Domain has written it. The name of an earlier or a backed-up one may have been put to another use.
+    pub(super) fn is_by(&self, domain: &Domain) -> bool {
+        domain
+            .metadata
+            .creation_timestamp
+            .as_ref()
+            .is_none_or(|time| time.0.as_second() <= self.at.0.as_second())
+    }
 }
 
 impl Pause {

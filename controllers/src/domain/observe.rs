@@ -123,9 +123,12 @@ impl DomainController {
             }),
             None => None,
         };
+        let (remote, public) = (self.observe_remote(domain).await, self.observe_public(spec).await);
+        let used = public.records().chain(remote.as_ref().map(|_| remote_record::key(spec))).collect();
         DomainObservation {
-            remote: self.observe_remote(domain).await,
-            public: self.observe_public(spec).await,
+            unused: self.observe_unused(spec, &ledger, used).await,
+            remote,
+            public,
             ledger,
             zone,
             inputs,

@@ -11,13 +11,19 @@ use hearth_kinds::home_network::is_private;
 use hearth_kinds::{Domain, DomainSpec};
 
 use super::record::{self, POLL_SECONDS};
-use super::{DomainController, DomainObservation, DomainStep, Finding, after, remote_record};
+use super::{DomainController, DomainObservation, Finding, after};
 use crate::exposure::PublicNames;
 
 pub(super) struct PublicRecords {
     /// `None` while it has never been found out.
     address: Option<String>,
     published: Vec<(RecordKey, Result<Published, BackendError>)>,
+}
+
+impl PublicRecords {
+    pub(super) fn records(&self) -> impl Iterator<Item = RecordKey> {
+        self.published.iter().map(|(record, _)| record.clone())
+    }
 }
 
 impl DomainController {
@@ -72,6 +78,7 @@ fn check(
     let is_foreign = |value: &&String| {
         *value != target
             && Some(*value) != of_wildcard.as_ref()
+            && written.is_none_or(|written| written.value != **value)
             && !value.parse::<IpAddr>().is_ok_and(is_private)
     };
     match published.values.iter().find(is_foreign) {
@@ -81,7 +88,7 @@ fn check(
         _ if dns.provider == DnsProvider::Duckdns => finding
             .found(Failed, "Duck DNS has one address for all names, so none can lead elsewhere")
             .advise("Use a domain at another provider, such as a free one of deSEC"),
-        Some(other) if written.is_none() && !dns.replace_record => {
+        Some(other) if !written.is_some_and(|it| it.is_by(&desired.object)) && !dns.replace_record => {
             let mut finding = finding.found(Failed, format!("{} leads to {other} already", record.name));
             finding.check.is_replaceable = true;
             let advice = "If that is a tunnel, name it in spec.proxies of homenetwork/home. Otherwise let Hearth replace the record";
@@ -89,17 +96,4 @@ fn check(
         }
         _ => record::publish(finding, (record.clone(), target), published, desired, observed),
     }
-}
-
-/// Without its own record, a name follows the wildcard again.
-pub(super) fn plan_removal(spec: &DomainSpec, observed: &DomainObservation) -> Option<DomainStep> {
-    let (ledger, others) = (&observed.ledger, [record::wildcard(spec), remote_record::key(spec)]);
-    let is_needed = |record: &RecordKey| {
-        record.kind != RecordKind::A
-            || others.contains(record)
-            || observed.public.published.iter().any(|(public, _)| public == record)
-    };
-    let unused = ledger.written.iter().find(|written| !is_needed(&written.record))?;
-    (observed.zone.is_ok() && ledger.provider_pause.is_none())
-        .then(|| DomainStep::WriteRecord { record: unused.record.clone(), value: None })
 }

@@ -15,7 +15,7 @@ use super::{DomainObservation, DomainStep, Finding, after};
 /// Most providers publish within seconds, and some take minutes.
 const FAST_POLL_SECONDS: i64 = 2;
 const FAST_PHASE_SECONDS: i64 = 120;
-const PATIENCE_SECONDS: i64 = 15 * 60;
+pub(super) const PATIENCE_SECONDS: i64 = 15 * 60;
 pub(super) const POLL_SECONDS: i64 = 60;
 /// deSEC allows 300 writes a day.
 const REWRITE_SECONDS: i64 = 30 * 60;
@@ -61,6 +61,7 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> 
     let written = observed.ledger.find_written(&record);
     // New credentials are tried at once, and not only at the next renewal.
     let is_proven = written.is_some_and(|written| written.inputs == observed.inputs);
+    let is_own = written.is_some_and(|written| written.is_by(&desired.object));
     let written = written.map(|written| &written.value);
     let is_foreign = |value: &&String| {
         *value != address && Some(*value) != written && !value.parse::<IpAddr>().is_ok_and(is_private)
@@ -72,7 +73,7 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> 
             finding.found(Passed, format!("It leads to {address}"))
         }
         // After Hearth has written it, this is what the wrong name servers say.
-        Some(other) if !may_replace && written.is_none() => {
+        Some(other) if !may_replace && !is_own => {
             let advice = format!(
                 "If no other server needs the names below {}, let Hearth replace the record; the wildcard of a domain \
                  above it stays as it is. Otherwise choose a name that is not in use",

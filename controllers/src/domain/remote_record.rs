@@ -9,7 +9,7 @@ use hearth_kinds::remote_access::endpoint_in;
 use hearth_kinds::{Domain, DomainSpec};
 
 use super::record::{self, POLL_SECONDS};
-use super::{DomainObservation, DomainStep, Finding, after};
+use super::{DomainObservation, Finding, after};
 
 pub(super) struct Remote {
     /// `None` while it has never been found out.
@@ -34,12 +34,4 @@ pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> 
         }
         (_, Ok(published)) => record::publish(finding, (record, target), published, desired, observed),
     })
-}
-
-/// A record that is no longer kept would soon lead to somebody else.
-pub(super) fn plan_removal(spec: &DomainSpec, observed: &DomainObservation) -> Option<DomainStep> {
-    let (record, ledger) = (key(spec), &observed.ledger);
-    let may_write = observed.zone.is_ok() && ledger.provider_pause.is_none();
-    (observed.remote.is_none() && may_write && ledger.find_written(&record).is_some())
-        .then_some(DomainStep::WriteRecord { record, value: None })
 }

@@ -16,6 +16,8 @@ pub enum DomainStep {
         record: RecordKey,
         value: Option<String>,
     },
+    /// Leaves a record to the person who has changed it.
+    Forget(RecordKey),
     CreateAccount,
     CreateOrder,
     Validate,
@@ -31,6 +33,7 @@ impl Step for DomainStep {
         match self {
             Self::WriteRecord { record, value: Some(_) } => format!("Write the {record}"),
             Self::WriteRecord { record, value: None } => format!("Remove the {record}"),
+            Self::Forget(record) => format!("Leave the {record} as it is"),
             Self::CreateAccount => "Create an account at the certificate authority".into(),
             Self::CreateOrder => "Order a certificate".into(),
             Self::Validate => "Let the authority check the domain".into(),
@@ -46,6 +49,9 @@ impl Step for DomainStep {
                 ("RecordWritten", format!("Set the {record} to {value}"))
             }
             Self::WriteRecord { record, value: None } => ("RecordRemoved", format!("Removed the {record}")),
+            Self::Forget(record) => {
+                ("RecordKept", format!("Kept the {record}, because it was changed at the provider"))
+            }
             Self::CreateAccount => {
                 ("AccountCreated", "Created an account at the certificate authority".into())
             }
@@ -61,7 +67,7 @@ impl Step for DomainStep {
     }
 
     fn is_slow(&self) -> bool {
-        !matches!(self, Self::Keep(_) | Self::Abandon(_))
+        !matches!(self, Self::Forget(_) | Self::Keep(_) | Self::Abandon(_))
     }
 
     fn timeout(&self) -> Duration {

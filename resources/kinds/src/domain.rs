@@ -63,7 +63,7 @@ pub struct DomainDns {
     /// Resolvers that show what the internet sees, as `ADDRESS[:PORT]`. Defaults to 9.9.9.9 and 1.1.1.1.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub resolvers: Vec<String>,
-    /// Whether Hearth replaces a wildcard record that leads to another server on the internet.
+    /// Whether Hearth replaces records that lead to another server: the wildcard, and those of names on the internet.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]
     pub replace_record: bool,
 }

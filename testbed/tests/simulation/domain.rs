@@ -2,7 +2,7 @@
 
 use std::time::Duration;
 
-use hearth_backends::{Backend, BackendError, Proxy};
+use hearth_backends::{Backend, BackendError, Op, Proxy};
 use hearth_engine::Clock;
 use hearth_fake::WRONG_TOKEN;
 use hearth_meta::Time;
@@ -251,6 +251,34 @@ fn record_follows_the_address_and_spares_another_server() {
     simulation.machine.set_backend_unreachable(Backend::Internet, false);
     simulation.wait(2 * MINUTE).unwrap();
     assert_eq!(record(&simulation), "192.168.7.7");
+    expect_working(&simulation);
+}
+
+#[test]
+fn domain_that_is_added_again_spares_another_server() {
+    let mut simulation = with_domain(82, |_| ());
+    simulation.delete("Domain", "/home");
+    simulation.wait(MINUTE).unwrap();
+    simulation.machine.change_internet(|it| it.records.insert(WILDCARD.into(), "203.0.113.9".into()));
+    simulation.apply(&domain());
+    simulation.wait(MINUTE).unwrap();
+    expect_problem(&simulation, "DnsRecordWrong", "leads to 203.0.113.9 already");
+}
+
+#[test]
+fn proof_is_removed_after_a_failed_attempt() {
+    let (mut simulation, mut writes) = (home(83), 0);
+    simulation.faults = Box::new(move |operation| {
+        let is_proof = matches!(operation, Operation::Call(Op::WriteRecord, name) if name.starts_with("_acme-challenge"));
+        writes += u32::from(is_proof);
+        if is_proof && writes == 2 {
+            Fault::Error(BackendError::Unavailable("no answer".into()))
+        } else {
+            Fault::None
+        }
+    });
+    simulation.apply(&domain());
+    simulation.wait(4 * MINUTE).unwrap();
     expect_working(&simulation);
 }
 

@@ -169,6 +169,33 @@ fn record_of_a_tunnel_is_left_alone() {
 }
 
 #[test]
+fn record_is_removed_once_the_provider_works_again() {
+    let mut simulation = exposed_home(118);
+    simulation.machine.change_internet(|it| it.revoked_token = Some("right".into()));
+    change(&mut simulation, &photos("Home", &json!({})));
+    let checks = status(&simulation, "Domain", "/home")["checks"].to_string();
+    simulation.machine.change_internet(|it| it.revoked_token = None);
+    simulation.wait(2 * MINUTES).unwrap();
+    expect_public(&simulation, &[]);
+    assert!(checks.contains("The token is not accepted"), "{checks}");
+}
+
+#[test]
+fn name_that_a_person_has_reused_keeps_its_record() {
+    for exposure in ["Home", "Internet"] {
+        let mut simulation = exposed_home(119);
+        simulation.delete("Domain", "/home");
+        simulation.wait(8 * MINUTES).unwrap();
+        let name = "photos.home.example.org".to_owned();
+        simulation.machine.change_internet(|it| it.records.insert(name, "198.51.100.80".into()));
+        simulation.apply(&photos(exposure, &json!({})));
+        change(&mut simulation, &crate::domain::domain());
+        assert_eq!(record(&simulation, "photos").as_deref(), Some("198.51.100.80"), "{exposure}");
+        assert_eq!(status(&simulation, "Domain", "/home")["summary"] == "Ready", exposure == "Home");
+    }
+}
+
+#[test]
 fn app_becomes_public_despite_failing_calls() {
     for fault in [Fault::Error(BackendError::Unavailable("connection refused".into())), Fault::ReplyLost] {
         let (mut simulation, mut failed) = (home(116), Vec::new());

@@ -62,7 +62,7 @@ struct Set {
     /// For rfc2136: the algorithm of that key [default: hmac-sha256].
     #[arg(long, value_name = "NAME", hide_short_help = true)]
     algorithm: Option<String>,
-    /// Replace a wildcard record that leads to another server.
+    /// Replace records that lead to another server, also those of names that you put on the internet later.
     #[arg(long)]
     replace_record: bool,
     /// Your address for the certificate authority.

@@ -3036,7 +3036,7 @@ export interface components {
                      * @enum {string}
                      */
                     provider: "cloudflare" | "desec" | "duckdns" | "rfc2136";
-                    /** @description Whether Hearth replaces a wildcard record that leads to another server on the internet. */
+                    /** @description Whether Hearth replaces records that lead to another server: the wildcard, and those of names on the internet. */
                     replaceRecord?: boolean;
                     /** @description Resolvers that show what the internet sees, as `ADDRESS[:PORT]`. Defaults to 9.9.9.9 and 1.1.1.1. */
                     resolvers?: string[];

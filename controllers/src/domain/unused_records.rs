@@ -1,0 +1,70 @@
+//! Removes the record of a name that has left the internet, or that devices no longer connect through.
+//!
+//! It would soon lead to the next holder of the home's address. Without it, the name follows the wildcard again.
+
+use hearth_backends::BackendError;
+use hearth_backends::dns::{Published, RecordKey, RecordKind};
+use hearth_engine::controller::Desired;
+use hearth_kinds::domain::DomainCheckName;
+use hearth_kinds::domain::DomainCheckResult::{Pending, Unknown};
+use hearth_kinds::{Domain, DomainSpec};
+
+use super::ledger::{Ledger, Written};
+use super::record::{self, PATIENCE_SECONDS, POLL_SECONDS};
+use super::{DomainController, DomainObservation, DomainStep, Finding, after, remote_record};
+
+pub(super) struct UnusedRecord {
+    written: Written,
+    published: Result<Published, BackendError>,
+}
+
+impl DomainController {
+    /// One at a time, since each removal is a step.
+    pub(super) async fn observe_unused(
+        &self,
+        spec: &DomainSpec,
+        ledger: &Ledger,
+        used: Vec<RecordKey>,
+    ) -> Option<UnusedRecord> {
+        let is_unused = |record: &RecordKey| {
+            record.kind == RecordKind::A && *record != record::wildcard(spec) && !used.contains(record)
+        };
+        let written = ledger.written.iter().find(|written| is_unused(&written.record))?.clone();
+        let published = self.backends.dns.look_up(&written.record, &spec.dns.resolver_addresses()).await;
+        Some(UnusedRecord { written, published })
+    }
+}
+
+pub(super) fn check(desired: &Desired<Domain>, observed: &DomainObservation) -> Option<Finding> {
+    let (UnusedRecord { written, published }, now) = (observed.unused.as_ref()?, desired.now);
+    let record = written.record.clone();
+    let is_remote = record == remote_record::key(&desired.object.spec);
+    let name = if is_remote { DomainCheckName::RemoteRecord } else { DomainCheckName::PublicRecord };
+    let finding = Finding::new(name, format!("{} has no record of its own", record.name));
+    let pause = observed.ledger.provider_pause.as_ref().filter(|pause| pause.holds(&observed.inputs, now));
+    Some(match (published, &observed.wildcard, &observed.zone, pause) {
+        (Err(error), ..) | (_, Err(error), ..) => {
+            finding.found(Unknown, error.message()).again_at(after(now, POLL_SECONDS))
+        }
+        // Shortly after a write, another value is the one before it.
+        (Ok(published), Ok(wildcard), ..)
+            if now >= after(written.at.0, PATIENCE_SECONDS)
+                && is_taken_over(published, written, wildcard) =>
+        {
+            finding
+                .found(Pending, "It was changed at the provider, so it stays")
+                .then(DomainStep::Forget(record))
+        }
+        (.., Err(problem), _) => finding.found(Unknown, problem),
+        (.., Some(pause)) => finding.found(Unknown, &pause.message).again_at(pause.until.0),
+        _ => finding
+            .found(Pending, format!("Removing the {record}"))
+            .then(DomainStep::WriteRecord { record, value: None }),
+    })
+}
+
+/// Whether a person has led the name elsewhere, for example while the home had no Domain.
+fn is_taken_over(published: &Published, written: &Written, wildcard: &Published) -> bool {
+    !published.values.contains(&written.value)
+        && published.values.iter().any(|it| !wildcard.values.contains(it))
+}
