@@ -45,9 +45,8 @@ pub struct LostItem {
 pub async fn list_lost(store: &Store, lost: &str, to: &str) -> Vec<LostItem> {
     let mut items = Vec::new();
     for item in all_items(store).iter().map(ToString::to_string).collect::<Vec<_>>() {
-        let is_lost = |it: &Arc<Object>| {
-            it.node() == lost || it.is::<Folder>() && it.annotation(RECOVERING_FROM) == Some(lost)
-        };
+        let is_lost =
+            |it: &Arc<Object>| it.node() == lost || it.is::<Folder>() && recovering_from(it) == Some(lost);
         let Some(object) = find_object(store, &item).filter(is_lost) else { continue };
         items.push(match object.typed::<App>().ok().filter(|_| object.is::<App>()) {
             Some(app) => LostItem {
@@ -64,6 +63,11 @@ pub async fn list_lost(store: &Store, lost: &str, to: &str) -> Vec<LostItem> {
     items
 }
 
+/// The machine whose files a Folder still waits for. Once a person has given them up, the Folder is in use where it is.
+pub(super) fn recovering_from(folder: &Object) -> Option<&str> {
+    folder.annotation(RECOVERING_FROM).filter(|_| !is_given_up(folder))
+}
+
 /// The Folders that an app uses.
 pub(super) fn list_folders(store: &Store, app: &App) -> Vec<Arc<Object>> {
     let granted = app.spec.permissions.folders.iter().map(|grant| &grant.folder);
@@ -76,9 +80,8 @@ pub(super) fn list_folders(store: &Store, app: &App) -> Vec<Arc<Object>> {
 }
 
 fn missing_folders(store: &Store, app: &App, node: &str) -> Vec<String> {
-    let missing = list_folders(store, app)
-        .into_iter()
-        .filter(|it| it.node() != node || it.annotation(RECOVERING_FROM).is_some() && !is_given_up(it));
+    let missing =
+        list_folders(store, app).into_iter().filter(|it| it.node() != node || recovering_from(it).is_some());
     missing.map(|folder| item_of(&folder).to_string()).collect()
 }
 

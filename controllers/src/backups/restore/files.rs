@@ -40,9 +40,12 @@ pub(super) async fn prepare_folder(
     };
     let key = Key::of::<Folder>(&namespace, &name);
     let elsewhere = store.get(&key).filter(|live| live.node() != node);
-    if let Some(live) = &elsewhere {
-        // An attempt that has failed may be repeated with another machine, or undone if the lost one returns.
-        let former = live.annotation(lost::RECOVERING_FROM).unwrap_or(live.node());
+    // An attempt that has failed may be repeated with another machine, or undone if the lost one returns.
+    let former = elsewhere.as_ref().map(|live| {
+        let returned = live.annotation(lost::RECOVERING_FROM).filter(|from| *from == node);
+        returned.or(lost::recovering_from(live)).unwrap_or(live.node())
+    });
+    if let Some((live, former)) = elsewhere.as_ref().zip(former) {
         if former != node {
             lost::check_is_lost(store, former)?;
         }
@@ -53,9 +56,7 @@ pub(super) async fn prepare_folder(
         None => {
             let Folder { metadata, spec, .. } = description.find()?;
             let mut folder = Folder::new(&name, spec);
-            let former = elsewhere
-                .as_ref()
-                .map_or(node_of(&metadata), |it| it.annotation(lost::RECOVERING_FROM).unwrap_or(it.node()));
+            let former = former.unwrap_or(node_of(&metadata));
             if former != node {
                 (folder.spec.node, folder.spec.path, folder.spec.storage) =
                     (phase.item.node.clone(), None, None);

@@ -152,6 +152,8 @@ fn long_unreadable_file_is_named_and_the_rest_is_saved() {
 #[test]
 fn lost_app_is_restored_and_its_old_copy_stops() {
     let mut simulation = home(73, &[]);
+    let copies = simulation.agent_store_of("attic").unwrap().all();
+    assert!(copies.iter().all(|it| !["BackupTarget", "Secret"].contains(&&*it.kind)), "it knows no target");
     update(&mut simulation);
     let refused = complete(&mut simulation, &recovery("early", "app/ledger"));
     assert!(refused.to_string().contains("which is connected"), "{refused:#}");
@@ -349,6 +351,21 @@ fn long_partly_recovered_folder_returns_to_its_machine() {
     let folder = simulation.store().get(&key("Folder", "photos")).unwrap();
     assert_eq!((folder.node(), folder.annotation(RECOVERING_FROM)), ("attic", None));
     assert!(simulation.machine_of("attic").folder_files().values().any(|text| text == "in no backup"));
+}
+
+#[test]
+fn long_folder_that_was_given_up_stays_where_it_is_used() {
+    let mut simulation = home(85, &[object("Folder", "photos", &json!({ "node": "attic" }))]);
+    simulation.add_machine("cellar").unwrap();
+    cut_off(&mut simulation);
+    succeed(&mut simulation, &recovery("recover", "folder/photos"));
+    let mut folder = recovering_from_attic(object("Folder", "photos", &json!({})));
+    folder["metadata"]["annotations"][hearth_meta::labels::AWAITS_FILES] = "false".into();
+    simulation.apply(&folder);
+    let refused =
+        complete(&mut simulation, &restore("again", json!({ "item": "folder/photos", "node": "cellar" })));
+    assert!(refused.to_string().contains("main, which is connected"), "{refused:#}");
+    assert_eq!(simulation.store().get(&key("Folder", "photos")).unwrap().node(), "main");
 }
 
 #[test]

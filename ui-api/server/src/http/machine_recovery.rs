@@ -45,6 +45,11 @@ pub(super) async fn recover(
         return Err(invalid("to", &format!("{outage}; choose a machine that is connected")));
     }
     let backups = list_backups(&access, &mut recovery.warnings).await;
+    // Another target may have a much older one, to which nobody has agreed.
+    if snapshots.iter().any(|id| backups.values().flatten().all(|it| it.snapshot != *id)) {
+        let message = "a backup that was shown cannot be read any more, so nothing was restored; begin again";
+        return Err(api_error(BackendError::Conflict(message.into())));
+    }
     for item in lost {
         recovery.warnings.extend(item.original_on.as_ref().map(|node| {
             format!(

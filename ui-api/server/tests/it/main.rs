@@ -12,6 +12,7 @@ mod access_reviews;
 mod connections;
 mod get_and_list;
 mod overview;
+mod joined_machines;
 mod paging;
 mod watch;
 mod multi_watch;

@@ -189,6 +189,8 @@ export const de: Sentences = {
   'The disk is full': 'Die Festplatte ist voll',
   'The disk is running out of space': 'Auf der Festplatte wird der Platz knapp',
   'No backup has it': 'Keine Sicherung enthält es',
+  'a backup that was shown cannot be read any more, so nothing was restored; begin again':
+    'eine angezeigte Sicherung ist nicht mehr lesbar, deshalb wurde nichts wiederhergestellt; fang noch einmal an',
   'The machine {name} does not answer': 'Der Rechner {name} antwortet nicht',
   '{phrase} (on {name})': '{phrase} (auf {name})',
   'The target {name} may have newer backups, but cannot be read: {cause}':

@@ -189,6 +189,8 @@ export const es: Sentences = {
   'The disk is full': 'El disco está lleno',
   'The disk is running out of space': 'El disco se está quedando sin espacio',
   'No backup has it': 'No está en ninguna copia de seguridad',
+  'a backup that was shown cannot be read any more, so nothing was restored; begin again':
+    'una de las copias de seguridad mostradas ya no se puede leer, así que no se ha restaurado nada; empieza de nuevo',
   'The machine {name} does not answer': 'La máquina {name} no responde',
   '{phrase} (on {name})': '{phrase} (en {name})',
   'The target {name} may have newer backups, but cannot be read: {cause}':

@@ -192,6 +192,8 @@ export const fr: Sentences = {
   'The disk is full': 'Le disque est plein',
   'The disk is running out of space': 'Le disque manque de place',
   'No backup has it': 'Aucune sauvegarde ne le contient',
+  'a backup that was shown cannot be read any more, so nothing was restored; begin again':
+    'une sauvegarde affichée n’est plus lisible, donc rien n’a été restauré ; recommencez',
   'The machine {name} does not answer': 'La machine {name} ne répond pas',
   '{phrase} (on {name})': '{phrase} (sur {name})',
   'The target {name} may have newer backups, but cannot be read: {cause}':
