@@ -125,6 +125,9 @@ async fn used_machine_gets_approvers_only_from_root() {
     fixture.approvals.set_approver("ben", "chosen by root").await.unwrap();
     assert_eq!(fixture.approvals.list().approvers, ["ben"]);
     assert!(fixture.accepts("chosen by root").await);
+    fixture.approvals.remove_approver("ben").unwrap();
+    tokio::time::pause();
+    assert!(!fixture.accepts("chosen by root").await);
 }
 
 #[tokio::test]
