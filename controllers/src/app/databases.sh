@@ -20,10 +20,17 @@ if [ "$ENGINE" = PostgreSQL ]; then
     # On its standard output, pg_dump reports success although the last block did not fit on the disk.
     dump() { pg_dump --no-owner --no-privileges --file dump.new; }
     count_tables() { sql -c 'SELECT count(*) FROM pg_class WHERE relowner = current_user::text::regrole'; }
+    # This also revokes what another app has granted to this one, and that app can keep it waiting.
+    drop_owned() {
+        sql -c "SET lock_timeout = '5s'" -c 'DROP OWNED BY CURRENT_USER CASCADE' || sql >/dev/null <<'SQL'
+SELECT format('DROP PUBLICATION %I', pubname) FROM pg_publication \gexec
+SELECT format('DROP SCHEMA %I CASCADE', nspname) FROM pg_namespace WHERE pg_has_role(nspowner, 'USAGE') \gexec
+SELECT lo_unlink(oid) FROM pg_largeobject_metadata;
+SQL
+    }
     # A dump expects the schema public. The app may have renamed it, or replaced it with its own, which is dropped.
     empty() {
-        set_state loading && sql <<'SQL'
-DROP OWNED BY CURRENT_USER CASCADE;
+        set_state loading && drop_owned && sql <<'SQL'
 SELECT format('DROP SCHEMA %I CASCADE', nspname) FROM pg_namespace
     WHERE nspowner = 'pg_database_owner'::regrole AND nspname <> 'public' \gexec
 CREATE SCHEMA IF NOT EXISTS public AUTHORIZATION pg_database_owner;

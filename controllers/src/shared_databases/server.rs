@@ -4,7 +4,8 @@
 //! - **Owns** an Image, a Network, a Secret and two Containers in the namespace `system`: the server, and the job that
 //!   sets up the accounts. It creates a Volume once, and never deletes it.
 //! - **Triggered by** changes of all of those.
-//! - **When the server or the job fails** the status has their message. Accounts that work keep working.
+//! - **When the server or the job fails** the status has their message. Accounts that work keep working, and a database
+//!   that cannot be dropped keeps no other from being opened.
 
 use std::collections::BTreeMap;
 use std::sync::Arc;
@@ -22,12 +23,16 @@ use hearth_kinds::{
 };
 use hearth_meta::Reason;
 
-use super::account::{self, Account};
+use super::account::{self, Account, Need};
 use super::database::find_users;
 use super::render::Rendering;
 use crate::app::{matches_declared, with_declared_fields};
 use crate::disk::all_keys;
 use crate::ready::ready_condition;
+use crate::typed::ResourceExt;
+
+/// The exit code of a job that has failed although every account exists.
+const ONLY_OPENED: i64 = 20;
 
 pub(super) struct DatabaseServerController {
     pub(super) store: Store,
@@ -56,6 +61,18 @@ impl ServerObservation {
         self.find(&declared.key()).is_some_and(|stored| {
             matches_declared(declared, stored) && declared.body.get("data") == stored.body.get("data")
         })
+    }
+
+    /// Whether the job for the present accounts has opened them all, although it has failed.
+    fn has_only_opened(&self, desired: &Desired<DatabaseServer>) -> bool {
+        let rendering = Rendering { server: desired, accounts: &self.accounts };
+        let Some((digest, volume)) = self.digest.as_ref().zip(self.find(&rendering.volume().key())) else {
+            return false;
+        };
+        let declared = rendering.job(digest, volume.uid());
+        let job = self.find(&declared.key()).and_then(|job| job.typed::<Container>().ok());
+        self.is_applied(&declared)
+            && job.is_some_and(|job| job.current_status().is_some_and(|it| it.exit_code == Some(ONLY_OPENED)))
     }
 
     /// `None` if the object is Ready for its present spec.
@@ -217,7 +234,12 @@ impl Controller for DatabaseServerController {
             status.running =
                 container.is_some_and(|it| it["state"] == "running" && it["health"] == "healthy");
             // While the job sets up one account, the others stay as they are.
-            let is_set_up = |it: &&Account| is_in_sync || status.accounts.get(&it.name) == Some(&it.hash);
+            let is_opened = !is_in_sync && observed.has_only_opened(desired);
+            let is_set_up = |it: &&Account| {
+                is_in_sync
+                    || is_opened && matches!(it.need, Need::Access { .. })
+                    || status.accounts.get(&it.name) == Some(&it.hash)
+            };
             let accounts = observed.accounts.iter().filter(is_set_up);
             status.accounts = accounts.map(|it| (it.name.clone(), it.hash.clone())).collect();
             if observed.accounts.is_empty() {

@@ -48,6 +48,7 @@ mod imported;
 mod sandbox;
 mod database_app;
 mod database_job;
+mod database_neighbours;
 mod database_updates;
 mod kept_images;
 mod mounted_files;

@@ -2,6 +2,7 @@
 
 use std::time::Duration;
 
+use hearth_fake::Behaviour;
 use hearth_simulation::crash::{Change, CrashPoint, for_each_crash};
 use hearth_simulation::invariants::all_containers;
 use hearth_simulation::settle::key;
@@ -58,6 +59,21 @@ fn server_runs_from_its_first_user_to_its_last() {
     simulation.settle();
     assert_eq!(networks_of(&simulation, "postgresql-17"), None);
     assert!(simulation.store().get(&key("Volume", "system/postgresql-17")).is_some(), "its data is kept");
+}
+
+#[test]
+fn database_that_cannot_be_dropped_holds_up_no_other() {
+    for (code, is_ready) in [(20, true), (1, false)] {
+        let mut simulation = home(settled(64), &[user("one", "PostgreSQL", 17)]);
+        let failure = Behaviour::Exits { after: Duration::from_secs(1), code };
+        simulation.machine.set_behaviour("hearth-system_postgresql-17-accounts", failure);
+        simulation.apply(&user("two", "PostgreSQL", 17));
+        simulation.wait(Duration::from_secs(120)).unwrap();
+        let summary =
+            |kind, name| simulation.store().get(&key(kind, name)).unwrap().status()["summary"].clone();
+        assert_eq!(summary("App", "two") == "Ready", is_ready, "{}", simulation.describe_objects());
+        assert_ne!(summary("DatabaseServer", "/postgresql-17"), "Ready");
+    }
 }
 
 #[test]
