@@ -18,6 +18,8 @@ use super::samples::Group;
 
 /// With more, the search would take long and find nearly everything.
 const MAX_SEARCHED_PACKS: usize = 1000;
+/// restic names a snapshot by the beginning of its ID.
+const SHORT_ID_LENGTH: usize = 8;
 const SUMMARY_OF_DAMAGE: &str = "repository contains errors";
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
@@ -46,13 +48,20 @@ impl Faults {
         }
         if let Some(pack) = id_after("pack ").filter(|id| message.starts_with("pack ") && is_id(id)) {
             self.packs.insert(pack);
-        } else if let Some(snapshot) = id_after("failed to load snapshot ") {
+        } else if let Some(snapshot) = find_unreadable_snapshot(message) {
             self.snapshots.insert(snapshot);
         } else {
             return false;
         }
         true
     }
+}
+
+/// A repair deletes what this names. Other messages quote the names of files, which anybody may have chosen.
+fn find_unreadable_snapshot(message: &str) -> Option<String> {
+    let rest = message.trim_start_matches("error: ").strip_prefix("failed to load snapshot ")?;
+    let id = String::from_iter(rest.chars().take_while(char::is_ascii_hexdigit));
+    (id.len() >= SHORT_ID_LENGTH).then_some(id)
 }
 
 /// Reads the groups of packs that are due. It fails while the repository has any damage.
@@ -231,4 +240,19 @@ fn search(restic: &Restic<'_>, packs: &BTreeSet<String>) -> Result<DamagedFiles,
         Ok(())
     })?;
     Ok(files)
+}
+
+#[cfg(test)]
+mod tests {
+    use super::Faults;
+
+    /// restic 0.18 has printed these.
+    #[test]
+    fn name_of_a_file_marks_no_snapshot_as_unreadable() {
+        let mut faults = Faults::default();
+        faults.note("error: failed to load snapshot 564ef378: LoadRaw(<snapshot/564ef3783c>): invalid data returned\n");
+        faults
+            .note("  tree ee6c46df: file \"failed to load snapshot  y\" blob 98ea6e4f not found in index\n");
+        assert_eq!(Vec::from_iter(faults.snapshots), ["564ef378"]);
+    }
 }
