@@ -21,7 +21,9 @@ pub fn find_expired(saved: &[SavedItem], series: &Series, keep: &Retention, now:
     all.retain(|item| item.time.0 <= now);
     let good = Vec::from_iter(all.iter().copied().filter(|item| item.is_good()));
     // An incomplete snapshot may have the only copy of a file, so those get their own turn.
-    let kept = &select_kept(&good, keep) | &select_kept(&all, keep);
+    let mut kept = &select_kept(&good, keep) | &select_kept(&all, keep);
+    // No number of empty backups replaces the last one with files.
+    kept.extend(good.iter().find(|item| item.files > 0).map(|item| item.snapshot.as_str()));
     let expired = all.iter().filter(|item| !item.is_held && !kept.contains(item.snapshot.as_str()));
     expired.map(|item| item.snapshot.clone()).collect()
 }
@@ -32,9 +34,11 @@ fn select_kept<'a>(items: &[&'a SavedItem], keep: &Retention) -> BTreeSet<&'a st
     let recent = items.iter().filter(|item| newest.time.0.duration_since(item.time.0) < KEPT_WITHIN);
     let mut kept = BTreeSet::from_iter(recent.map(|item| item.snapshot.as_str()));
     for (count, period) in [(keep.daily.max(1), "%F"), (keep.weekly, "%G-%V"), (keep.monthly, "%Y-%m")] {
-        let periods = items.chunk_by(|one, other| format_local(one, period) == format_local(other, period));
+        // Each period counts once, also if a changing time zone returns to it.
+        let mut seen = BTreeSet::new();
+        let periods = items.iter().filter(|item| seen.insert(format_local(item, period)));
         // The oldest one stays while there are periods left, which makes the history as long as it can be.
-        let candidates = periods.map(|items| items[0]).chain(items.last().copied());
+        let candidates = periods.chain(items.last());
         kept.extend(candidates.take(count.try_into().unwrap_or(0)).map(|item| item.snapshot.as_str()));
     }
     kept
@@ -53,9 +57,13 @@ mod tests {
     use super::find_expired;
     use crate::repositories::{ItemLabel, SavedItem, Series};
 
-    /// Each letter is the backup of one day of March: good, incomplete, held, of an earlier app, or without a UID.
-    fn expired_days(days: &str, created_on: usize) -> Vec<usize> {
-        let time = |day: usize| Time(format!("2026-03-{day:02}T03:30:00Z").parse().unwrap());
+    fn time(day: usize) -> Time {
+        Time(format!("2026-03-{day:02}T03:30:00Z").parse().unwrap())
+    }
+
+    /// Each letter is the backup of one day of March: good, incomplete, held, of an earlier app, without a UID, or
+    /// without files.
+    fn backups(days: &str) -> Vec<SavedItem> {
         let item = |(index, letter): (usize, char)| SavedItem {
             label: ItemLabel {
                 item: "app/notes".into(),
@@ -65,18 +73,24 @@ mod tests {
             snapshot: (index + 1).to_string(),
             time: time(index + 1),
             bytes: 0,
-            files: 0,
+            files: (letter != '0').into(),
             is_incomplete: letter == 'i',
             is_damaged: false,
             is_held: letter == 'h',
             changes: None,
             utc_offset_seconds: 0,
         };
-        let saved = Vec::from_iter(days.chars().enumerate().map(item));
+        days.chars().enumerate().map(item).collect()
+    }
+
+    fn expired_days(days: &str, created_on: usize) -> Vec<usize> {
+        expired(&backups(days), created_on)
+    }
+
+    fn expired(saved: &[SavedItem], created_on: usize) -> Vec<usize> {
         let (uid, since) = (Some("own".into()), Some(time(created_on)));
         let series = Series { home: String::new(), item: "app/notes".into(), uid, since };
-        let expired =
-            find_expired(&saved, &series, &Retention { daily: 3, weekly: 0, monthly: 0 }, time(9).0);
+        let expired = find_expired(saved, &series, &Retention { daily: 3, weekly: 0, monthly: 0 }, time(9).0);
         expired.iter().rev().map(|day| day.parse().unwrap()).collect()
     }
 
@@ -90,5 +104,22 @@ mod tests {
         assert_eq!(expired_days("nnnnggg", 3), [3, 4]);
         // The last three are dated after today.
         assert_eq!(expired_days("eeeeeegggggg", 7), [0; 0]);
+    }
+
+    #[test]
+    fn empty_backups_leave_the_last_one_with_files() {
+        assert_eq!(expired_days("gg00000", 1), [1, 3, 4]);
+    }
+
+    #[test]
+    fn changing_time_zones_use_up_no_further_days() {
+        let mut saved = backups("ggg");
+        let today = backups("ggggggggg").remove(8);
+        saved.extend((10..50).map(|number| SavedItem {
+            snapshot: number.to_string(),
+            utc_offset_seconds: if number % 2 == 0 { -12 * 3600 } else { 0 },
+            ..today.clone()
+        }));
+        assert_eq!(expired(&saved, 1), [1, 2]);
     }
 }
