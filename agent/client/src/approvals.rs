@@ -1,7 +1,7 @@
 //! The grants that come near root on the host, and the messages that approve them.
 
 use hearth_engine::Object;
-use hearth_kinds::backup_target::Location;
+use hearth_kinds::backup_target::{Location, Retention};
 use hearth_kinds::disk::split_path;
 use hearth_kinds::permissions::{CapabilityGrant, DeviceGrant, HOST_NETWORK_SENTENCE};
 use hearth_kinds::remote_access::RemoteAccessSpec;
@@ -41,6 +41,8 @@ pub enum Privilege {
     SshKey(String),
     /// Where backups go, which hold password hashes.
     BackupLocation(String),
+    /// Which backups are kept. Its approval covers every setting that keeps more.
+    BackupRetention(Retention),
     /// With the name of the target.
     RestoreHome(String),
     /// With its UUID. It covers the Folders on it.
@@ -132,6 +134,9 @@ impl Grant {
             Privilege::BackupLocation(place) => {
                 format!("All data, with all accounts and their passwords, is backed up to {place}.")
             }
+            Privilege::BackupRetention(keep) => {
+                format!("Old backups may be deleted there, except for {} ones.", keep.describe())
+            }
             Privilege::RestoreHome(target) => {
                 format!("People and their passwords are restored from the backup target {target}.")
             }
@@ -222,9 +227,10 @@ fn privileges(kind: &str, spec: &Value) -> Vec<Privilege> {
         }
         "Import" => vec![Privilege::Original(spec["source"].as_str().unwrap_or_default().into())],
         "BackupSpace" => vec![Privilege::BackupSpace(spec["port"].as_u64().unwrap_or_default())],
-        "BackupTarget" => {
-            vec![Privilege::BackupLocation(Location::deserialize(spec).unwrap_or_default().describe())]
-        }
+        "BackupTarget" => vec![
+            Privilege::BackupLocation(Location::deserialize(spec).unwrap_or_default().describe()),
+            Privilege::BackupRetention(Retention::deserialize(&spec["keep"]).unwrap_or_default()),
+        ],
         "Restore" => {
             let restore = RestoreSpec::deserialize(spec).ok().filter(RestoreSpec::is_whole_home);
             Vec::from_iter(restore.map(|restore| Privilege::RestoreHome(restore.target)))

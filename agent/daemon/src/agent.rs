@@ -56,7 +56,8 @@ impl Agent {
         let store = open_store(state).await?;
         let link = Link::load(&state.directory)?;
         config.launches_server &= !link.is_joined();
-        let approvals = Approvals::open(&state.directory, store.clone(), state.is_new_machine)?;
+        let approvals =
+            Approvals::open(&state.directory, store.clone(), backends.clone(), state.is_new_machine)?;
         let backends = policy::guard(backends, &approvals, &config);
         let mirror = Mirror::new(store.clone(), &backends, approvals.clone(), &config, link.is_joined());
         Ok(Arc::new(Self { config, launcher: Launcher::default(), link, store, mirror, backends, approvals }))
@@ -92,7 +93,9 @@ pub(crate) fn connect_backends(config: &Config) -> anyhow::Result<(Backends, Arc
         disk_keys: disks,
         relay: Arc::new(hearth_linux::LinuxRelay::new(folders.clone(), (*volumes).clone())),
         moves: Arc::new(hearth_linux::LinuxMoves::new(folders.clone(), (*volumes).clone())),
-        other_files: Arc::new(hearth_linux::LinuxOriginals::new(folders.clone(), (*volumes).clone())),
+        other_files: Arc::new(
+            hearth_linux::LinuxOriginals::new(folders.clone(), (*volumes).clone()).without_links(),
+        ),
         other_containers: docker.clone(),
         containers: docker.clone(),
         probes: docker.clone(),

@@ -11,8 +11,8 @@ use std::path::Path;
 use std::sync::Arc;
 
 use hearth_agent_client::approvals::{APPROVED, Grant, Listing, Privilege};
-use hearth_backends::BackendError;
 use hearth_backends::accounts::check_password;
+use hearth_backends::{BackendError, Backends};
 use hearth_engine::store::{EventKind, NewEvent};
 use hearth_engine::{Key, Object, Store};
 use hearth_kinds::user::{User, UserRole};
@@ -21,6 +21,8 @@ use crate::policy::Throttle;
 
 pub(crate) mod api;
 mod password_hash;
+mod pruning;
+mod reading;
 mod record;
 mod succession;
 
@@ -38,21 +40,37 @@ pub(crate) const HOW_TO_APPROVE_SSH: &str =
 #[derive(Clone)]
 pub(crate) struct Approvals {
     store: Store,
+    /// Without the policy, for resolving what an approval covers.
+    backends: Backends,
     record: Arc<RecordFile>,
     throttle: Arc<Throttle>,
 }
 
 impl Approvals {
     /// Only on a new machine does the first password make an approver.
-    pub(crate) fn open(directory: &Path, store: Store, is_new_machine: bool) -> anyhow::Result<Self> {
+    pub(crate) fn open(
+        directory: &Path,
+        store: Store,
+        backends: Backends,
+        is_new_machine: bool,
+    ) -> anyhow::Result<Self> {
         let record = RecordFile::open(directory.join("approvals.json"), is_new_machine)?;
-        Ok(Self { store, record: Arc::new(record), throttle: Arc::default() })
+        // Before a server can change what an earlier version has approved.
+        let adopted = record.update(|record| {
+            record.remember_folders();
+            record.follow_targets(&store);
+        });
+        if let Err(error) = adopted {
+            tracing::warn!(%error, "cannot complete the approvals; the next change does");
+        }
+        Ok(Self { store, backends, record: Arc::new(record), throttle: Arc::default() })
     }
 
-    /// Fails unless every grant of the object is approved.
+    /// Fails unless every grant of the object is approved. A lower `keep` stops no backup; it only has no effect yet.
     pub(crate) fn check(&self, object: &Object) -> Result<(), BackendError> {
         let mut missing = Grant::list(object);
-        let is_missing = |grant: &Grant| !self.is_approved(&grant.privilege, |approved| approved == grant);
+        missing.retain(|grant| !matches!(grant.privilege, Privilege::BackupRetention(_)));
+        let is_missing = |grant: &Grant| !self.record.read().covers(grant);
         if missing.iter().any(is_missing) {
             // A Container that has just arrived may not have received the approvals of its predecessor yet.
             self.revoke_undeclared()?;
@@ -67,7 +85,10 @@ impl Approvals {
         let is_place = |grant: &Grant| matches!(grant.privilege, Privilege::BackupLocation(_));
         let is_further_place = missing.iter().any(is_place) && record.approved.iter().any(is_place);
         if record.awaits_first_approver && missing.iter().all(Grant::is_for_backups) && !is_further_place {
-            return self.record.update(|record| record.approved.extend(missing));
+            return self.record.update(|record| {
+                record.approved.extend(missing);
+                record.follow_targets(&self.store);
+            });
         }
         let sentences: Vec<_> = missing.iter().map(Grant::sentence).collect();
         let how = if missing.iter().any(Grant::is_for_swarm) {
@@ -91,8 +112,7 @@ impl Approvals {
 
     pub(crate) fn list(&self) -> Listing {
         let record = self.record.read();
-        let (approved, pending) =
-            self.declared().into_iter().partition(|grant| record.approved.contains(grant));
+        let (approved, pending) = self.declared().into_iter().partition(|grant| record.covers(grant));
         Listing { approved, pending, approvers: record.approvers.keys().cloned().collect() }
     }
 
@@ -146,12 +166,20 @@ impl Approvals {
             return Err(BackendError::Conflict("the grants have changed; review them again".into()));
         }
         let before = self.record.read();
+        let mut readings = Vec::new();
+        for grant in grants {
+            // Approving it once more must not open an Import again.
+            if !before.covers(grant) {
+                readings.extend(self.begin_reading(grant).await?.map(|it| (grant.uid.clone(), it)));
+            }
+        }
         self.record.update(|record| {
-            record.approved.extend(grants.iter().cloned());
+            grants.iter().for_each(|grant| record.add(grant));
+            record.reading.extend(readings);
             record.follow(&self.store);
         })?;
         tracing::info!(approver, ?grants, "approved");
-        for grant in grants.iter().filter(|grant| !before.approved.contains(grant)) {
+        for grant in grants.iter().filter(|grant| !before.covers(grant)) {
             let (about, uid) = (grant.object.clone(), grant.uid.clone());
             let message = format!("Approved by {approver}: {}", grant.sentence());
             let (kind, reason, reporter) = (EventKind::Normal, APPROVED.into(), "agent".into());

@@ -14,9 +14,12 @@ mod folders;
 mod originals;
 mod paths;
 pub(crate) mod probes;
+mod pruning;
 mod relay;
 pub(crate) mod requests;
 mod shares;
+#[cfg(test)]
+mod test_agent;
 mod throttle;
 
 pub(crate) use throttle::Throttle;
@@ -26,6 +29,14 @@ pub(crate) fn guard(backends: Backends, approvals: &Approvals, config: &Config) 
         accounts: Arc::new(accounts::GuardedAccounts::new(backends.accounts, approvals.clone())),
         folders: Arc::new(folders::GuardedFolders { inner: backends.folders, approvals: approvals.clone() }),
         shares: Arc::new(shares::GuardedShares { inner: backends.shares, data_dir: config.data_dir.clone() }),
+        other_files: Arc::new(originals::GuardedOtherFiles {
+            inner: backends.other_files,
+            approvals: approvals.clone(),
+        }),
+        transfers: Arc::new(pruning::GuardedTransfers {
+            inner: backends.transfers,
+            approvals: approvals.clone(),
+        }),
         ..backends
     }
 }

@@ -20,6 +20,11 @@ pub trait OtherFiles: Send + Sync {
     #[read(ReadInstallation, target = source, needs_declaration, remote = ReadInstallation)]
     async fn read(&self, source: &str) -> Result<Installation, BackendError>;
 
+    /// Follows the links in a path that an original mounts. `folders` are the directories that Hearth can change besides
+    /// its own and its Disks.
+    #[read(ResolveOtherPath, target = path)]
+    async fn resolve(&self, path: &str, folders: &[String]) -> Result<ResolvedPath, BackendError>;
+
     /// What is at a path that the source mounts. It takes a few seconds at most.
     #[read(InspectOtherPath, target = source, needs_declaration, remote = InspectOtherPath)]
     async fn inspect(&self, source: &str, path: &str) -> Result<OtherPath, BackendError>;
@@ -51,6 +56,16 @@ pub struct Installation {
 }
 
 impl Observation for Installation {}
+
+#[derive(Clone, Debug, PartialEq, Eq)]
+pub enum ResolvedPath {
+    /// Where it leads. A path stays as it is if its links form a loop, or lead from people's files into the system.
+    Path(String),
+    /// It has this link in a directory that Hearth can change, so the server or an app may have made it.
+    UntrustedLink(String),
+}
+
+impl Observation for ResolvedPath {}
 
 #[derive(Clone, PartialEq, Serialize, Deserialize)]
 pub enum OtherPath {

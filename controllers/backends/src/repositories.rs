@@ -4,7 +4,7 @@
 
 use hearth_backend_macros::backend;
 use hearth_kinds::backup::FileChanges;
-use hearth_kinds::backup_target::Location;
+use hearth_kinds::backup_target::{Location, Retention};
 use hearth_kinds::hardware::Hardware;
 use hearth_meta::Time;
 use serde::{Deserialize, Serialize};
@@ -109,6 +109,9 @@ pub struct RepositoryState {
     /// What is known about its backups. It is stored apart from the rest.
     #[serde(skip_serializing_if = "Option::is_none")]
     pub contents: Option<Contents>,
+    /// The agent keeps at least these backups, whatever it is asked. Only its answers have this.
+    #[serde(skip_serializing_if = "Option::is_none")]
+    pub approved_keep: Option<Retention>,
 }
 
 impl Observation for RepositoryState {}

@@ -97,7 +97,7 @@ impl Schedule {
 }
 
 /// How many backups of each item are kept. Periods without a backup of the item do not count.
-#[derive(Clone, Copy, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[derive(Clone, Copy, Debug, PartialEq, Eq, PartialOrd, Ord, Serialize, Deserialize, JsonSchema)]
 #[serde(default)]
 pub struct Retention {
     /// Days, of which the last backup is kept.
@@ -114,6 +114,27 @@ pub struct Retention {
 impl Default for Retention {
     fn default() -> Self {
         Self { daily: 30, weekly: 4, monthly: 12 }
+    }
+}
+
+impl Retention {
+    /// Keeps every backup that either of the two keeps.
+    pub fn at_least(self, other: Self) -> Self {
+        Self {
+            daily: self.daily.max(other.daily),
+            weekly: self.weekly.max(other.weekly),
+            monthly: self.monthly.max(other.monthly),
+        }
+    }
+
+    /// Whether it keeps every backup that the other one keeps.
+    pub fn covers(self, other: Self) -> bool {
+        self.at_least(other) == self
+    }
+
+    /// Such as `30 daily, 4 weekly and 12 monthly`.
+    pub fn describe(self) -> String {
+        format!("{} daily, {} weekly and {} monthly", self.daily, self.weekly, self.monthly)
     }
 }
 

@@ -211,7 +211,8 @@ pub fn sentence(source: &str) -> String {
 
 impl Kind for Import {
     const RIGHTS: Rights = Rights::AdminsOnly;
-    const PLACEMENT: Placement = Placement::Declared { status_fields: &[] };
+    /// The phase tells the agent when to stop reading the original.
+    const PLACEMENT: Placement = Placement::Declared { status_fields: &["phase"] };
     const NOT_EXPORTED: Option<&'static str> = Some("each is one request, which must not be repeated");
 
     fn validate(new: &Self, old: Option<&Self>) -> Vec<Problem> {

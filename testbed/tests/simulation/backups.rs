@@ -24,6 +24,7 @@ mod hooks;
 mod lost_disks;
 mod machines;
 mod new_machine;
+mod retention;
 
 type Running = hearth_simulation::Simulation;
 

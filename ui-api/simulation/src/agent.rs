@@ -15,7 +15,9 @@ use futures::StreamExt;
 use futures::stream::{self, BoxStream};
 use hearth_agent::api::{self, Peer};
 use hearth_agent::{Agent, Config, StateOptions};
-use hearth_agent_client::approvals::{APPROVE_PATH, Approval, LIST_PATH, Listing};
+use hearth_agent_client::approvals::{
+    APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange, LIST_PATH, Listing,
+};
 use hearth_agent_client::{Client, Link};
 use hearth_backends::containers::ObservedContainer;
 use hearth_backends::layer::{Call, Layer, Pending};
@@ -191,6 +193,14 @@ impl Simulation {
     /// The store of a machine's agent while that runs.
     pub fn agent_store_of(&self, node: &str) -> Option<Store> {
         self.agent_of(node).socket.store()
+    }
+
+    /// Names an approver, as `sudo hearth agent approver` does. From then on, the machine is not new any more.
+    pub fn add_approver(&mut self, name: &str) -> Result<(), SimulationError> {
+        let root = self.agent_of(MAIN).socket.client(Peer::Root, &self.scheduler.on_node(MAIN), &self.clock);
+        let change = ApproverChange { name: name.into(), password: Some("correct horse".into()) };
+        let added = self.run_task(async move { root.post(APPROVER_PATH, &change).await })?;
+        added.map_err(|error: BackendError| self.error(ErrorKind::Rejected, error.to_string()))
     }
 
     pub fn approve_grants(&mut self) -> Result<(), SimulationError> {

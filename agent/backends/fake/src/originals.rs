@@ -5,7 +5,7 @@ use std::path::Path;
 
 use async_trait::async_trait;
 use hearth_backends::other_containers::OtherContainer;
-use hearth_backends::other_files::{Installation, OtherPath};
+use hearth_backends::other_files::{Installation, OtherPath, ResolvedPath};
 use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, Op, OtherContainers, OtherFiles};
@@ -23,6 +23,8 @@ pub struct Originals {
     /// By source.
     pub installations: BTreeMap<String, Installation>,
     pub paths: BTreeMap<String, OtherPath>,
+    /// The paths that are links, with where they lead.
+    pub links: BTreeMap<String, String>,
     /// The path that each data directory was copied from, and whether a container could write to it meanwhile.
     pub copies: BTreeMap<String, (String, bool)>,
 }
@@ -112,8 +114,22 @@ impl OtherFiles for Machine {
         .await
     }
 
+    async fn resolve(&self, path: &str, folders: &[String]) -> Result<ResolvedPath, BackendError> {
+        let is_in_folder = folders.iter().any(|folder| Path::new(path).starts_with(folder));
+        self.call(Op::ResolveOtherPath, path, |state| {
+            Ok(match state.originals.links.get(path) {
+                Some(_) if is_in_folder => ResolvedPath::UntrustedLink(path.into()),
+                target => ResolvedPath::Path(target.map_or(path, String::as_str).into()),
+            })
+        })
+        .await
+    }
+
     async fn inspect(&self, source: &str, path: &str) -> Result<OtherPath, BackendError> {
-        let find = |originals: &Originals| originals.paths.get(path).cloned().unwrap_or(OtherPath::Absent);
+        let find = |originals: &Originals| match originals.links.contains_key(path) {
+            true => OtherPath::Unusable("is a link".into()),
+            false => originals.paths.get(path).cloned().unwrap_or(OtherPath::Absent),
+        };
         self.call(Op::InspectOtherPath, source, |state| Ok(find(&state.originals))).await
     }
 

@@ -12,7 +12,7 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use hearth_backends::folders::{FolderRef, FolderState};
-use hearth_backends::other_files::{Installation, OtherPath};
+use hearth_backends::other_files::{Installation, OtherPath, ResolvedPath};
 use hearth_backends::snapshots::CopyProgress;
 use hearth_backends::volumes::DataDir;
 use hearth_backends::{BackendError, OtherFiles};
@@ -26,28 +26,34 @@ use crate::volumes::snapshots::walk;
 use crate::{LinuxFolders, LinuxVolumes};
 
 mod installations;
+mod places;
+
+use places::Places;
 
 /// A mounted file becomes a key of a Secret.
 const MAX_TEXT_BYTES: u64 = 64 << 10;
 /// A person waits for the plan, and a rough size is enough for it.
 const COUNTING_TIME: Duration = Duration::from_secs(3);
-/// With these, a copy would give the server the machine. They are never read, even if the original mounts them.
-const CLOSED: &str =
-    "/boot /dev /etc/gshadow /etc/hearth /etc/shadow /etc/ssh /proc /root/.ssh /run /sys /var/lib/samba";
 
 #[derive(Clone)]
 pub struct LinuxOriginals {
     folders: LinuxFolders,
     volumes: LinuxVolumes,
-    /// The directory below which installations are searched.
+    /// The directory below which installations and home directories are searched.
     top: PathBuf,
+    follows_links: bool,
     /// One for each data directory.
     lanes: Arc<Lanes<String, PathBuf, Result<(), BackendError>>>,
 }
 
 impl LinuxOriginals {
     pub fn new(folders: LinuxFolders, volumes: LinuxVolumes) -> Self {
-        Self { folders, volumes, top: "/".into(), lanes: Arc::default() }
+        Self { folders, volumes, top: "/".into(), follows_links: true, lanes: Arc::default() }
+    }
+
+    /// For a caller that is not trusted, whose paths were resolved when they were approved.
+    pub fn without_links(self) -> Self {
+        Self { follows_links: false, ..self }
     }
 
     /// Searches installations below this directory instead of `/`.
@@ -56,7 +62,7 @@ impl LinuxOriginals {
     }
 
     /// The path without links, or why it is not read.
-    fn resolve(&self, source: &str, path: &str) -> Result<Result<PathBuf, OtherPath>, BackendError> {
+    fn locate(&self, source: &str, path: &str) -> Result<Result<PathBuf, OtherPath>, BackendError> {
         let found = match Original::parse(source) {
             Some(Original::Installation(..)) => Some(installations::find(&self.top, source)?),
             _ => None,
@@ -71,19 +77,31 @@ impl LinuxOriginals {
             Err(error) if error.kind() == ErrorKind::NotFound => return Ok(Err(OtherPath::Absent)),
             other => other.map_err(|error| unreadable(path, &error))?,
         };
-        let data_dir = self.volumes.disk.root.parent().unwrap_or(&self.volumes.disk.root).canonicalize();
-        let mut closed = CLOSED.split(' ').map(PathBuf::from).chain(data_dir);
-        Ok(match closed.find(|closed| closed.starts_with(&real) || real.starts_with(closed)) {
-            _ if is_foreign(&real) => Err(outside()),
-            Some(closed) => {
-                Err(OtherPath::Unusable(format!("overlaps {}, which is never copied", closed.display())))
+        if !self.follows_links && real != Path::new(path) {
+            return Ok(Err(OtherPath::Unusable("has a link in its path that Hearth does not follow".into())));
+        }
+        if is_foreign(&real) {
+            return Ok(Err(outside()));
+        }
+        let places = self.load_places()?;
+        // An installation is approved as a whole, and is never a whole home directory.
+        let home = if found.is_some() { None } else { places.find_home(&self.top, &real)? };
+        let problem = match (places.find_closed(&real)?, home) {
+            (Some(closed), _) => format!("overlaps {}, which is never copied", closed.display()),
+            (_, Some(home)) => {
+                format!("has hidden files of the home {}, which are never copied", home.display())
             }
-            None => Ok(real),
-        })
+            (None, None) => return Ok(Ok(real)),
+        };
+        Ok(Err(OtherPath::Unusable(problem)))
+    }
+
+    fn load_places(&self) -> Result<Places, BackendError> {
+        Places::load(self.volumes.disk.root.parent().unwrap_or(&self.volumes.disk.root))
     }
 
     fn observe(&self, source: &str, path: &str) -> Result<OtherPath, BackendError> {
-        let real = match self.resolve(source, path)? {
+        let real = match self.locate(source, path)? {
             Ok(real) => real,
             Err(found) => return Ok(found),
         };
@@ -163,6 +181,11 @@ impl OtherFiles for LinuxOriginals {
         run_blocking(move || installations::find(&top, &source)?.read()).await
     }
 
+    async fn resolve(&self, path: &str, folders: &[String]) -> Result<ResolvedPath, BackendError> {
+        let (originals, path, folders) = (self.clone(), path.to_owned(), folders.to_vec());
+        run_blocking(move || originals.load_places()?.resolve(&path, &folders)).await
+    }
+
     async fn inspect(&self, source: &str, path: &str) -> Result<OtherPath, BackendError> {
         let (originals, source, path) = (self.clone(), source.to_owned(), path.to_owned());
         let mut found = run_blocking(move || originals.observe(&source, &path)).await?;
@@ -183,7 +206,7 @@ impl OtherFiles for LinuxOriginals {
         let ids = self.volumes.find_id_map().await?;
         let polled = self.lanes.poll(&lane, &work, move |path, job| {
             let path = path.to_string_lossy();
-            let real = originals.resolve(&source, &path)?.map_err(|found| match found {
+            let real = originals.locate(&source, &path)?.map_err(|found| match found {
                 OtherPath::Unusable(why) => BackendError::Rejected(format!("{path} {why}")),
                 _ => BackendError::NotFound(format!("{path} does not exist any more")),
             })?;

@@ -14,6 +14,7 @@ use hearth_backends::files::{BLOCK_BYTES, FileRef};
 use hearth_backends::host::HostRequest;
 use hearth_backends::relay::CHUNK_BYTES;
 use hearth_backends::remote::{AgentRequest, Message, NewDataDir, encode, from_segment};
+use hearth_backends::repositories::{RepositoriesRequest, RepositoryState};
 use hearth_backends::{BackendError, Backends, Request};
 
 use super::{ApiError, Reply};
@@ -39,6 +40,10 @@ async fn execute(
         // Approvals are the agent's own, so no backend knows them.
         Message::Derived(Request::Host(HostRequest::Approval { uid })) => {
             encode(&agent.store.by_uid(&uid).map(|object| agent.approvals.check(&object)).transpose()?)
+        }
+        Message::Derived(Request::Repositories(RepositoriesRequest::Repository { uid })) => {
+            let approved_keep = agent.approvals.find_pruning(&uid).map(|pruning| pruning.keep);
+            encode(&RepositoryState { approved_keep, ..backends.repositories.inspect(&uid).await? })
         }
         Message::Derived(request) => {
             requests::check(&agent, &request).await?;

@@ -7,12 +7,14 @@ use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
 use anyhow::Context as _;
-use hearth_agent_client::approvals::Grant;
+use hearth_agent_client::approvals::{Grant, Privilege};
 use hearth_backends::BackendError;
 use hearth_engine::private_file;
 use serde::{Deserialize, Serialize};
 
 use super::PasswordHash;
+use super::pruning::Pruning;
+use super::reading::Reading;
 
 #[derive(Clone, Default, PartialEq, Serialize, Deserialize)]
 #[serde(rename_all = "camelCase")]
@@ -21,12 +23,43 @@ pub(super) struct Record {
     /// The UID of the app of each approved Container, by the UID of the Container.
     #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
     pub(super) apps: BTreeMap<String, String>,
+    /// By the UID of the BackupTarget.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) pruning: BTreeMap<String, Pruning>,
+    /// By the UID of the Import.
+    #[serde(default, skip_serializing_if = "BTreeMap::is_empty")]
+    pub(super) reading: BTreeMap<String, Reading>,
+    /// The path of every Folder that was ever approved, since a link in it outlasts the approval.
+    #[serde(default, skip_serializing_if = "BTreeSet::is_empty")]
+    pub(super) folders: BTreeSet<String>,
     pub(super) approvers: BTreeMap<String, PasswordHash>,
     /// Never true again, or the server would remove every approver to name a new one.
     pub(super) awaits_first_approver: bool,
 }
 
 impl Record {
+    /// Whether nobody has to approve this grant.
+    pub(super) fn covers(&self, grant: &Grant) -> bool {
+        match &grant.privilege {
+            Privilege::BackupRetention(keep) => {
+                self.pruning.get(&grant.uid).is_some_and(|it| keep.covers(it.keep))
+            }
+            // 80deae0f recorded no paths, so its approval only lets the original run again.
+            Privilege::Original(_) => self.approved.contains(grant) && self.reading.contains_key(&grant.uid),
+            _ => self.approved.contains(grant),
+        }
+    }
+
+    pub(super) fn add(&mut self, grant: &Grant) {
+        match grant.privilege {
+            // Not among the grants, which the version before must still read after an upgrade has failed.
+            Privilege::BackupRetention(keep) => {
+                self.pruning.entry(grant.uid.clone()).or_default().keep = keep
+            }
+            _ => _ = self.approved.insert(grant.clone()),
+        }
+    }
+
     pub(super) fn set_approver(&mut self, name: &str, hash: PasswordHash) {
         self.approvers.insert(name.to_owned(), hash);
         self.awaits_first_approver = false;

@@ -18,6 +18,7 @@ use super::record::Record;
 impl Record {
     /// Removes the approvals that have ended, and passes on those of replaced Containers.
     pub(super) fn follow(&mut self, store: &Store) {
+        self.remember_folders();
         self.share_with_placeholders(store);
         let (mut approved, mut apps) = (BTreeSet::new(), BTreeMap::new());
         for (grant, app) in self.approved.iter().filter_map(|grant| self.find_holder(grant, store)) {
@@ -25,6 +26,8 @@ impl Record {
             approved.insert(grant);
         }
         (self.approved, self.apps) = (approved, apps);
+        self.follow_targets(store);
+        self.follow_imports(store);
     }
 
     fn share_with_placeholders(&mut self, store: &Store) {

@@ -29,9 +29,10 @@ impl Fixture {
             Store::open(OpenOptions { data_dir: directory.path().into(), kinds, clock }).await.unwrap();
         let namespace = json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": { "name": "anna" } });
         store.create(Object::from_typed(&namespace), &WriteOptions::controller("test")).await.unwrap();
-        let approvals = Approvals::open(directory.path(), store, is_new_machine).unwrap();
+        let backends = Backends::of(machine);
+        let approvals = Approvals::open(directory.path(), store, backends.clone(), is_new_machine).unwrap();
         Self {
-            backends: policy::guard(Backends::of(machine), &approvals, &Config::in_folder(directory.path())),
+            backends: policy::guard(backends, &approvals, &Config::in_folder(directory.path())),
             approvals,
             directory,
         }
@@ -93,7 +94,8 @@ impl Fixture {
     }
 
     fn reopen(&self) -> Approvals {
-        Approvals::open(self.directory.path(), self.approvals.store.clone(), true).unwrap()
+        Approvals::open(self.directory.path(), self.approvals.store.clone(), self.backends.clone(), true)
+            .unwrap()
     }
 }
 

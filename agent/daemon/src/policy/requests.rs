@@ -29,7 +29,6 @@ pub(crate) async fn check(agent: &Agent, request: &Request) -> Result<(), Backen
             Err(BackendError::Rejected("the proxy's directories have no snapshots".into()))
         }
         Request::OtherContainers(request) => originals::check_containers(agent, request).await,
-        Request::OtherFiles(request) => originals::check_files(agent, request).await,
         Request::Relay(request) => super::relay::check(agent, request).await,
         Request::Repositories(request) => backups::check_repositories(agent, request).await,
         Request::Transfers(request) => backups::check_transfers(agent, request).await,

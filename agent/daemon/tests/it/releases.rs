@@ -6,7 +6,7 @@ mod record;
 use std::sync::Arc;
 
 use hearth_agent::{Agent, Config, joined};
-use hearth_agent_client::approvals::Grant;
+use hearth_agent_client::approvals::{Grant, Privilege};
 use hearth_backends::Backends;
 use hearth_engine::SystemClock;
 use hearth_fake::Machine;
@@ -46,6 +46,8 @@ fn approvals_of_disks_and_targets_still_hold() {
         ["backuptargets", "disks"].map(|it| listed(record.path(), &format!("apis+hearth.dev+v1+{it}")));
     let needed =
         objects.concat().into_iter().flat_map(|it| Grant::list(&serde_json::from_value(it).unwrap()));
+    // A target adopts its `keep` without an approval.
+    let needed = needed.filter(|grant| !matches!(grant.privilege, Privilege::BackupRetention(_)));
     assert_eq!(Vec::from_iter(needed), approved);
 }
 

@@ -124,8 +124,28 @@ pub(super) fn plan(
         };
         return step(TargetStep::Create(Box::new(Object::from_typed(&Restore::new(&name("test-"), spec)))));
     }
-    find_problem(desired, &status, zone)
-        .map_or_else(Plan::nothing, |(reason, message)| Plan::blocked(reason, message))
+    report(desired, observed, find_problem(desired, &status, zone))
+}
+
+/// Backups go on while a lower `keep` waits for its approval, so their failures come first.
+fn report(
+    desired: &Desired<BackupTarget>,
+    observed: &TargetObservation,
+    problem: Option<(Reason, String)>,
+) -> Plan<TargetStep> {
+    let approved = observed.repository.approved_keep.filter(|it| !desired.object.spec.keep.covers(*it));
+    match (problem, approved) {
+        (None | Some((Reason::BackupKeyUnconfirmed, _)), Some(approved)) => {
+            let message = format!(
+                "Hearth keeps at least {} backups until an admin approves fewer, in the dashboard or with `sudo \
+                 hearth agent approve` on the server",
+                approved.describe()
+            );
+            Plan::wait(wait_for_machine(Reason::ApprovalRequired, message, desired.now))
+        }
+        (Some((reason, message)), _) => Plan::blocked(reason, message),
+        (None, None) => Plan::nothing(),
+    }
 }
 
 fn plan_removal(runs: Vec<&RunObject>) -> Plan<TargetStep> {

@@ -12,9 +12,12 @@ interface Privilege {
   Erase?: { fingerprints: string[]; uuid: string };
   Disk?: string;
   BackupLocation?: string;
+  BackupRetention?: { daily: number; weekly: number; monthly: number };
 }
 
-function explain({ Erase, Disk, BackupLocation }: Privilege, all: Privilege[], drives: Drive[]): string | undefined {
+function explain(privilege: Privilege, all: Privilege[], drives: Drive[]): string | undefined {
+  const { Erase, Disk, BackupLocation, BackupRetention: keep } = privilege;
+  if (keep) return texts.retention(keep.daily, keep.weekly, keep.monthly);
   if (Erase) {
     const found = drives.filter(({ fingerprint }) => Erase.fingerprints.includes(fingerprint));
     return found.length === Erase.fingerprints.length ? texts.erase(found.map(driveName).join(' + ')) : undefined;

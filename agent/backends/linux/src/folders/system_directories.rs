@@ -35,7 +35,7 @@ pub(super) fn find(folder: &Path, data_dir: &Path) -> Result<Option<PathBuf>, Ba
 }
 
 /// Docker is not asked, because shares must work without it.
-fn find_docker_data() -> Result<Option<PathBuf>, BackendError> {
+pub(crate) fn find_docker_data() -> Result<Option<PathBuf>, BackendError> {
     let text = match std::fs::read(DOCKER_SETTINGS) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(None),
         other => other.map_err(|error| unreadable(Path::new(DOCKER_SETTINGS), &error))?,
@@ -45,8 +45,13 @@ fn find_docker_data() -> Result<Option<PathBuf>, BackendError> {
 }
 
 fn contains(mounts: &[Mount], outer: &Path, inner: &Path) -> bool {
-    let places = locate(mounts, outer).zip(locate(mounts, inner));
-    places.is_some_and(|((device, outer), (other, inner))| device == other && inner.starts_with(outer))
+    find_inner_path(mounts, outer, inner).is_some()
+}
+
+/// The path from `outer` to `inner` in their file system, if there is one.
+pub(crate) fn find_inner_path(mounts: &[Mount], outer: &Path, inner: &Path) -> Option<PathBuf> {
+    let ((device, outer), (other, inner)) = locate(mounts, outer).zip(locate(mounts, inner))?;
+    inner.strip_prefix(outer).ok().filter(|_| device == other).map(Path::to_owned)
 }
 
 /// The file system of a path, and the path from its top. The last of several mounts at one point hides the others.

@@ -127,7 +127,8 @@ impl InstalledApp {
 
 /// The texts in a folder, by their name behind `prefix`. None if the folder is absent.
 fn read_folder(folder: &Path, prefix: &str) -> Result<BTreeMap<String, String>, BackendError> {
-    let listed = match std::fs::read_dir(folder) {
+    // Through a link, even the names of files are none of the server's concern.
+    let listed = match super::open_directory(folder).and_then(|_| std::fs::read_dir(folder)) {
         Err(error) if error.kind() == ErrorKind::NotFound => return Ok(BTreeMap::new()),
         listed => listed.map_err(|error| unreadable(folder, &error))?,
     };

@@ -27,7 +27,7 @@ export const backups: Translation['backups'] = {
   },
   subjects: { Backup: 'Eine Sicherung', Restore: 'Eine Wiederherstellung' },
   approval: {
-    BackupTarget: 'Genehmige den Ort für deine Sicherungen',
+    BackupTarget: 'Genehmige, wo und wie lange Sicherungen aufbewahrt werden',
     Restore: 'Genehmige die Wiederherstellung deines Zuhauses',
     advice: 'Sicherungen enthalten alles, deshalb bestätigt ein Admin das zuerst mit seinem Passwort.',
   },

@@ -29,6 +29,8 @@ export const drives: Translation['drives'] = {
     newBackups: 'Danach werden alle Daten mit allen Konten und Passwörtern darauf gesichert.',
     disk: (drive) => `Apps und Freigaben können alles auf ${drive} erhalten.`,
     backups: (drive) => `Alle Daten werden mit allen Konten und Passwörtern auf ${drive} gesichert.`,
+    retention: (daily, weekly, monthly) =>
+      `Alte Sicherungen dürfen dort gelöscht werden. Es bleiben: ${daily} tägliche, ${weekly} wöchentliche, ${monthly} monatliche.`,
   },
   setUp: {
     resume: 'Einrichtung fortsetzen',

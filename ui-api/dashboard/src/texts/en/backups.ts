@@ -27,7 +27,7 @@ export const backups = {
   /** What the issues of runs are about, since their own names mean nothing to people. */
   subjects: { Backup: 'A backup', Restore: 'A restore' } as Record<string, string>,
   approval: {
-    BackupTarget: 'Approve the place for your backups',
+    BackupTarget: 'Approve where and how long backups are kept',
     Restore: 'Approve the restore of your home',
     advice: 'Backups contain everything, so an admin first confirms this with their password.',
   },

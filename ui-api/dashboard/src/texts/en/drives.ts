@@ -28,6 +28,8 @@ export const drives = {
     newBackups: 'All data, with all accounts and their passwords, is then backed up to it.',
     disk: (drive: string) => `Apps and shares can be given everything on ${drive}.`,
     backups: (drive: string) => `All data, with all accounts and their passwords, is backed up to ${drive}.`,
+    retention: (daily: number, weekly: number, monthly: number) =>
+      `Old backups may be deleted there. These are kept: ${daily} daily, ${weekly} weekly, ${monthly} monthly.`,
   },
   setUp: {
     resume: 'Continue the set-up',

@@ -33,7 +33,7 @@ export const backups: Translation['backups'] = {
   },
   subjects: { Backup: 'Una copia de seguridad', Restore: 'Una restauración' },
   approval: {
-    BackupTarget: 'Aprueba el destino de tus copias de seguridad',
+    BackupTarget: 'Aprueba dónde y cuánto tiempo se conservan las copias',
     Restore: 'Aprueba la restauración de tu hogar',
     advice: 'Las copias lo contienen todo, así que primero un administrador lo confirma con su contraseña.',
   },

@@ -29,6 +29,8 @@ export const drives: Translation['drives'] = {
     newBackups: 'Después se copian ahí todos los datos, con todas las cuentas y sus contraseñas.',
     disk: (drive) => `Las apps y las carpetas compartidas pueden recibir todo lo que hay en ${drive}.`,
     backups: (drive) => `Todos los datos, con todas las cuentas y sus contraseñas, se copian en ${drive}.`,
+    retention: (daily, weekly, monthly) =>
+      `Las copias antiguas se pueden borrar ahí. Se conservan: ${daily} diarias, ${weekly} semanales, ${monthly} mensuales.`,
   },
   setUp: {
     resume: 'Continuar la configuración',

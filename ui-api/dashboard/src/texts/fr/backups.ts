@@ -31,7 +31,7 @@ export const backups: Translation['backups'] = {
   },
   subjects: { Backup: 'Une sauvegarde', Restore: 'Une restauration' },
   approval: {
-    BackupTarget: 'Approuvez l’emplacement de vos sauvegardes',
+    BackupTarget: 'Approuvez le lieu et la durée de conservation des sauvegardes',
     Restore: 'Approuvez la restauration de votre maison',
     advice: 'Les sauvegardes contiennent tout, donc un admin confirme d’abord avec son mot de passe.',
   },

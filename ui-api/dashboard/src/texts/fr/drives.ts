@@ -29,6 +29,8 @@ export const drives: Translation['drives'] = {
     newBackups: 'Toutes les données, avec les comptes et leurs mots de passe, y sont ensuite sauvegardées.',
     disk: (drive) => `Les applis et les partages peuvent recevoir tout ce qui est sur ${drive}.`,
     backups: (drive) => `Toutes les données, avec les comptes et leurs mots de passe, sont sauvegardées sur ${drive}.`,
+    retention: (daily, weekly, monthly) =>
+      `Les anciennes sauvegardes peuvent y être supprimées. Il en reste ${daily} quotidiennes, ${weekly} hebdomadaires et ${monthly} mensuelles.`,
   },
   setUp: {
     resume: 'Reprendre la configuration',

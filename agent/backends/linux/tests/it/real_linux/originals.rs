@@ -5,7 +5,7 @@ use std::os::unix::fs::{MetadataExt as _, PermissionsExt as _, symlink};
 use std::path::Path;
 
 use hearth_backends::OtherFiles;
-use hearth_backends::other_files::OtherPath;
+use hearth_backends::other_files::{OtherPath, ResolvedPath};
 use hearth_linux::{LinuxFolders, LinuxOriginals};
 use tempfile::TempDir;
 
@@ -56,6 +56,63 @@ async fn finds_installations_and_reads_only_theirs() {
     }
     let own = originals.inspect("compose:any", fixture.outside().to_str().unwrap()).await;
     assert!(matches!(own, Ok(OtherPath::Unusable(_))), "Hearth's own directory is never read");
+}
+
+#[tokio::test]
+async fn reads_no_link_and_no_hidden_part_of_a_home() {
+    let Some(fixture) = fixture() else { return };
+    let (originals, top) = originals(&fixture);
+    let (originals, path) = (originals.without_links(), |name: &str| top.path().join(name));
+    for file in
+        ["home/anna/.ssh/key", "home/anna/music/song", "root/.docker/config", "big/ben/.ssh/key", "srv/a"]
+    {
+        write(&path(file), "text");
+    }
+    symlink(path("big/ben"), path("home/ben")).unwrap();
+    symlink(path("srv"), path("movies")).unwrap();
+    create_data_dir(&fixture).await;
+    let closed =
+        ["home", "home/anna", "home/anna/.ssh", "home/anna/.ssh/key", "root/.docker", "big/ben/.ssh"];
+    for name in closed.into_iter().chain(["movies", "movies/a"]) {
+        let (path, data_dir) = (path(name).display().to_string(), data_dir());
+        assert!(matches!(originals.inspect("compose:a", &path).await, Ok(OtherPath::Unusable(_))), "{name}");
+        let mut copied = originals.copy("compose:a", &path, &data_dir).await;
+        while matches!(copied, Ok(Some(_))) {
+            copied = originals.copy("compose:a", &path, &data_dir).await;
+        }
+        assert!(copied.is_err(), "{name}");
+    }
+    let music = originals.inspect("compose:a", path("home/anna/music").to_str().unwrap()).await;
+    assert!(matches!(music, Ok(OtherPath::Directory { .. })));
+}
+
+#[tokio::test]
+async fn resolves_only_links_that_no_app_can_have_made() {
+    let Some(fixture) = fixture() else { return };
+    let (originals, top) = originals(&fixture);
+    let path = |name: &str| top.path().join(name).display().to_string();
+    write(&top.path().join("media/readme"), "text");
+    let own = fixture.directory.path().join("link").display().to_string();
+    for (link, target) in [
+        ("data", "opt/../srv"),
+        ("films", "media/movies"),
+        ("media/movies", "../opt"),
+        ("keys", "/etc"),
+        ("loop", "loop"),
+        (own.as_str(), "/srv"),
+    ] {
+        symlink(target, path(link)).unwrap();
+    }
+    for (name, expected) in [
+        ("data/absent", ResolvedPath::Path(path("srv/absent"))),
+        ("media/readme", ResolvedPath::Path(path("media/readme"))),
+        ("films/old", ResolvedPath::UntrustedLink(path("media/movies"))),
+        (own.as_str(), ResolvedPath::UntrustedLink(own.clone())),
+        ("keys/nginx", ResolvedPath::Path(path("keys/nginx"))),
+        ("loop", ResolvedPath::Path(path("loop"))),
+    ] {
+        assert_eq!(originals.resolve(&path(name), &[path("media")]).await, Ok(expected), "{name}");
+    }
 }
 
 #[tokio::test]
