@@ -13,8 +13,8 @@ use std::sync::Arc;
 use std::time::Duration;
 
 use async_trait::async_trait;
-use hearth_backends::Tunnel;
 use hearth_backends::tunnel::{ObservedTunnel, TunnelRules};
+use hearth_backends::{BackendError, Tunnel};
 use hearth_engine::controller::{
     Comparison, Controller, Desired, ExternalResource, Outcome, Plan, StatusReport, Step, StepContext,
     StepError, Unavailable, Wait, Watch, Watches,
@@ -50,7 +50,12 @@ pub struct DeviceObservation {
 }
 
 #[derive(Clone, Debug, PartialEq)]
-pub struct WritePeers(BTreeMap<String, Ipv4Addr>, TunnelRules);
+pub struct WritePeers {
+    peers: BTreeMap<String, Ipv4Addr>,
+    rules: TunnelRules,
+    /// It removes a peer, and adds none.
+    only_revokes: bool,
+}
 
 fn has_ports(container: &Object) -> bool {
     ["ports", "homePorts"].iter().any(|field| container.spec().get(field).is_some())
@@ -76,19 +81,24 @@ impl RemoteDeviceController {
         devices: &[&RemoteDevice],
         now: Timestamp,
     ) -> Result<DeviceObservation, Unavailable> {
-        let (access, tunnel) =
-            (crate::remote_access::find(&self.store), self.tunnel.inspect().await.map_err(unavailable)?);
-        let ObservedTunnel { peers, .. } = tunnel.clone().unwrap_or_default();
+        let access =
+            crate::remote_access::find(&self.store).filter(|it| it.metadata.deletion_timestamp.is_none());
+        let tunnel = self.tunnel.inspect().await.map_err(unavailable)?;
+        let ObservedTunnel { peers, settings, .. } = tunnel.clone().unwrap_or_default();
         let admit = |device: &&RemoteDevice| {
             let admission = admission::decide(device, access.as_ref(), tunnel.as_ref(), &self.store, now);
             (device.metadata.uid.clone().unwrap_or_default(), admission)
         };
         let admissions = BTreeMap::from_iter(devices.iter().map(admit));
-        let desired = BTreeMap::from_iter(admissions.values().filter_map(|it| it.peer.clone()));
+        let mut desired = BTreeMap::from_iter(admissions.values().filter_map(|it| it.peer.clone()));
         let mut step = None;
-        if let Some(address) =
-            access.and_then(|it| it.spec.wireguard?.address(1)).filter(|_| tunnel.is_some())
-        {
+        // A pause or a failure can keep the tunnel after it was turned off. Its devices must still leave it.
+        let leftover = (!devices.is_empty()).then(|| settings.map_or(Ipv4Addr::UNSPECIFIED, |it| it.address));
+        let address = access.and_then(|it| it.spec.wireguard?.address(1)).or(leftover);
+        if let Some(address) = address.filter(|_| tunnel.is_some()) {
+            // Removals are written first and alone, because that step waits for nothing.
+            let only_revokes = peers.keys().any(|key| !desired.contains_key(key));
+            desired.retain(|key, _| !only_revokes || peers.contains_key(key));
             let with_shares =
                 admissions.values().filter(|it| it.has_shares).filter_map(|it| Some(it.peer.as_ref()?.1));
             let (proxy_ports, app_ports) = (self.proxy_ports.clone(), self.list_app_ports());
@@ -99,7 +109,7 @@ impl RemoteDeviceController {
                 .eq(desired.iter().map(|(key, it)| (key, Some(*it))));
             let is_written = has_peers
                 && (peers.is_empty() || self.tunnel.has_rules(&rules).await.map_err(unavailable)?);
-            step = (!is_written).then_some(WritePeers(desired, rules));
+            step = (!is_written).then_some(WritePeers { peers: desired, rules, only_revokes });
         }
         Ok(DeviceObservation { admissions, keys: peers.into_keys().collect(), step })
     }
@@ -170,7 +180,11 @@ impl Controller for RemoteDeviceController {
         _: &[Desired<RemoteDevice>],
         _: &StepContext,
     ) -> Result<(), StepError> {
-        self.tunnel.write_peers(&step.0, &step.1).await.map_err(step_error)
+        match self.tunnel.write_peers(&step.peers, &step.rules).await {
+            // The tunnel was stopped meanwhile.
+            Err(BackendError::NotFound(_)) => Ok(()),
+            other => other.map_err(step_error),
+        }
     }
 
     fn status(
@@ -204,6 +218,10 @@ impl Controller for RemoteDeviceController {
 impl Step for WritePeers {
     fn description(&self) -> String {
         "Update who may connect".into()
+    }
+
+    fn revokes_access(&self) -> bool {
+        self.only_revokes
     }
 
     fn event(&self) -> (&'static str, String) {

@@ -152,6 +152,7 @@ impl Controller for UserController {
             status.uid = present.and(reservation).map(|reservation| reservation.uid.into());
             status.home = reservation.map(|reservation| reservation.home.clone());
             status.archive_path = reservation.map(|reservation| reservation.archive_path.clone());
+            status.admits = present.map(plan::admitted).unwrap_or_default();
             status.has_password = present.is_some_and(|account| account.has_password);
             status.files_need_sign_in = present.is_some_and(|account| account.lacks_samba_password);
         }

@@ -34,19 +34,30 @@ pub(super) fn plan(desired: &Desired<Share>, observed: &ShareObservation) -> Pla
             wait_until_usable(desired, observed)
         }
         _ => {
-            let only_revokes = current.is_some_and(|share| only_revokes(&share.config, &observed.config));
-            Plan::steps(vec![ShareStep::Write { name, config: observed.config.clone(), only_revokes }])
+            let write = |config, only_revokes| ShareStep::Write { name: name.clone(), config, only_revokes };
+            let reduced = current.and_then(|share| without_new_rights(&share.config, &observed.config));
+            let rest = (reduced.as_ref() != Some(&observed.config)).then(|| observed.config.clone());
+            let steps = reduced.map(|config| write(config, true)).into_iter();
+            Plan::steps(steps.chain(rest.map(|config| write(config, false))).collect())
         }
     }
 }
 
-/// Whether somebody loses a right, and nobody gains one.
-fn only_revokes(old: &ShareConfig, new: &ShareConfig) -> bool {
+/// The new share with only those rights that the old one has too; `None` unless somebody loses a right.
+///
+/// It is written first, so that a new right, which waits for a pause, does not hold back the end of another.
+fn without_new_rights(old: &ShareConfig, new: &ShareConfig) -> Option<ShareConfig> {
     let people = |config: &ShareConfig| &config.read | &config.write;
-    (&old.read, &old.write) != (&new.read, &new.write)
-        && (old.path == new.path || share_path(&old.path) == new.path)
-        && new.write.is_subset(&old.write)
-        && people(new).is_subset(&people(old))
+    if old.write.is_subset(&new.write) && people(old).is_subset(&people(new)) {
+        return None;
+    }
+    let is_same_directory = old.path == new.path || share_path(&old.path) == new.path;
+    let (mut kept, mut write) = (&people(old) & &people(new), &old.write & &new.write);
+    if !is_same_directory {
+        kept.clear();
+        write.clear();
+    }
+    Some(ShareConfig { read: &kept - &write, write, ..new.clone() })
 }
 
 fn wait_until_usable(desired: &Desired<Share>, observed: &ShareObservation) -> Plan<ShareStep> {
@@ -76,7 +87,7 @@ impl Step for ShareStep {
     }
 
     fn revokes_access(&self) -> bool {
-        matches!(self, Self::Write { only_revokes: true, .. })
+        matches!(self, Self::Write { only_revokes: true, .. } | Self::Remove { .. })
     }
 
     fn event(&self) -> (&'static str, String) {

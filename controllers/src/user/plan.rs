@@ -82,8 +82,29 @@ pub(super) fn update(user: &User, observed: &ObservedAccount) -> Option<UserStep
         }
         (_, false) => Some(UserStep::DisableAccount),
         (false, true) => Some(UserStep::EnableAccount),
-        (true, true) => Some(UserStep::UpdateAccount),
+        (true, true) => Some(
+            without_new_access(&observed.settings, settings(user))
+                .map_or(UserStep::UpdateAccount, UserStep::RestrictAccount),
+        ),
     }
+}
+
+/// The new settings with only the access that the old ones have too; `None` unless some access ends.
+fn without_new_access(old: &AccountSettings, mut new: AccountSettings) -> Option<AccountSettings> {
+    new.allows_files &= old.allows_files;
+    new.allows_ssh &= old.allows_ssh;
+    new.ssh_keys.retain(|key| old.ssh_keys.contains(key));
+    let keeps_all = (new.allows_files, new.allows_ssh) == (old.allows_files, old.allows_ssh)
+        && old.ssh_keys.iter().all(|key| new.ssh_keys.contains(key));
+    (!keeps_all).then_some(new)
+}
+
+/// The connections that an account admits. One that is only partly disabled may still admit all that it allows.
+pub(super) fn admitted(account: &ObservedAccount) -> Vec<Allow> {
+    let AccountSettings { is_enabled, allows_files, allows_ssh, .. } = account.settings;
+    let is_open = is_enabled || account.has_forbidden_sessions || !account.inconsistencies.is_empty();
+    let allowed = [allows_files.then_some(Allow::Files), allows_ssh.then_some(Allow::Ssh)];
+    allowed.into_iter().flatten().filter(|_| is_open).collect()
 }
 
 pub(super) fn plan(user: &User, observed: &UserObservation) -> Plan<UserStep> {

@@ -1,6 +1,6 @@
 //! The steps of the User controller, and how each is carried out.
 
-use hearth_backends::accounts::{AccountRef, Reservation};
+use hearth_backends::accounts::{AccountRef, AccountSettings, Reservation};
 use hearth_engine::controller::{Controller, Step, StepError};
 use hearth_engine::store::{Deletion, Preconditions};
 use hearth_engine::{Key, Object, WriteError, WriteOptions};
@@ -15,6 +15,8 @@ use crate::errors::step_error;
 pub enum UserStep {
     CreateAccount,
     UpdateAccount,
+    /// The part of an update that takes access away.
+    RestrictAccount(AccountSettings),
     EnableAccount,
     DisableAccount,
     EndSessions,
@@ -32,6 +34,8 @@ pub enum UserStep {
         name: String,
     },
     Delete(Key),
+    /// Like `Delete`, for an object that lets the person in.
+    DeleteWayIn(Key),
 }
 
 impl UserController {
@@ -44,6 +48,9 @@ impl UserController {
             | UserStep::DisableAccount
             | UserStep::EndSessions => {
                 self.accounts.ensure(&account, &plan::settings(user)).await.map_err(step_error)
+            }
+            UserStep::RestrictAccount(settings) => {
+                self.accounts.ensure(&account, settings).await.map_err(step_error)
             }
             UserStep::AdoptAccount => self.accounts.adopt(&account).await.map_err(step_error),
             UserStep::RemoveAccount(_) => self.accounts.remove(&account).await.map_err(step_error),
@@ -67,7 +74,7 @@ impl UserController {
                 written(self.store.create(Object { metadata, ..Object::clone(&secret) }, &options()).await)?;
                 self.delete(key).await
             }
-            UserStep::Delete(key) => self.delete(key).await,
+            UserStep::Delete(key) | UserStep::DeleteWayIn(key) => self.delete(key).await,
         }
     }
 
@@ -110,7 +117,7 @@ impl UserStep {
     fn sentence(&self) -> (&'static str, &'static str, String) {
         match self {
             Self::CreateAccount => ("Create", "Created", "the account".into()),
-            Self::UpdateAccount => ("Update", "Updated", "the account".into()),
+            Self::UpdateAccount | Self::RestrictAccount(_) => ("Update", "Updated", "the account".into()),
             Self::EnableAccount => ("Enable", "Enabled", "the account".into()),
             Self::DisableAccount => {
                 ("Disable", "Disabled", "the account, including shared folders and SSH".into())
@@ -127,7 +134,7 @@ impl UserStep {
             Self::Release(key) => ("Release", "Released", format!("{key} for deletion")),
             Self::RetainData(key) => ("Retain", "Retained", format!("the data of {key}")),
             Self::ArchiveSecret { key, name } => ("Move", "Moved", format!("{key} to {SYSTEM}/{name}")),
-            Self::Delete(key) => ("Delete", "Deleted", key.to_string()),
+            Self::Delete(key) | Self::DeleteWayIn(key) => ("Delete", "Deleted", key.to_string()),
         }
     }
 }
@@ -139,7 +146,10 @@ impl Step for UserStep {
     }
 
     fn revokes_access(&self) -> bool {
-        matches!(self, Self::DisableAccount | Self::EndSessions)
+        matches!(
+            self,
+            Self::DisableAccount | Self::RestrictAccount(_) | Self::EndSessions | Self::DeleteWayIn(_)
+        )
     }
 
     fn event(&self) -> (&'static str, String) {

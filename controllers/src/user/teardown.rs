@@ -9,7 +9,10 @@ use std::sync::Arc;
 use hearth_backends::accounts::Reservation;
 use hearth_engine::Object;
 use hearth_engine::controller::{Desired, Plan};
-use hearth_kinds::{Route, User};
+use hearth_kinds::core::{Namespace, Secret};
+use hearth_kinds::kind::Rights;
+use hearth_kinds::registry::Entry;
+use hearth_kinds::{RemoteDevice, Route, User};
 use hearth_meta::Reason;
 use hearth_meta::labels::{PAUSED_UNTIL, finalizer};
 use serde_json::Value;
@@ -23,8 +26,10 @@ const PEOPLE_LISTS: [&str; 3] = ["/read", "/write", "/access/people"];
 
 pub(super) fn plan(desired: &Desired<User>, observed: &UserObservation) -> Plan<UserStep> {
     let disable = observed.account.present().and_then(|account| update(&desired.object, account));
-    let mut steps: Vec<_> =
-        disable.into_iter().chain(observed.listed_in.iter().cloned().map(UserStep::RevokeAccess)).collect();
+    let devices = observed.objects.iter().filter(|it| it.is::<RemoteDevice>() && !it.is_terminating());
+    let mut steps =
+        Vec::from_iter(disable.into_iter().chain(devices.map(|it| UserStep::DeleteWayIn(it.key()))));
+    steps.extend(observed.listed_in.iter().cloned().map(UserStep::RevokeAccess));
     // Without an account, nothing was created for this User.
     let Some(reservation) = observed.account.reservation() else { return Plan::steps(steps) };
     let Some(first) = observed.objects.iter().map(stage).min() else {
@@ -34,9 +39,8 @@ pub(super) fn plan(desired: &Desired<User>, observed: &UserObservation) -> Plan<
     let held = observed.objects.iter().filter(|object| released(object).metadata != object.metadata);
     steps.extend(held.map(|object| UserStep::Release(object.key())));
     let current = observed.objects.iter().filter(|object| stage(object) == first);
-    steps.extend(
-        current.clone().filter(|object| !object.is_terminating()).map(|object| delete(object, reservation)),
-    );
+    let remaining = current.clone().filter(|it| !it.is_terminating() && !it.is::<RemoteDevice>());
+    steps.extend(remaining.map(|object| delete(object, reservation)));
     if !steps.is_empty() {
         return Plan::steps(steps);
     }
@@ -48,12 +52,12 @@ pub(super) fn plan(desired: &Desired<User>, observed: &UserObservation) -> Plan<
 /// The object without the pause and the finalizers with which its owner could prevent their own removal.
 pub(super) fn released(object: &Object) -> Object {
     let mut object = object.clone();
-    let own = match object.kind.as_str() {
-        "App" | "Share" => Some(finalizer(&object.kind.to_lowercase())),
-        "Secret" => None,
-        // Members cannot write other kinds.
-        _ => return object,
-    };
+    let is_writable = Entry::find(&object.kind).is_some_and(|kind| kind.rights >= Rights::Write);
+    // A pause of their Namespace would hold everything in it.
+    if !is_writable && !object.is::<Secret>() && !object.is::<Namespace>() {
+        return object;
+    }
+    let own = is_writable.then(|| finalizer(&object.kind.to_lowercase()));
     if let Some(finalizers) = &mut object.metadata.finalizers {
         finalizers.retain(|name| Some(name) == own.as_ref());
     }

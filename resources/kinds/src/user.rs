@@ -128,6 +128,9 @@ pub struct UserStatus {
     /// Whether a password is set.
     #[serde(default)]
     pub has_password: bool,
+    /// How the account on the machine admits the person, as last observed. It is empty once disabling has taken effect.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub admits: Vec<Allow>,
     /// Whether Samba does not know the password yet, because it was installed later. The next sign-in with the
     /// password solves that.
     #[serde(default, skip_serializing_if = "std::ops::Not::not")]

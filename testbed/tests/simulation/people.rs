@@ -123,6 +123,19 @@ fn disabling_waits_neither_for_pause_nor_for_docker() {
 }
 
 #[test]
+fn paused_account_loses_access_but_gains_none() {
+    let key = "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f";
+    let mut simulation = with_anna(json!({ "role": "Admin", "allow": ["SSH"], "sshKeys": [key] }));
+    let mut user = anna(json!({ "role": "Admin", "allow": ["SSH", "Files"] }));
+    user["metadata"]["annotations"] =
+        json!({ PAUSED_UNTIL: simulation.clock.now() + Duration::from_secs(3600) });
+    simulation.apply(&user);
+    simulation.wait(Duration::from_secs(5)).unwrap();
+    let account = &simulation.machine.accounts()["anna"];
+    assert!(account.ssh_keys.is_empty() && !account.allows_files, "{account:?}");
+}
+
+#[test]
 fn account_outlives_store_and_needs_adoption() {
     let mut simulation = Simulation::new(5);
     simulation.machine = with_anna(json!({})).machine.fork(Arc::new(simulation.clock.clone()));

@@ -4,6 +4,7 @@ use std::time::Duration;
 
 use hearth_backends::BackendError;
 use hearth_meta::Time;
+use hearth_meta::labels::PAUSED_UNTIL;
 use hearth_simulation::settle::key;
 use hearth_simulation::{Fault, Operation};
 use serde_json::{Value, json};
@@ -12,6 +13,7 @@ use crate::manifests::object;
 use crate::simulation::Simulation;
 
 const PHONE: &str = "hSDwCYkwp1R0i33ctD73Wg2/Og0mOBr066SpjqqbTmo=";
+const TABLET: &str = "3p7bfXt9wbTTW2HC7OQ1Nz+DQ8hbeGdNrfx+FG+IK08=";
 const MOMENT: Duration = Duration::from_secs(5);
 const MINUTE: Duration = Duration::from_secs(61);
 
@@ -71,6 +73,96 @@ fn device_connects_only_while_its_person_is_enabled() {
     assert!(connects(&mut simulation));
     simulation.delete("RemoteDevice", "anna/phone");
     assert!(!connects(&mut simulation));
+}
+
+/// An object of Anna, with a pause and a finalizer of her own.
+fn held(kind: &str, name: &str, spec: &Value) -> Value {
+    let mut object = object(kind, name, spec);
+    object["metadata"]["namespace"] = "anna".into();
+    object["metadata"]["annotations"] = json!({ PAUSED_UNTIL: "2999-01-01T00:00:00Z" });
+    object["metadata"]["finalizers"] = json!(["anna.example/stay"]);
+    object
+}
+
+/// That of `system` pauses everything.
+fn pause_namespace(simulation: &mut Simulation, name: &str, is_paused: bool) {
+    let until = if is_paused { "2999-01-01T00:00:00Z" } else { "2001-01-01T00:00:00Z" };
+    let metadata = json!({ "name": name, "annotations": { PAUSED_UNTIL: until } });
+    simulation.apply(&json!({ "apiVersion": "v1", "kind": "Namespace", "metadata": metadata }));
+}
+
+/// Anna's phone is held, and both it and Ben's tablet are connected.
+fn with_two_devices(seed: u64) -> Simulation {
+    let mut simulation = home(seed);
+    simulation.apply(&object("User", "ben", &json!({})));
+    turn_on(&mut simulation, &json!({}));
+    simulation.apply(&held("RemoteDevice", "phone", &json!({ "publicKey": PHONE })));
+    let mut tablet = object("RemoteDevice", "tablet", &json!({ "publicKey": TABLET }));
+    tablet["metadata"]["namespace"] = "ben".into();
+    simulation.apply(&tablet);
+    assert_eq!(connected(&mut simulation), [true, true]);
+    simulation.wait(MOMENT).unwrap();
+    simulation
+}
+
+/// Whether the tunnel accepts the phone and the tablet, a moment from now.
+fn connected(simulation: &mut Simulation) -> [bool; 2] {
+    simulation.wait(MOMENT).unwrap();
+    [PHONE, TABLET].map(|key| simulation.machine.connect_device(key))
+}
+
+#[test]
+fn paused_device_holds_back_no_revocation() {
+    let mut simulation = with_two_devices(108);
+    pause_namespace(&mut simulation, "system", true);
+    simulation.delete("RemoteDevice", "anna/phone");
+    assert_eq!(connected(&mut simulation), [false, true]);
+    simulation.apply(&object("User", "ben", &json!({ "enabled": false })));
+    assert_eq!(connected(&mut simulation), [false, false]);
+}
+
+#[test]
+fn devices_leave_a_tunnel_that_a_pause_keeps() {
+    let mut simulation = with_two_devices(109);
+    pause_namespace(&mut simulation, "system", true);
+    simulation.apply(&object("RemoteAccess", "home", &json!({ "tailscale": {} })));
+    assert_eq!(connected(&mut simulation), [false, false]);
+    assert!(simulation.machine.change_remote(|remote| remote.tunnel.is_some()));
+}
+
+#[test]
+fn member_cannot_hold_up_their_removal() {
+    let mut simulation = with_two_devices(110);
+    simulation.apply(&held(
+        "NotificationChannel",
+        "news",
+        &json!({ "ntfy": { "url": "https://ntfy.example.org/anna" } }),
+    ));
+    pause_namespace(&mut simulation, "anna", true);
+    pause_namespace(&mut simulation, "system", true);
+    simulation.delete("User", "/anna");
+    assert_eq!(connected(&mut simulation), [false, true]);
+    assert!(!simulation.machine.accounts()["anna"].is_enabled);
+    assert!(simulation.store().get(&key("RemoteDevice", "anna/phone")).unwrap().is_terminating());
+    pause_namespace(&mut simulation, "system", false);
+    simulation.wait(3 * MINUTE).unwrap();
+    assert_eq!(simulation.store().get(&key("User", "/anna")).map(|it| it.status().clone()), None);
+}
+
+/// A new session sends every copy again, and together these are larger than a request may be.
+#[test]
+fn long_large_objects_do_not_keep_a_person_enabled() {
+    let mut simulation = with_two_devices(111);
+    for number in 0..12 {
+        let mut share = held("Share", &format!("anna-large-{number}"), &json!({ "folder": "files" }));
+        share["metadata"]["annotations"]["hearth.dev/note"] = "a".repeat(3_000_000).into();
+        simulation.apply(&share);
+    }
+    simulation.crash();
+    simulation.start();
+    simulation.apply(&object("User", "anna", &json!({ "enabled": false })));
+    simulation.wait(MINUTE).unwrap();
+    assert_eq!(connected(&mut simulation), [false, true]);
 }
 
 #[test]

@@ -119,6 +119,22 @@ fn paused_share_revokes_rights_but_grants_none() {
 }
 
 #[test]
+fn waiting_right_holds_back_no_revocation() {
+    let (mut simulation, mut paused) = (sharing(), films());
+    paused["metadata"]["annotations"][PAUSED_UNTIL] =
+        json!(simulation.store().clock().now() + Duration::from_secs(3600));
+    let rights = |simulation: &mut Simulation| {
+        simulation.wait(Duration::from_secs(5)).unwrap();
+        ["anna", "ben"].map(|user| simulation.machine.connect_to_share("films", user))
+    };
+    simulation.apply(&with(paused, &json!({ "read": [], "write": ["anna", "ben"] })));
+    simulation.apply(&object("User", "anna", &json!({ "enabled": false })));
+    assert_eq!(rights(&mut simulation), [None, READS]);
+    simulation.delete("Share", "films");
+    assert_eq!(rights(&mut simulation), [None, None]);
+}
+
+#[test]
 fn deleted_or_enforced_share_is_repaired() {
     let mut simulation = sharing();
     simulation.machine.delete_share("films");

@@ -17,6 +17,7 @@ use super::copy::{copy_of, is_run_by_agent, list_mirrored};
 use super::events::is_agents_own;
 use super::messages::{APPLY, Applied, Changes, Copies};
 use super::{Mirror, store_error};
+use crate::MAX_BODY_BYTES;
 
 /// What one session has sent. All keys are UIDs.
 pub(super) struct Delivery<'a> {
@@ -54,12 +55,14 @@ impl<'a> Delivery<'a> {
         let store = &self.mirror.store;
         let version = store.resource_version();
         let objects = list_mirrored(store);
-        let changes = Changes {
-            lineage: store.lineage().to_owned(),
-            deletions: self.find_deletions(&objects).await?,
-            copies: objects.iter().filter_map(|object| self.changed_copy(object)).collect(),
-        };
-        if !changes.copies.is_empty() || !changes.deletions.is_empty() {
+        let mut deletions = self.find_deletions(&objects).await?;
+        let copies = objects.iter().filter_map(|object| self.changed_copy(object)).collect();
+        for copies in split_into_requests(copies) {
+            let deletions = std::mem::take(&mut deletions);
+            let changes = Changes { lineage: store.lineage().to_owned(), deletions, copies };
+            if changes.copies.is_empty() && changes.deletions.is_empty() {
+                continue;
+            }
             let applied: Applied = self.mirror.call(APPLY, &changes).await?;
             for copy in &changes.copies {
                 self.record_result(copy, applied.rejected.get(copy.uid())).await;
@@ -144,6 +147,23 @@ impl<'a> Delivery<'a> {
         }
         Ok(())
     }
+}
+
+/// At least one part, each small enough for a request. Otherwise the large objects of one member would keep every change
+/// from the agent, also the one that disables them.
+fn split_into_requests(copies: Vec<Object>) -> Vec<Vec<Object>> {
+    let (mut parts, mut part, mut bytes) = (Vec::new(), Vec::new(), 0);
+    for copy in copies {
+        let size = serde_json::to_vec(&copy).map_or(0, |text| text.len());
+        if bytes + size > MAX_BODY_BYTES / 2 {
+            parts.push(std::mem::take(&mut part));
+            bytes = 0;
+        }
+        bytes += size;
+        part.push(copy);
+    }
+    parts.push(part);
+    parts
 }
 
 /// The finalizer with which an object that is being deleted waits for the agent.

@@ -89,13 +89,15 @@ impl Mirror {
         changes.copies.iter().try_for_each(|copy| self.check_age(copy, changes))?;
         let version = self.store.resource_version();
         self.delete_all(changes.deletions.iter().filter_map(|uid| self.store.by_uid(uid)).collect()).await?;
-        let new = changes.copies.iter().filter(|copy| self.store.get(&copy.key()).is_none()).count();
-        if self.store.all().len() + new > MAX_COPIES {
-            return Err(BackendError::Rejected(format!("the agent keeps at most {MAX_COPIES} objects")));
-        }
+        let room = MAX_COPIES.saturating_sub(self.store.all().len());
+        let (copies, excess) =
+            split_off_excess(&changes.copies, room, |copy| self.store.get(&copy.key()).is_none());
         let mut applied = Applied::default();
+        let refusal =
+            |copy: &Object| (copy.uid().to_owned(), format!("the agent keeps at most {MAX_COPIES} objects"));
+        applied.rejected.extend(excess.into_iter().map(refusal));
         // Namespaces come first. The writes of each group share a commit.
-        for group in changes.copies.chunk_by(|one, next| is_namespace(one) == is_namespace(next)) {
+        for group in copies.chunk_by(|one, next| is_namespace(one) == is_namespace(next)) {
             let results = join_all(group.iter().map(|copy| self.save(copy, &changes.lineage))).await;
             for (copy, result) in group.iter().zip(results) {
                 match result {
@@ -250,6 +252,12 @@ impl Mirror {
     }
 }
 
+/// Separates the new copies for which there is no room. The others are still saved: one of them may disable a person.
+fn split_off_excess<T>(copies: &[T], room: usize, is_new: impl Fn(&T) -> bool) -> (Vec<&T>, Vec<&T>) {
+    let mut places = 0..room;
+    copies.iter().partition(|copy| !is_new(copy) || places.next().is_some())
+}
+
 pub(super) fn references(copies: &[Arc<Object>]) -> Copies {
     copies.iter().map(|copy| (copy.uid().to_owned(), copy.key().reference())).collect()
 }
@@ -276,4 +284,13 @@ fn is_plain_name(name: &str) -> bool {
 
 fn options() -> WriteOptions {
     WriteOptions { actor: "server".into(), source: "mirror".into(), dry_run: false }
+}
+
+#[cfg(test)]
+mod tests {
+    #[test]
+    fn full_agent_still_takes_changes_of_its_copies() {
+        let (saved, excess) = super::split_off_excess(&["new 1", "new 2", "anna"], 1, |name| *name != "anna");
+        assert_eq!((saved, excess), (vec![&"new 1", &"anna"], vec![&"new 2"]));
+    }
 }
