@@ -13,6 +13,14 @@ use crate::object::Key;
 
 /// The access of one caller.
 pub trait CallerAccess: Send + Sync {
+    /// Checks that nothing but the right to it is missing to create an object of this kind.
+    ///
+    /// # Errors
+    /// One sentence that says what the caller has to do first.
+    fn check_creation(&self, _kind: &KindInfo) -> Result<(), String> {
+        Ok(())
+    }
+
     /// Whether the caller may know that an object exists.
     fn can_see(&self, kind: &KindInfo, key: &Key) -> bool;
 

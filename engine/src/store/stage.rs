@@ -117,6 +117,9 @@ impl<'a> Stage<'a> {
 
     fn create(&mut self, mut object: Object, options: &WriteOptions) -> Result<Arc<Object>, WriteError> {
         let kind = self.kind(&object.kind)?;
+        if let Some(caller) = &self.caller {
+            caller.check_creation(kind).map_err(WriteError::Forbidden)?;
+        }
         if object.metadata.name.is_none() && object.metadata.generate_name.is_some() {
             self.generate_name(&mut object);
         }

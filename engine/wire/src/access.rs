@@ -187,6 +187,8 @@ pub struct Caller {
     pub extra: Vec<(&'static str, Vec<String>)>,
     /// Cancelled when the access is revoked; ends open watches.
     pub revoked: CancellationToken,
+    /// Kinds that the caller may not create whatever their grants, each with what they have to do first.
+    pub withheld_kinds: &'static [(&'static str, &'static str)],
 }
 
 impl Caller {
@@ -200,6 +202,7 @@ impl Caller {
             groups: vec!["system:authenticated".to_owned()],
             extra: Vec::new(),
             revoked: CancellationToken::new(),
+            withheld_kinds: &[],
         }
     }
 
@@ -224,6 +227,13 @@ impl Caller {
     /// The missing right.
     pub fn check(&self, request: &AccessRequest) -> Result<(), ApiError> {
         if self.is_allowed(request) { Ok(()) } else { Err(self.denied(request)) }
+    }
+
+    /// # Errors
+    /// What the caller has to do first, if the kind is among the withheld ones.
+    pub fn check_creation(&self, kind: &str) -> Result<(), String> {
+        let withheld = self.withheld_kinds.iter().find(|(name, _)| *name == kind);
+        withheld.map_or(Ok(()), |(_, reason)| Err((*reason).to_owned()))
     }
 
     /// The reason of a denial, as in Kubernetes.
@@ -350,6 +360,10 @@ impl<S> Access<S> {
 struct CallerScope(Caller);
 
 impl CallerAccess for CallerScope {
+    fn check_creation(&self, kind: &KindInfo) -> Result<(), String> {
+        self.0.check_creation(kind.kind)
+    }
+
     fn can_see(&self, kind: &KindInfo, key: &Key) -> bool {
         self.0.is_allowed(&AccessRequest::for_kind("get", kind, &key.namespace, &key.name))
     }

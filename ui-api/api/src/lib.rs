@@ -27,6 +27,7 @@ pub mod storage;
 pub mod update;
 pub mod usage;
 pub mod versions;
+pub mod ways_in;
 
 /// The answer of an endpoint that lists something.
 #[derive(Debug, Serialize, Deserialize)]

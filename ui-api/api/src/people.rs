@@ -5,6 +5,8 @@ use hearth_meta::schema_types::DateTime;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
 
+use crate::ways_in::WayIn;
+
 pub const SECOND_FACTOR_PATH: &str = "/hearth/v1/account/second-factor";
 /// The field of a sign-in for the code. A refusal names it as its cause if the code is missing.
 pub const SECOND_FACTOR_FIELD: &str = "secondFactor";
@@ -142,4 +144,14 @@ pub struct InviteLink {
     pub url_by_address: Option<String>,
     #[schemars(with = "DateTime")]
     pub expires_at: Time,
+    /// The person's ways in that the new password will not end.
+    #[serde(default, skip_serializing_if = "Vec::is_empty")]
+    pub lasting: Vec<WayIn>,
+}
+
+/// `POST /hearth/v1/account/confirmation`
+#[derive(Serialize, Deserialize, JsonSchema)]
+pub struct Confirmation {
+    /// For the header `Hearth-Confirmation` of one request of the same session.
+    pub confirmation: String,
 }

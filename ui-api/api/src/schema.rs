@@ -72,6 +72,7 @@ pub fn schemas() -> Value {
     responses.subschema_for::<oidc::OidcCode>();
     responses.subschema_for::<overview::Overview>();
     responses.subschema_for::<people::Account>();
+    responses.subschema_for::<people::Confirmation>();
     responses.subschema_for::<people::Identity>();
     responses.subschema_for::<people::InviteLink>();
     responses.subschema_for::<people::ListedPerson>();

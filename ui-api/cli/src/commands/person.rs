@@ -1,7 +1,8 @@
-//! `hearth person`: invites people, and sets up the caller's second factor. All other changes are changes of their User.
+//! `hearth person`: invites people, shows and ends their access, and sets up the caller's second factor. All other
+//! changes are changes of their User.
 
 use clap::{Args, Subcommand, ValueEnum};
-use hearth_api::people::{NewSecondFactor, SECOND_FACTOR_PATH, SecondFactorSecret};
+use hearth_api::people::{InviteLink, NewSecondFactor, SECOND_FACTOR_PATH, SecondFactorSecret};
 use http::Method;
 use serde_json::json;
 
@@ -9,12 +10,14 @@ use crate::client::{Client, JSON, parse_answer};
 use crate::exit::{Exit, Failure, Outcome};
 use crate::output::{Output, prompt};
 
+mod access;
+
 const USERS: &str = "/apis/hearth.dev/v1/users";
 
-/// Invite people, or set up your second factor.
+/// Invite people, see how they get in, or set up your second factor.
 #[derive(Debug, Args)]
 #[command(
-    after_help = "Examples:\n  hearth person invite ben\n  hearth person invite ana --role admin --display-name Ana\n  hearth person second-factor\n\nPeople are Users:\n  hearth get users\n  hearth edit user/ben\n  hearth delete user/ben"
+    after_help = "Examples:\n  hearth person invite ben\n  hearth person invite ana --role admin --display-name Ana\n  hearth person access ben\n  hearth person revoke ben Device/phone\n  hearth person second-factor\n\nPeople are Users:\n  hearth get users\n  hearth edit user/ben\n  hearth delete user/ben"
 )]
 pub(super) struct Person {
     #[command(subcommand)]
@@ -24,6 +27,8 @@ pub(super) struct Person {
 #[derive(Debug, Subcommand)]
 enum PersonCommand {
     Invite(Invite),
+    Access(access::Access),
+    Revoke(access::Revoke),
     SecondFactor(SecondFactor),
 }
 
@@ -42,7 +47,8 @@ struct SecondFactor {
 
 /// Add a person if they are new, and print a link with which they choose their password.
 ///
-/// The link also helps somebody who forgot their password. It replaces their earlier link.
+/// The link also helps somebody who forgot their password. It replaces their earlier link. Their devices, SSH keys and
+/// tokens keep working, and are listed.
 #[derive(Debug, Args)]
 struct Invite {
     /// Name of the account, in lower case.
@@ -65,6 +71,8 @@ enum Role {
 pub(super) async fn run(args: Person, client: &Client, out: &Output) -> Outcome {
     match args.command {
         PersonCommand::Invite(invite) => print_link(invite, client, out).await,
+        PersonCommand::Access(args) => access::show(&args, client, out).await,
+        PersonCommand::Revoke(args) => access::revoke(&args, client, out).await,
         PersonCommand::SecondFactor(SecondFactor { remove: false, .. }) => {
             add_second_factor(client, out).await
         }
@@ -112,6 +120,7 @@ async fn print_link(invite: Invite, client: &Client, out: &Output) -> Outcome {
     if let Some(url) = link["urlByAddress"].as_str() {
         out.note(&format!("If their device does not find that name: {url}"));
     }
+    access::mention_lasting(name, &parse_answer::<InviteLink>(&link)?.lasting, out);
     Ok(Exit::Done)
 }
 

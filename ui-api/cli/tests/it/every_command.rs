@@ -87,6 +87,8 @@ const EXAMPLES: &[(&str, &str)] = &[
     #[cfg(feature = "simulation")]
     ("test DIR/photos.yaml", "/cases/0/passed"),
     ("person invite anna", "/url"),
+    ("person access anna", "/items/0/kind"),
+    ("person revoke anna --lasting --dry-run", "/dryRun"),
     ("disk", "/items"),
     ("disk list", "/drives/0/device"),
     ("disk erase spare /dev/sdc --dry-run", "/drives/0/serial"),

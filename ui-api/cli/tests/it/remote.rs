@@ -31,3 +31,27 @@ async fn remote_turns_each_network_on_and_off_by_itself() {
         assert!(output.exit == exit && text.contains(expected), "{line}: {output:?}");
     }
 }
+
+#[tokio::test(flavor = "multi_thread")]
+async fn new_link_names_devices_and_how_to_remove_them() {
+    let server = FullServer::start().await;
+    for (line, exit, expected) in [
+        ("person invite ben", Exit::Done, "#invite="),
+        ("wait user/ben", Exit::Done, ""),
+        ("remote on", Exit::Done, ""),
+        ("remote add phone -n ben --no-wait", Exit::Done, ""),
+        ("token create script --user ben --role member -n ben", Exit::Done, ""),
+        ("person invite ben", Exit::Done, "Device/phone (phone)\n  Token/script (script)\nIf somebody else"),
+        ("person revoke ben shares/current", Exit::NotFound, "that can be removed"),
+        ("person revoke ben --lasting --dry-run", Exit::Done, "Device/phone removed (dry run)"),
+        ("person access ben", Exit::Done, "Token/script"),
+        ("person revoke ben --lasting", Exit::Done, "Token/script removed\nDevice/phone removed\n"),
+        ("person revoke ben token/script", Exit::NotFound, "that can be removed"),
+        ("person revoke ben invitation/current", Exit::Done, "Invitation/current removed"),
+        ("person access eve", Exit::NotFound, "eve"),
+    ] {
+        let output = server.run(&line.split(' ').collect::<Vec<_>>()).await;
+        let text = format!("{}{}", output.stdout, output.stderr);
+        assert!(output.exit == exit && text.contains(expected), "{line}: {output:?}");
+    }
+}

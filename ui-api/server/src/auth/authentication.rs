@@ -222,6 +222,7 @@ fn impersonate(tokens: &Tokens, caller: Caller, headers: &HeaderMap) -> Result<C
         impersonator: Some(caller.audit_name()),
         source: caller.source,
         revoked: caller.revoked,
+        withheld_kinds: caller.withheld_kinds,
         ..other
     })
 }

@@ -29,6 +29,7 @@ pub(crate) mod discovery;
 pub(crate) mod authorization;
 pub(crate) mod exchange;
 pub(crate) mod claims;
+pub(crate) mod sign_ins;
 mod grants;
 mod keys;
 mod state_file;

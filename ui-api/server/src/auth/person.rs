@@ -71,6 +71,21 @@ pub(crate) fn uid_of_token(store: &Store, token: &Object) -> Option<String> {
     token.annotation(USER_UID).map(str::to_owned).or_else(by_name)
 }
 
+/// The UIDs of the Users with whom a Token ends. One that works only in the namespace of a person is also theirs, whatever
+/// name it was given.
+pub(crate) fn holders_of_token(store: &Store, token: &Object) -> impl Iterator<Item = String> {
+    let by_namespace = || {
+        let [namespace] = token.spec()["namespaces"].as_array()?.as_slice() else { return None };
+        Some(store.get(&Key::of::<User>("", namespace.as_str()?))?.uid().to_owned())
+    };
+    uid_of_token(store, token).into_iter().chain(by_namespace())
+}
+
+/// Whether a Token is that of a disabled or deleted person.
+pub(crate) fn has_lost_its_person(store: &Store, token: &Object) -> bool {
+    holders_of_token(store, token).any(|uid| Person::find_by_uid(store, &uid).is_none())
+}
+
 /// The UID of the User to whom the caller's token is bound.
 pub(crate) fn uid_of_caller(caller: &Caller) -> Option<&str> {
     super::tokens::attribute(caller, USER_UID).first().map(String::as_str)

@@ -31,6 +31,12 @@ const SESSION_LIFETIME: Duration = Duration::from_secs(90 * 24 * 60 * 60);
 const MAX_SESSIONS: usize = 50;
 /// Annotation on a Token: it is the session of this browser or program.
 const BROWSER: &str = "hearth.dev/browser";
+const COMMAND_LINE: &str = "Command line";
+/// What lets its holder in after the session has ended. So a browser, which may be unattended, must confirm the password.
+pub(crate) const NEEDS_PASSWORD: &[(&str, &str)] = &[(
+    "RemoteDevice",
+    "a browser needs your password to add a device; add it under Away from home, or with `hearth remote add`",
+)];
 
 /// Whose session it is.
 #[derive(Clone, Copy)]
@@ -71,7 +77,7 @@ async fn create(
     let sha256 = hash_token(token);
     // Neither is a source of users' requests, which a nearly full disk refuses.
     let (prefix, source) = if browser.is_some() { ("browser", "dashboard") } else { ("login", "login") };
-    let mut annotations = json!({ BROWSER: browser.unwrap_or("Command line") });
+    let mut annotations = json!({ BROWSER: browser.unwrap_or(COMMAND_LINE) });
     let (user, role, namespaces) = match holder {
         Holder::Admin(name) => (name, hearth_kinds::Role::Admin, Vec::new()),
         Holder::Person(person) => {
@@ -136,6 +142,16 @@ pub(crate) fn browser_name(headers: &HeaderMap) -> String {
 
 pub(crate) fn is_session(token: &Object) -> bool {
     token.annotation(BROWSER).is_some()
+}
+
+/// The browser or program of a session.
+pub(crate) fn name_of(token: &Object) -> Option<&str> {
+    token.annotation(BROWSER)
+}
+
+/// The Token decides, since a request can also send a browser's session as a bearer token.
+pub(crate) fn is_of_browser(token: &Object) -> bool {
+    name_of(token).is_some_and(|name| name != COMMAND_LINE)
 }
 
 /// The most recently used one comes first.

@@ -3,7 +3,8 @@
 //! - `passwords`: checks and sets passwords, which only the machine's accounts have; `throttle` slows guessing.
 //! - `setup`: the first admin, or with `setup_restore` a home from a backup; `invites`, `recovery`: choosing a password without knowing the old one.
 //! - `passkeys`, `webauthn`: signing in without a password. `second_factor`, `totp`: a code beside the password.
-//! - `account`: the caller and their account.
+//! - `account`: the caller and their account. `confirmation`: their password, entered again for one request.
+//! - `ways_in`: the list of all that lets a person in.
 //! - `records`: the hashes of codes and the public keys; `codes`: codes that people type.
 //!
 //! Each way in ends with a session, see [`sessions`](super::sessions).
@@ -21,7 +22,7 @@ use axum::http::{Extensions, HeaderMap, StatusCode};
 use axum::response::{IntoResponse, Response};
 use hearth_backends::{Accounts, Backends, Repositories};
 use hearth_engine::store::{EventKind, NewEvent};
-use hearth_engine::{Store, WriteError};
+use hearth_engine::{Object, Store, WriteError};
 use hearth_wire::ApiError;
 use links::{DashboardAddress, SignInLinks};
 use serde::de::DeserializeOwned;
@@ -30,12 +31,12 @@ use tokio::sync::Mutex;
 
 use super::browser;
 use super::limits::{FromInternet, Peer};
-use super::person::Person;
 use super::sessions::other_origin;
 use crate::certificates::web_authority::WebAuthority;
 
 pub(crate) mod account;
 mod codes;
+pub(crate) mod confirmation;
 pub(crate) mod invites;
 pub(crate) mod links;
 pub(crate) mod passkeys;
@@ -47,6 +48,7 @@ pub(crate) mod setup;
 pub(crate) mod setup_restore;
 mod throttle;
 mod totp;
+pub(crate) mod ways_in;
 mod webauthn;
 
 /// Enough for the SSH keys of a person.
@@ -103,7 +105,7 @@ impl SignInState {
     }
 
     /// Credentials are no objects, so the history does not show their changes.
-    async fn emit(&self, person: &Person, reason: &str, message: String) {
+    async fn emit(&self, person: &Object, reason: &str, message: String) {
         let event = NewEvent {
             about: person.key().reference(),
             uid: person.uid().to_owned(),

@@ -203,14 +203,16 @@ impl Tokens {
         }
         let (store, options) = (&self.inner.store, WriteOptions::controller("tokens"));
         for token in store.list(&Query::of::<Token>()).items {
-            let Some(uid) = person::uid_of_token(store, &token).filter(|_| !token.is_terminating()) else {
+            if token.is_terminating() {
                 continue;
-            };
-            if Person::find_by_uid(store, &uid).is_none() {
+            }
+            if person::has_lost_its_person(store, &token) {
                 if let Err(error) = sessions::remove_object(store, &token, &options).await {
                     tracing::warn!(?error, "cannot delete the token of a disabled or deleted person");
                 }
-            } else if token.annotation(USER_UID).is_none() {
+            } else if token.annotation(USER_UID).is_none()
+                && let Some(uid) = person::uid_of_token(store, &token)
+            {
                 let key = token.key();
                 let bind = move |old: &Object| {
                     let mut new = old.clone();

@@ -27,6 +27,11 @@ pub(super) async fn create_token(
 ) -> Result<Response, ApiError> {
     let Json(JoinTokenRequest { remote }) =
         Json::from_bytes(&body).map_err(|error| ApiError::bad_request(error.body_text()))?;
+    if remote {
+        // The token contains the key of a new device.
+        let checked = access.caller().check_creation("RemoteDevice");
+        checked.map_err(|reason| ApiError::new(StatusCode::FORBIDDEN, "Forbidden", reason))?;
+    }
     let state = access.state();
     let (links, machine) =
         state.links.as_ref().zip(state.machine.as_ref()).ok_or_else(ApiError::path_not_found)?;

@@ -25,7 +25,8 @@ use crate::auth::authentication::{self, Authenticator};
 use crate::auth::oidc::{self, Provider};
 use crate::auth::sessions;
 use crate::auth::sign_in::{
-    SignInState, account, invites, links, passkeys, passwords, recovery, second_factor, setup, setup_restore,
+    SignInState, account, confirmation, invites, links, passkeys, passwords, recovery, second_factor, setup,
+    setup_restore, ways_in,
 };
 use crate::auth::tickets::{self, Tickets};
 use crate::certificates::web_authority::{self, WebAuthority};
@@ -77,7 +78,7 @@ pub(super) fn router(
         .with_state(authorizer.clone())
         // A part of objects that the caller may not read.
         .route(shares::SHARED_PATH, get(shares::list_shared).with_state(store.clone()))
-        .merge(account_endpoints().with_state(sign_in))
+        .merge(account_endpoints().layer(Extension(authenticator.oidc.clone())).with_state(sign_in.clone()))
         .merge(probes)
         .merge(multi_watch)
         .fallback_service(hearth_wire::router(api));
@@ -93,6 +94,7 @@ pub(super) fn router(
         .route("/hearth/oidc/codes", post(oidc::authorization::create_code).with_state(provider.clone()))
         .layer(from_fn_with_state(Refusals::new(store.clone()), refusals::record))
         .layer(from_fn_with_state(store, pause_warnings::add))
+        .layer(map_request_with_state(sign_in, confirmation::redeem))
         .layer(from_fn_with_state(authenticator, authentication::authenticate))
         .layer(map_request_with_state(tickets, tickets::redeem))
         .merge(own_authentication)
@@ -259,6 +261,7 @@ fn account_endpoints() -> Router<SignInState> {
             get(account::show).patch(account::change).post(setup::create_own_account),
         )
         .route("/hearth/v1/account/password", post(passwords::change))
+        .route("/hearth/v1/account/confirmation", post(confirmation::create))
         .route("/hearth/v1/account/recovery-code", post(recovery::replace))
         .route("/hearth/v1/account/second-factor", post(second_factor::add))
         .route("/hearth/v1/account/second-factor/secret", post(second_factor::propose))
@@ -270,4 +273,6 @@ fn account_endpoints() -> Router<SignInState> {
         .route("/hearth/v1/sessions/{id}", delete(sessions::end))
         .route("/hearth/v1/sign-in-links", post(links::create))
         .route("/hearth/v1/users/{name}/invite", post(invites::create))
+        .route("/hearth/v1/users/{name}/access", get(ways_in::list))
+        .route("/hearth/v1/users/{name}/access/{kind}/{id}", delete(ways_in::remove))
 }

@@ -361,6 +361,21 @@ async fn disabling_a_person_ends_their_refresh_for_good() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn sign_in_is_listed_for_its_person_and_ends_alone() {
+    let home = Home::start().await;
+    let (first, second) = (home.sign_in().await, home.sign_in().await);
+    let ben = add_person(&home.server, "ben").await;
+    assert!(!ben.get("/hearth/v1/users/ben/access").await.text.contains("AppSignIn"));
+    let listed = ok(home.anna.get("/hearth/v1/users/anna/access").await);
+    let grant = listed["items"].as_array().unwrap().iter().find(|way| way["kind"] == "AppSignIn").unwrap();
+    assert_eq!(grant["name"], "diary");
+    let path = |person: &str| format!("/hearth/v1/users/{person}/access/AppSignIn/{}", text(grant, "id"));
+    assert_eq!(ben.send(Method::DELETE, &path("ben"), &[], "").await.code, 404);
+    ok(home.anna.send(Method::DELETE, &path("anna"), &[], "").await);
+    assert_eq!([home.accepts(&first).await, home.accepts(&second).await], [[false; 2], [true; 2]]);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn public_client_needs_pkce_and_rotates_refresh_tokens() {
     let mut home = Home::start().await;
     home.diary = ok(enable(&home.server, "diary", json!({ "public": true })).await);

@@ -25,6 +25,7 @@ mod internet;
 mod personal;
 mod second_factor;
 mod versions;
+mod ways_in;
 mod erase;
 
 const USERS: &str = "/apis/hearth.dev/v1/users";

@@ -31,7 +31,7 @@ pub(super) struct Grant {
     /// The number of the current refresh token.
     pub(super) generation: i64,
     /// In seconds since 1970.
-    created_at: i64,
+    pub(super) created_at: i64,
     key: String,
 }
 
@@ -82,6 +82,10 @@ impl Grants {
         let grant = self.grants.iter().find(|grant| grant.id == id)?;
         let is_signed = grant.token(purpose, number).as_bytes().ct_eq(token.as_bytes());
         bool::from(is_signed).then(|| (grant.clone(), number))
+    }
+
+    pub(super) fn iter(&self) -> impl Iterator<Item = &Grant> {
+        self.grants.iter()
     }
 
     /// Adds a grant, or replaces the one with its ID.

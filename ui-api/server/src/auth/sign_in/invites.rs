@@ -15,7 +15,7 @@ use serde::Deserialize;
 
 use super::links::DashboardAddress;
 use super::records::Invite;
-use super::{Form, SignInState, internal, passwords, run_to_end, second_factor, uncached};
+use super::{Form, SignInState, internal, passwords, run_to_end, second_factor, uncached, ways_in};
 use crate::auth::person::{self, Person};
 use crate::auth::sessions::timestamp_after;
 use crate::credentials::{generate_token, hash_token};
@@ -48,7 +48,8 @@ pub(crate) async fn create(
         Some(by_name) => (link(by_name), Some(by_address)),
         None => (by_address, None),
     };
-    let body = InviteLink { url, url_by_address, expires_at: expires_at.clone() };
+    let lasting = ways_in::list_lasting(&state, &person);
+    let body = InviteLink { url, url_by_address, expires_at: expires_at.clone(), lasting };
     let invite = Invite {
         sha256: code.sha256,
         expires_at,
@@ -94,14 +95,14 @@ pub(crate) async fn accept(
     .await
 }
 
-fn invited_person(state: &SignInState, code: &str) -> Result<Person, ApiError> {
-    let (hash, now) = (hash_token(code), state.store.clock().now());
+pub(super) fn is_valid(state: &SignInState, invite: &Invite) -> bool {
     let is_admin = |uid: &str| Person::find_by_uid(&state.store, uid).is_some_and(|person| person.is_admin());
-    let is_valid = |invite: &Invite| {
-        invite.sha256 == hash
-            && invite.expires_at.0 > now
-            && invite.created_by.as_deref().is_none_or(is_admin)
-    };
+    invite.expires_at.0 > state.store.clock().now() && invite.created_by.as_deref().is_none_or(is_admin)
+}
+
+fn invited_person(state: &SignInState, code: &str) -> Result<Person, ApiError> {
+    let hash = hash_token(code);
+    let is_valid = |invite: &Invite| invite.sha256 == hash && is_valid(state, invite);
     let records = state.records.load()?;
     let found = records.people.iter().find(|(_, record)| record.invite.as_ref().is_some_and(is_valid));
     found.and_then(|(uid, _)| Person::find_by_uid(&state.store, uid)).ok_or_else(|| {

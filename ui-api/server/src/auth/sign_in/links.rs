@@ -158,5 +158,5 @@ pub(super) async fn exchange(
             .await;
     };
     let person = Person::find_by_uid(&state.store, uid).ok_or_else(expired)?;
-    passwords::start_session(state, visitor, &person, None).await
+    passwords::start_session(state, visitor, &person).await
 }

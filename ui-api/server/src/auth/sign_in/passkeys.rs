@@ -124,5 +124,5 @@ pub(crate) async fn sign_in(
     let passkey = passkeys.iter().find(|passkey| passkey.id == assertion.id).ok_or_else(wrong)?;
     let challenge = passkey.verify(&assertion.ceremony, &assertion.signature).ok_or_else(wrong)?;
     state.challenges.take(&challenge, SIGN_IN, state.store.clock().elapsed()).ok_or_else(wrong)?;
-    passwords::start_session(&state, &visitor, &person, None).await
+    passwords::start_session(&state, &visitor, &person).await
 }

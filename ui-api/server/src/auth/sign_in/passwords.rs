@@ -14,14 +14,14 @@ use hearth_meta::Time;
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
 use hearth_wire::{ApiError, Caller};
 use serde::Deserialize;
-use serde_json::json;
+use serde_json::{Value, json};
 use tokio::sync::MutexGuard;
 
 use super::throttle::Attempt;
 use super::totp::Totp;
 use super::{
     Form, SignInState, Visitor, account, codes, internal, invalid, links, run_to_end, second_factor, setup,
-    unavailable, uncached,
+    unavailable, uncached, ways_in,
 };
 use crate::auth::person::Person;
 use crate::auth::sessions::{self, Holder};
@@ -87,7 +87,7 @@ pub(crate) async fn sign_in(
             SessionRequest::Link { code } => links::exchange(&state, &visitor, &code).await,
             SessionRequest::Password(request) => {
                 let (person, _lock) = authenticate(&state, &visitor, &request).await?;
-                start_session(&state, &visitor, &person, None).await
+                start_session(&state, &visitor, &person).await
             }
         }
     })
@@ -184,10 +184,19 @@ pub(super) async fn start_session(
     state: &SignInState,
     visitor: &Visitor,
     person: &Person,
-    recovery_code: Option<String>,
+) -> Result<Response, ApiError> {
+    start_session_with(state, visitor, person, json!({ "recoveryCode": null })).await
+}
+
+async fn start_session_with(
+    state: &SignInState,
+    visitor: &Visitor,
+    person: &Person,
+    mut body: Value,
 ) -> Result<Response, ApiError> {
     let device = generate_token().map_err(internal)?;
-    let body = json!({ "device": device.token, "name": person.name(), "recoveryCode": recovery_code });
+    body["device"] = device.token.into();
+    body["name"] = person.name().into();
     let response = sessions::start_for_browser(&state.store, Holder::Person(person), visitor, body).await?;
     record_sign_in(state, person, Some(device.sha256)).await;
     Ok(response)
@@ -235,8 +244,9 @@ pub(crate) async fn change(
 
 /// Sets a password without the old one, and signs the browser in. The caller holds the credential lock.
 ///
-/// Somebody else may have had the account, so sessions, passkeys and the second factor end. The invitation and the recovery code are
-/// replaced last: after a failure or a crash, the person tries again with the same one.
+/// Somebody else may have had the account, so sessions, passkeys and the second factor end, and the response lists
+/// what does not. The invitation and the recovery code are replaced last: after a failure or a crash, the person tries
+/// again with the same one.
 pub(super) async fn reset(
     state: &SignInState,
     visitor: &Visitor,
@@ -256,7 +266,8 @@ pub(super) async fn reset(
     recorded.await?;
     setup::remove_code(state);
     state.emit(person, "PasswordSet", format!("Set a new password for {}", person.name())).await;
-    start_session(state, visitor, person, code).await
+    let body = json!({ "recoveryCode": code, "lasting": ways_in::list_lasting(state, person) });
+    start_session_with(state, visitor, person, body).await
 }
 
 async fn set(state: &SignInState, person: &Person, old: Option<&str>, new: &str) -> Result<(), ApiError> {

@@ -7,6 +7,7 @@ use std::collections::BTreeMap;
 use std::path::{Path, PathBuf};
 use std::sync::{Arc, Mutex, PoisonError};
 
+use hearth_engine::Object;
 use hearth_meta::Time;
 use hearth_wire::ApiError;
 use serde::{Deserialize, Serialize};
@@ -14,7 +15,6 @@ use serde::{Deserialize, Serialize};
 use super::internal;
 use super::totp::Totp;
 use super::webauthn::Passkey;
-use crate::auth::person::Person;
 use crate::private_file;
 
 #[derive(Default, Serialize, Deserialize)]
@@ -75,14 +75,14 @@ impl RecordFile {
         })
     }
 
-    pub(super) fn load_record(&self, person: &Person) -> Result<Record, ApiError> {
+    pub(super) fn load_record(&self, person: &Object) -> Result<Record, ApiError> {
         Ok(self.load()?.people.remove(person.uid()).unwrap_or_default())
     }
 
     /// Returns when the change is durable.
     pub(super) async fn update(
         &self,
-        person: &Person,
+        person: &Object,
         change: impl FnOnce(&mut Record) + Send + 'static,
     ) -> Result<(), ApiError> {
         let (file, person) = (self.clone(), person.clone());
@@ -91,7 +91,7 @@ impl RecordFile {
             let mut records = file.load()?;
             let record = records.people.entry(person.uid().to_owned()).or_default();
             change(record);
-            records.is_set_up |= record.password_changes > 0 || person.has_password();
+            records.is_set_up |= record.password_changes > 0 || person.status()["hasPassword"] == true;
             private_file::write(&file.path, &serde_json::to_string(&records).map_err(internal)?)
                 .map_err(internal)
         };

@@ -23,6 +23,7 @@ pub(super) struct Rights {
     user_uid: Option<String>,
     /// It is the session of a person.
     has_account: bool,
+    is_of_browser: bool,
 }
 
 impl Rights {
@@ -38,7 +39,11 @@ impl Rights {
             namespaces: token.spec.namespaces,
             user_uid: person::uid_of_token(store, object),
             has_account: false,
+            is_of_browser: sessions::is_of_browser(object),
         };
+        if person::has_lost_its_person(store, object) {
+            return None;
+        }
         if let Some(uid) = &rights.user_uid {
             let person = Person::find_by_uid(store, uid)?;
             rights.has_account = sessions::is_session(object);
@@ -76,6 +81,9 @@ impl Rights {
         let mut caller = Caller::new(&self.user, self.grants());
         caller.token = (self.token_name != self.user).then(|| self.token_name.clone());
         caller.revoked = revoked;
+        if self.has_account && self.is_of_browser {
+            caller.withheld_kinds = sessions::NEEDS_PASSWORD;
+        }
         caller.extra = vec![
             (ROLE, vec![format!("{:?}", self.role)]),
             (NAMESPACES, roles::readable_namespaces(self.role, &self.namespaces)),

@@ -1,0 +1,178 @@
+//! Lists all that lets a person in, and removes one entry. People do that for themselves, and admins for everybody.
+//!
+//! Nothing is stored here: `sources` reads each way in where it is kept. Disabling a person does not need this list either,
+//! since each way in checks the User itself. `tests` fails until a new kind is listed or known to let nobody in.
+
+use std::sync::Arc;
+
+use axum::extract::{Path, State};
+use axum::http::StatusCode;
+use axum::{Extension, Json};
+use hearth_api::List;
+use hearth_api::ways_in::{WayIn, WayInKind};
+use hearth_engine::{Key, Object, WriteError, WriteOptions};
+use hearth_kinds::{RemoteDevice, Token, User};
+use hearth_wire::{AccessRequest, ApiError, Caller};
+
+use super::{SignInState, internal, run_to_end};
+use crate::auth::oidc::Provider;
+use crate::auth::{person, sessions, tokens};
+
+mod sources;
+
+use sources::Sources;
+
+/// The devices, keys and tokens of a person, which a new password does not end.
+pub(super) fn list_lasting(state: &SignInState, user: &Object) -> Vec<WayIn> {
+    let sources = Sources::new(state, user);
+    let mut ways = [sources.ssh_keys(), sources.devices(), sources.tokens()].concat();
+    ways.retain(|way| way.is_lasting);
+    ways
+}
+
+async fn list_all(state: &SignInState, provider: &Provider, user: &Object) -> Result<Vec<WayIn>, ApiError> {
+    let sources = Sources::new(state, user);
+    let mut ways = [
+        sources.credentials(state.records.load_record(user)?),
+        sources.app_sign_ins(provider.list_sign_ins().await.map_err(internal)?),
+        sources.connections(),
+        sources.ssh_keys(),
+        sources.devices(),
+        sources.tokens(),
+    ]
+    .concat();
+    ways.sort_by_key(|way| way.kind);
+    Ok(ways)
+}
+
+/// The User, if it is that of the caller's session, or if the caller has this right to it.
+fn find_user(state: &SignInState, caller: &Caller, verb: &str, name: &str) -> Result<Arc<Object>, ApiError> {
+    let key = Key::of::<User>("", name);
+    let user = state.store.get(&key);
+    let own = person::uid_of_caller(caller).filter(|_| tokens::has_account(caller));
+    if user.as_ref().is_none_or(|user| own != Some(user.uid())) {
+        caller.check(&AccessRequest::resource(verb, ("hearth.dev", "users", "access"), "", name))?;
+    }
+    user.ok_or_else(|| state.user_error(WriteError::NotFound(key), name))
+}
+
+/// `GET /hearth/v1/users/{name}/access`
+pub(crate) async fn list(
+    State(state): State<SignInState>,
+    Extension(provider): Extension<Provider>,
+    Extension(caller): Extension<Caller>,
+    Path(name): Path<String>,
+) -> Result<Json<List<WayIn>>, ApiError> {
+    let user = find_user(&state, &caller, "get", &name)?;
+    let mut items = list_all(&state, &provider, &user).await?;
+    let current = caller.token.as_deref().unwrap_or(&caller.name);
+    for way in &mut items {
+        way.is_current = matches!(way.kind, WayInKind::Session | WayInKind::Token) && way.id == current;
+    }
+    Ok(Json(List { items }))
+}
+
+/// `DELETE /hearth/v1/users/{name}/access/{kind}/{id}`
+pub(crate) async fn remove(
+    State(state): State<SignInState>,
+    Extension(provider): Extension<Provider>,
+    Extension(caller): Extension<Caller>,
+    Path((name, kind, id)): Path<(String, String, String)>,
+) -> Result<StatusCode, ApiError> {
+    let user = find_user(&state, &caller, "delete", &name)?;
+    let reference = format!("{kind}/{id}");
+    let way = list_all(&state, &provider, &user).await?.into_iter().find(|way| way.reference() == reference);
+    let way = way.ok_or_else(|| {
+        let message =
+            format!("{name} has no {reference}; `hearth person access {name}` lists what they have");
+        ApiError::new(StatusCode::NOT_FOUND, "NotFound", message)
+    })?;
+    run_to_end(async move {
+        // Not as a request of the API, which a nearly full disk may refuse.
+        let options = WriteOptions { source: "sign-in".into(), ..sessions::write_options(&caller) };
+        end(&state, &provider, &user, way, &options).await?;
+        state.emit(&user, "AccessRemoved", format!("{} removed {reference} of {name}", caller.name)).await;
+        Ok(StatusCode::NO_CONTENT)
+    })
+    .await
+}
+
+async fn end(
+    state: &SignInState,
+    provider: &Provider,
+    user: &Object,
+    WayIn { kind, id, .. }: WayIn,
+    options: &WriteOptions,
+) -> Result<(), ApiError> {
+    let key = match kind {
+        WayInKind::Session | WayInKind::Token => Key::of::<Token>("", id),
+        WayInKind::Device => Key::of::<RemoteDevice>(user.name(), id),
+        WayInKind::SshKey => return remove_ssh_key(state, user, id, options).await,
+        WayInKind::AppSignIn => return provider.remove_sign_in(id).await.map_err(internal),
+        WayInKind::Invitation => return state.records.update(user, |record| record.invite = None).await,
+        WayInKind::Passkey => {
+            let removed = state.records.update(user, move |record| {
+                record.passkeys.retain(|passkey| sources::id_of(&passkey.id) != id);
+            });
+            return removed.await;
+        }
+        WayInKind::Password | WayInKind::RecoveryCode => {
+            return Err(not_removable("a new invitation replaces it, and disabling the person suspends it"));
+        }
+        WayInKind::Shares | WayInKind::Ssh => {
+            return Err(not_removable("an admin changes spec.allow of the User"));
+        }
+    };
+    match state.store.get(&key) {
+        Some(object) => sessions::remove_object(&state.store, &object, options).await,
+        None => Ok(()),
+    }
+}
+
+fn not_removable(instead: &str) -> ApiError {
+    ApiError::new(StatusCode::CONFLICT, "Conflict", format!("this way in cannot be removed; {instead}"))
+}
+
+async fn remove_ssh_key(
+    state: &SignInState,
+    user: &Object,
+    id: String,
+    options: &WriteOptions,
+) -> Result<(), ApiError> {
+    let change = move |old: &Object| {
+        let mut new = old.clone();
+        if let Some(keys) = new.body["spec"].get_mut("sshKeys").and_then(|keys| keys.as_array_mut()) {
+            keys.retain(|key| sources::id_of(key.as_str().unwrap_or_default()) != id);
+        }
+        Ok(new)
+    };
+    let updated = state.store.update(&user.key(), options, change).await;
+    updated.map(drop).map_err(|error| state.user_error(error, user.name()))
+}
+
+#[cfg(test)]
+mod tests {
+    use std::collections::BTreeSet;
+
+    use hearth_kinds::registry::{Entry, KINDS};
+
+    /// The kinds that `sources` reads. A Share admits a person only through their account, which is listed.
+    const LISTED: &str = "RemoteDevice Share Token User";
+    /// These ask for a session, or admit everybody alike.
+    const WITHOUT_CREDENTIAL: &str = "App Exposure HomeNetwork MediaServer RemoteAccess Route";
+    /// These admit a machine, a friend or an app, and no person.
+    const OF_NO_PERSON: &str = "BackupSpace Database DatabaseServer Machine SwarmMember";
+    const WITHOUT_ACCESS: &str = "Backup BackupTarget CatalogSource Container Disk Domain Erasure Folder HealthIssue \
+        HostFile HostPackage HostUnit Image Import MdnsName Move Network NetworkChange NotificationChannel Restore \
+        Revision Snapshot Volume";
+
+    #[test]
+    fn every_kind_is_listed_or_lets_no_person_in() {
+        let groups = [LISTED, WITHOUT_CREDENTIAL, OF_NO_PERSON, WITHOUT_ACCESS];
+        assert_eq!(
+            BTreeSet::from_iter(KINDS.iter().map(Entry::name)),
+            BTreeSet::from_iter(groups.into_iter().flat_map(str::split_whitespace)),
+            "if a new kind lets a person in, give it a WayInKind and end it with their User; then name it above"
+        );
+    }
+}
