@@ -49,6 +49,7 @@ async function useRouter(server: Box, router: string): Promise<void> {
 async function pair(person: Page, phone: Box): Promise<void> {
   await person.goto(`${DASHBOARD}/remote`);
   await press(person, 'Add my phone');
+  await person.getByLabel('Current password').fill(passwordOf('ben'));
   await press(person, 'Show the code');
   const [download] = await Promise.all([person.waitForEvent('download'), press(person, 'Download as a file')]);
   await person.screenshot({ path: test.info().outputPath('code.png'), animations: 'disabled' });
@@ -132,10 +133,20 @@ test('a phone reaches the home through a router', { tag: ['@real', '@box', '@lon
           await expectNotes();
         });
 
-        await timed('disabling Ben ends its traffic, until he is enabled', async () => {
-          await server.run('hearth set user/ben enabled=false; sleep 3');
+        await timed('disabling Ben ends its traffic despite all pauses, until he is enabled', async () => {
+          // A paused device that is being deleted is what could hold back the one write of all peers.
+          await server.run(`hearth remote add tablet -n ben --no-wait >/dev/null
+            for name in phone tablet; do hearth pause remotedevice/$name -n ben --for 1h; done; hearth pause --all --for 1h`);
+          await expectNotes();
+          await server.run(`hearth delete remotedevice/tablet -n ben --wait=false
+            hearth set user/ben enabled=false; sleep 3`);
+          expect(await server.run('wg show wg-hearth peers')).toBe('');
           await expectNothingReached(phone, lan);
-          await server.run('hearth set user/ben enabled=true');
+          const ways = await server.run('hearth person access ben');
+          expect(ways).toMatch(/Device\/phone +Phone +Suspended/);
+          expect(ways).not.toMatch(/Open|Closing/);
+          await server.run(`hearth resume --all; hearth resume remotedevice/phone -n ben
+            hearth set user/ben enabled=true`);
           await expectNotes();
         });
 

@@ -1,7 +1,7 @@
 /** Remote access, with the simulated tunnel, router and Tailscale. */
 import { readFileSync } from 'node:fs';
 import { expectAccessible } from './accessibility';
-import { expect, test } from './browser';
+import { expect, heading, PASSWORD, test } from './browser';
 
 test('a phone gets a code whose key the server never sees', async ({ ownHome }) => {
   const { page } = await ownHome();
@@ -51,4 +51,45 @@ test('a phone gets a code whose key the server never sees', async ({ ownHome }) 
     await expect(page.getByRole('button', { name, exact: true }).and(page.locator('main *'))).toHaveCount(0);
   }
   await expect(page.getByRole('button', { name: 'Turn WireGuard on' })).toBeVisible();
+});
+
+test('a device needs the password, and is shown when that is reset', { tag: '@long' }, async ({
+  ownHome,
+  newPerson,
+}) => {
+  const { page: admin, server } = await ownHome();
+  await server.cli('remote', 'on');
+  const ben = await newPerson(server, 'ben');
+  const press = (name: string) => ben.getByRole('button', { name, exact: true }).click();
+  await ben.goto('/remote');
+  await press('Add my phone');
+  const password = ben.getByLabel('Current password');
+  await password.fill('a guess');
+  await press('Show the code');
+  await expect(password).toHaveAccessibleDescription(/not your password/);
+  await password.fill(PASSWORD);
+  await press('Show the code');
+  await expect(ben.getByRole('img', { name: 'Code for the WireGuard app' })).toBeVisible();
+  await server.cli('token', 'create', 'script', '--user', 'ben', '--role', 'member', '-n', 'ben');
+
+  const lasting = [/Device away from home: Phone/, /Token: script/];
+  await admin.goto('/people/ben');
+  await expect(admin.locator('.ways-in li')).toContainText([/Password/, /Signed in/, /Shared folders/, ...lasting]);
+  await admin.getByRole('button', { name: 'Create a new link' }).click();
+  const sheet = admin.getByRole('dialog');
+  await expect(sheet.getByRole('listitem')).toContainText(lasting);
+  await expectAccessible(admin);
+
+  await ben.goto(`/${new URL((await sheet.locator('code').textContent()) ?? '').hash}`);
+  await ben.getByLabel('Password').fill('another long password');
+  await press('Join');
+  await expect(heading(ben)).toHaveText('These still get in');
+  await expect(ben.getByRole('listitem')).toContainText(lasting);
+  await expectAccessible(ben);
+  await press('End them all');
+  await press('End now');
+  await expect(ben.getByRole('main')).toContainText('None');
+  await press('Continue');
+  await expect(ben.getByRole('navigation', { name: 'Main' })).toBeVisible();
+  expect(await server.cli('person', 'access', 'ben')).not.toMatch(/Device|Token/);
 });

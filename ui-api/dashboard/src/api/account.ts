@@ -17,6 +17,13 @@ export const changePassword = (currentPassword: string, password: string) =>
 export const replaceRecoveryCode = (currentPassword: string) =>
   request<{ recoveryCode: string }>(`${ACCOUNT}/recovery-code`, { method: 'POST', body: { currentPassword } });
 
+/** The code for one request that needs the password. Who has no account has no password, and needs no code. */
+export async function confirmPassword(currentPassword: string): Promise<string | undefined> {
+  if (!currentPassword) return undefined;
+  const options = { method: 'POST', body: { currentPassword } };
+  return (await request<Responses['Confirmation']>(`${ACCOUNT}/confirmation`, options)).confirmation;
+}
+
 const SECOND_FACTOR = `${ACCOUNT}/second-factor`;
 
 export const proposeSecret = () =>

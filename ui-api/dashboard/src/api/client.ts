@@ -13,17 +13,20 @@ export interface RequestOptions {
   accept?: string;
   /** A part of a file, such as `bytes=0-99`. */
   range?: string;
+  /** From `confirmPassword`, for a request that needs the password. */
+  confirmation?: string;
   signal?: AbortSignal;
 }
 
 export async function send(path: string, options: RequestOptions = {}): Promise<Response> {
   const bundle = openedBundle();
   if (bundle) return answer(bundle, path, options);
-  const { method = 'GET', body, contentType = 'application/json', accept, range, signal } = options;
+  const { method = 'GET', body, contentType = 'application/json', accept, range, confirmation, signal } = options;
   const headers: Record<string, string> = { ...sessionHeaders() };
   if (body !== undefined) headers['Content-Type'] = contentType;
   if (accept) headers.Accept = accept;
   if (range) headers.Range = range;
+  if (confirmation) headers['Hearth-Confirmation'] = confirmation;
   let response: Response;
   try {
     response = await fetch(path, {

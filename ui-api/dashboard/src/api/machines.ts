@@ -1,6 +1,7 @@
 /** The machines of the home, and what is on which. */
 import { keepPreviousData, useQuery } from '@tanstack/react-query';
 import { createContext } from 'react';
+import { confirmPassword } from './account';
 import type { Requests, Responses } from './bodies';
 import { request } from './client';
 import { useObjects } from './live';
@@ -59,8 +60,9 @@ export function useListedMachines() {
 }
 
 /** Creates the machine if it is absent, and ends its earlier token. */
-export function createJoinToken(name: string, remote: boolean): Promise<JoinToken> {
-  return request(`${PATH}/${encodeURIComponent(name)}/token`, { method: 'POST', body: { remote } });
+export async function createJoinToken(name: string, remote: boolean, password: string): Promise<JoinToken> {
+  const confirmation = await confirmPassword(password);
+  return request(`${PATH}/${encodeURIComponent(name)}/token`, { method: 'POST', body: { remote }, confirmation });
 }
 
 export function recoverMachine(name: string, body: Requests['MachineRecoveryRequest']) {

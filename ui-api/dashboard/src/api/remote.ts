@@ -1,5 +1,6 @@
 /** Remote access: WireGuard with people's devices, and Tailscale. */
 import { accountName } from '../lib/account-name';
+import { confirmPassword } from './account';
 import { request } from './client';
 import { useObjects } from './live';
 import { collectionPath, objectPath, type RemoteAccess, type RemoteDevice } from './resources';
@@ -26,13 +27,19 @@ export function changeRemoteAccess(spec: Change, stored?: RemoteAccess): Promise
   return request(path, { method: 'PATCH', contentType: 'application/merge-patch+json', body: { spec } });
 }
 
-export async function addDevice(namespace: string, displayName: string, publicKey: string): Promise<RemoteDevice> {
+export async function addDevice(
+  namespace: string,
+  displayName: string,
+  publicKey: string,
+  password: string,
+): Promise<RemoteDevice> {
+  const confirmation = await confirmPassword(password);
   const { items } = await request<{ items: RemoteDevice[] }>(collectionPath('remotedevices', namespace));
   const base = accountName(displayName) || 'device';
   const names = [base, ...items.map((_, index) => `${base}-${index + 2}`)];
   const metadata = { name: names.find((name) => items.every((other) => other.metadata.name !== name)) };
   const body = { apiVersion: 'hearth.dev/v1', kind: 'RemoteDevice', metadata, spec: { displayName, publicKey } };
-  return request(collectionPath('remotedevices', namespace), { method: 'POST', body });
+  return request(collectionPath('remotedevices', namespace), { method: 'POST', body, confirmation });
 }
 
 export function removeDevice({ metadata }: RemoteDevice): Promise<unknown> {

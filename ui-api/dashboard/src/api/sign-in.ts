@@ -6,6 +6,7 @@ import { saveSessionKey } from './session-key';
 
 const LAST_PERSON = 'hearth-last-person';
 const RECOVERY_CODE = 'hearth-recovery-code';
+const UNREVIEWED = 'hearth-unreviewed-person';
 /** Proves that the person has signed in here before, so that wrong guesses of others do not slow them. */
 const deviceKey = (name: string) => `hearth-device-${name}`;
 
@@ -27,11 +28,14 @@ interface NewSession {
   name: string;
   device: string;
   recoveryCode: string | null;
+  /** After a reset of the password: what that has not ended. */
+  lasting?: unknown[];
 }
 
 export async function startSession(path: string, body: object): Promise<void> {
   const session = await request<NewSession>(`/hearth/v1/${path}`, { method: 'POST', body });
   if (session.recoveryCode) sessionStorage.setItem(RECOVERY_CODE, session.recoveryCode);
+  if (session.lasting?.length) sessionStorage.setItem(UNREVIEWED, session.name);
   localStorage.setItem(deviceKey(session.name), session.device);
   saveSessionKey(session.key);
   reloadWithoutCode();
@@ -72,6 +76,11 @@ export const acceptInvite = (code: string, password: string, secondFactor?: Seco
 export const unsavedRecoveryCode = () => sessionStorage.getItem(RECOVERY_CODE);
 
 export const forgetRecoveryCode = () => sessionStorage.removeItem(RECOVERY_CODE);
+
+/** The person who has reset their password, until they have seen what still lets somebody in. */
+export const unreviewedPerson = () => sessionStorage.getItem(UNREVIEWED);
+
+export const finishReview = () => sessionStorage.removeItem(UNREVIEWED);
 
 /** Who last used this browser. The server tells strangers no names. */
 export const lastPerson = (): Named | null => JSON.parse(localStorage.getItem(LAST_PERSON) ?? 'null');

@@ -38,6 +38,7 @@ import { update } from './de/update';
 import { ownBackup, support, tokens } from './de/upkeep';
 import { usage } from './de/usage';
 import { versions } from './de/versions';
+import { waysIn } from './de/ways-in';
 import type { Translation } from './translation';
 
 /**
@@ -100,6 +101,7 @@ export const de: Translation = {
   update,
   usage,
   versions,
+  waysIn,
   support,
   tokens,
 };

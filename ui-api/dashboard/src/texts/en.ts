@@ -38,6 +38,7 @@ import { update } from './en/update';
 import { ownBackup, support, tokens } from './en/upkeep';
 import { usage } from './en/usage';
 import { versions } from './en/versions';
+import { waysIn } from './en/ways-in';
 
 /** Every text of the dashboard. Another language is a `Translation` of it; `npm run texts` lists its gaps. */
 export const en = {
@@ -83,6 +84,7 @@ export const en = {
   update,
   usage,
   versions,
+  waysIn,
   support,
   tokens,
 };

@@ -38,6 +38,7 @@ import { update } from './es/update';
 import { ownBackup, support, tokens } from './es/upkeep';
 import { usage } from './es/usage';
 import { versions } from './es/versions';
+import { waysIn } from './es/ways-in';
 import type { Translation } from './translation';
 
 /**
@@ -100,6 +101,7 @@ export const es: Translation = {
   update,
   usage,
   versions,
+  waysIn,
   support,
   tokens,
 };

@@ -38,6 +38,7 @@ import { update } from './fr/update';
 import { ownBackup, support, tokens } from './fr/upkeep';
 import { usage } from './fr/usage';
 import { versions } from './fr/versions';
+import { waysIn } from './fr/ways-in';
 import type { Translation } from './translation';
 
 /**
@@ -100,6 +101,7 @@ export const fr: Translation = {
   update,
   usage,
   versions,
+  waysIn,
   support,
   tokens,
 };

@@ -8144,6 +8144,8 @@ export interface components {
             };
             /** @description Observed state of a User. */
             status?: {
+                /** @description How the account on the machine admits the person, as last observed. It is empty once disabling has taken effect. */
+                admits?: ("Files" | "SSH")[];
                 /** @description Directory to which the person's Folders are moved when the User is deleted. */
                 archivePath?: string | null;
                 /** @description Objects that this one waits for. `hearth why` follows them to the root cause. */

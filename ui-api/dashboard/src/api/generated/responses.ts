@@ -192,6 +192,11 @@ export interface components {
             snapshot: string;
             source: components["schemas"]["RestoreSource"];
         };
+        /** @description `POST /hearth/v1/account/confirmation` */
+        Confirmation: {
+            /** @description For the header `Hearth-Confirmation` of one request of the same session. */
+            confirmation: string;
+        };
         /** @description Something that is taken, and what the app gets instead. */
         Conflict: {
             holder: string;
@@ -661,6 +666,8 @@ export interface components {
         InviteLink: {
             /** Format: date-time */
             expiresAt: string;
+            /** @description The person's ways in that the new password will not end. */
+            lasting?: components["schemas"]["WayIn"][];
             url: string;
             /** @description The same link with the address of the machine, if `url` has a name. Some devices do not find names. */
             urlByAddress?: string;
@@ -1654,6 +1661,35 @@ export interface components {
          * @enum {string}
          */
         View: "logs" | "configuration";
+        /** @description An item of `GET /hearth/v1/users/NAME/access`. */
+        WayIn: {
+            /** Format: date-time */
+            createdAt?: string;
+            /** @description Unique for its kind and person. */
+            id: string;
+            /** @description Whether it is the session or token of this request. */
+            isCurrent: boolean;
+            /** @description Whether it keeps working after the password was reset. */
+            isLasting: boolean;
+            /** @description Whether `DELETE /hearth/v1/users/NAME/access/KIND/ID` ends it. */
+            isRemovable: boolean;
+            kind: components["schemas"]["WayInKind"];
+            /** Format: date-time */
+            lastUsedAt?: string;
+            /** @description What people know it by, such as `Phone`. It is empty for kinds of which a person has only one. */
+            name: string;
+            state: components["schemas"]["WayInState"];
+        };
+        /**
+         * @description What lets a person in. An `AppSignIn` is a grant of OpenID Connect, and a `Device` is one of remote access.
+         * @enum {string}
+         */
+        WayInKind: "Password" | "Invitation" | "RecoveryCode" | "Passkey" | "Session" | "AppSignIn" | "Shares" | "Ssh" | "SshKey" | "Device" | "Token";
+        /**
+         * @description Whether it lets the person in. It is `Closing` if it should not, until the machine has confirmed that.
+         * @enum {string}
+         */
+        WayInState: "Open" | "Closing" | "Suspended";
     };
     responses: never;
     parameters: never;

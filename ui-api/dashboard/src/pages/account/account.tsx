@@ -10,6 +10,7 @@ import { Button } from '../../ui/button';
 import { Choice } from '../../ui/field';
 import { Time } from '../../ui/time';
 import { NotificationsLine } from '../notifications/notifications-line';
+import { WaysIn } from '../people/ways-in';
 import { RemoteLine } from '../remote/remote-line';
 import { Keys } from '../shell/keys';
 import { AccountFacts } from './account-facts';
@@ -63,6 +64,12 @@ export default function AccountPage() {
                 <SessionRow key={session.id} session={session} />
               ))}
           </ul>
+        </section>
+      )}
+      {person.hasAccount && (
+        <section>
+          <h2>{t.waysIn.own}</h2>
+          <WaysIn person={person.name} without={['Password', 'RecoveryCode', 'Passkey', 'Session']} />
         </section>
       )}
       <section>

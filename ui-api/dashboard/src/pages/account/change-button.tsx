@@ -1,12 +1,11 @@
 import { useDisclosure } from '@mantine/hooks';
 import { useQueryClient } from '@tanstack/react-query';
-import { usePerson } from '../../api/session';
 import { useConnectionReason } from '../../components/use-action';
 import { t } from '../../texts/texts';
 import { Button } from '../../ui/button';
-import { PasswordField } from '../../ui/password-field';
 import { Sheet } from '../../ui/sheet';
 import { CredentialForm, type CredentialFormProps } from '../sign-in/credential-form';
+import { CurrentPassword } from './current-password';
 
 interface ChangeButtonProps extends Pick<CredentialFormProps, 'send'> {
   title: string;
@@ -21,7 +20,6 @@ interface ChangeButtonProps extends Pick<CredentialFormProps, 'send'> {
 export function ChangeButton({ title, verb, needsPassword, send, children }: ChangeButtonProps) {
   const [isOpen, sheet] = useDisclosure();
   const queries = useQueryClient();
-  const person = usePerson();
   const unavailable = useConnectionReason();
   const finish = () => {
     sheet.close();
@@ -38,16 +36,7 @@ export function ChangeButton({ title, verb, needsPassword, send, children }: Cha
           <CredentialForm button={verb ?? t.shell.save} send={(value) => send(value).then(finish)}>
             {(problem) => (
               <>
-                <input hidden readOnly autoComplete="username" value={person.name} />
-                {needsPassword && (
-                  <PasswordField
-                    data-autofocus
-                    name="currentPassword"
-                    label={t.account.currentPassword}
-                    autoComplete="current-password"
-                    problem={problem('currentPassword')}
-                  />
-                )}
+                {needsPassword && <CurrentPassword data-autofocus problem={problem('currentPassword')} />}
                 {children?.(problem)}
               </>
             )}

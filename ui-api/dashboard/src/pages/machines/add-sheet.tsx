@@ -14,6 +14,7 @@ import { Field, Select } from '../../ui/field';
 import { Mark } from '../../ui/mark';
 import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
+import { CurrentPassword } from '../account/current-password';
 import { isHostName } from '../settings/values';
 import { CredentialForm, VERBATIM } from '../sign-in/credential-form';
 
@@ -21,23 +22,34 @@ const texts = t.machines.add;
 const MAX_NAME_LENGTH = 30;
 
 type Invitation = JoinToken & { name: string; isRemote: boolean };
-type Invite = (name: string, isRemote: boolean) => Promise<void>;
+type Invite = (name: string, isRemote: boolean, password?: string) => Promise<void>;
 
 /** `existing` names a machine that gets a new command. */
 export function AddSheet({ existing, onClose }: { existing?: string; onClose: () => void }) {
   const [invitation, setInvitation] = useState<Invitation>();
-  const invite: Invite = async (name, isRemote) =>
-    setInvitation({ ...(await createJoinToken(name, isRemote)), name, isRemote });
-  const name = invitation?.name ?? existing;
+  const invite: Invite = async (name, isRemote, password = '') =>
+    setInvitation({ ...(await createJoinToken(name, isRemote, password)), name, isRemote });
+  // Another command for a machine outside needs the password again.
+  const [renewed, setRenewed] = useState<string>();
+  const renew = async ({ name, isRemote }: Invitation) => {
+    if (!isRemote) return invite(name, false);
+    setRenewed(name);
+    setInvitation(undefined);
+  };
+  const name = invitation?.name ?? renewed ?? existing;
   return (
     <Sheet isOpen onClose={onClose} title={name ? texts.connect(name) : texts.title}>
-      {invitation ? <Steps {...{ invitation, invite, onClose }} /> : <Questions {...{ existing, invite }} />}
+      {invitation ? (
+        <Steps {...{ invitation, onClose }} renew={() => renew(invitation)} />
+      ) : (
+        <Questions existing={name} wasRemote={!!renewed} invite={invite} />
+      )}
     </Sheet>
   );
 }
 
-function Questions({ existing, invite }: { existing?: string; invite: Invite }) {
-  const [isRemote, setRemote] = useState(isHosted());
+function Questions({ existing, wasRemote, invite }: { existing?: string; wasRemote: boolean; invite: Invite }) {
+  const [isRemote, setRemote] = useState(wasRemote || isHosted());
   const { access, isComplete } = useRemoteAccess();
   const taken = [MAIN, ...useFurtherMachines().map(({ metadata }) => metadata.name)];
   const send = async (value: (name: string) => string) => {
@@ -45,7 +57,7 @@ function Questions({ existing, invite }: { existing?: string; invite: Invite }) 
     if (!isHostName(name)) throw new Error(texts.nameHint);
     // The server would let the new computer take the place of that machine.
     if (!existing && taken.includes(name)) throw new Error(texts.taken(name));
-    await invite(name, isRemote);
+    await invite(name, isRemote, value('currentPassword'));
   };
   const tunnel = isRemote && isComplete && !access?.spec.wireguard && (
     <a href={paths.remote}>{texts.needsTunnel(t.remote.title)}</a>
@@ -75,18 +87,27 @@ function Questions({ existing, invite }: { existing?: string; invite: Invite }) 
             <option value="false">{texts.atHome}</option>
             <option value="true">{texts.elsewhere}</option>
           </Select>
+          {isRemote && <CurrentPassword problem={problem('currentPassword')} />}
         </>
       )}
     </CredentialForm>
   );
 }
 
-function Steps({ invitation, invite, onClose }: { invitation: Invitation; invite: Invite; onClose: () => void }) {
-  const { name, isRemote, command } = invitation;
+function Steps({
+  invitation,
+  renew,
+  onClose,
+}: {
+  invitation: Invitation;
+  renew: () => Promise<void>;
+  onClose: () => void;
+}) {
+  const { name, command } = invitation;
   const expiry = new Date(invitation.expiresAt);
   const hasExpired = useNow() > expiry;
   const isConnected = useFurtherMachine(name)?.status?.connection === 'Connected';
-  const renewal = useAction(() => invite(name, isRemote));
+  const renewal = useAction(renew);
   return (
     <>
       {!isConnected && !hasExpired && (

@@ -15,6 +15,7 @@ import { InviteLink } from './invite-link';
 import { RoleChoice } from './role-choice';
 import { nameOf } from './status';
 import { useUsers } from './use-users';
+import { WaysIn } from './ways-in';
 
 const texts = t.people;
 const WAYS = { Member: ['Files'], Admin: ['Files', 'SSH'] } as const;
@@ -83,7 +84,15 @@ function Password({ user }: { user: User }) {
       {error && <Failure title={texts.invite.failed} error={error} />}
       {invite && (
         <Sheet isOpen onClose={close} title={texts.invite.send(nameOf(user))}>
-          <InviteLink invite={invite} onDone={close} />
+          <InviteLink invite={invite} onDone={close}>
+            {invite.lasting && (
+              <section>
+                <h3>{t.waysIn.afterReset.title}</h3>
+                <p className="soft">{t.waysIn.afterReset.other}</p>
+                <WaysIn person={user.metadata.name} onlyLasting />
+              </section>
+            )}
+          </InviteLink>
         </Sheet>
       )}
     </Fact>

@@ -1,3 +1,4 @@
+import type { ReactNode } from 'react';
 import type { Invite } from '../../api/users';
 import { exact } from '../../lib/format';
 import { t } from '../../texts/texts';
@@ -10,9 +11,11 @@ const texts = t.people.invite;
 export function InviteLink({
   invite: { url, urlByAddress, expiresAt },
   onDone,
+  children,
 }: {
   invite: Invite;
   onDone: () => void;
+  children?: ReactNode;
 }) {
   return (
     <>
@@ -31,6 +34,7 @@ export function InviteLink({
           <CopyButton text={urlByAddress} label={texts.linkByAddress} />
         </p>
       )}
+      {children}
       <div className="acts">
         <Button look="main" autoFocus onClick={onDone}>
           {texts.done}

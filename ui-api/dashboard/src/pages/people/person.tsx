@@ -22,6 +22,7 @@ import { AccountFacts } from './account-facts';
 import { KeptFiles, RemoveDialog } from './remove-dialog';
 import { isLastAdmin, nameOf } from './status';
 import { useUsers } from './use-users';
+import { WaysIn } from './ways-in';
 import './people.css';
 
 const texts = t.people;
@@ -83,6 +84,10 @@ function Settings({ user, users }: { user: User; users: User[] }) {
     <>
       <AccountFacts user={user} apps={apps} isRoleFixed={!!protection} />
       {!isHosted() && <Folders person={name} />}
+      <section>
+        <h2>{t.waysIn.title}</h2>
+        <WaysIn person={name} />
+      </section>
       <section>
         <h2>{texts.leaving}</h2>
         {error && <Failure title={texts.changeFailed} error={error} />}

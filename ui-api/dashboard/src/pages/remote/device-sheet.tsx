@@ -10,6 +10,7 @@ import { Mark } from '../../ui/mark';
 import { QrCode } from '../../ui/qr-code';
 import { Sheet } from '../../ui/sheet';
 import { Failure } from '../../ui/states';
+import { CurrentPassword } from '../account/current-password';
 import { CredentialForm } from '../sign-in/credential-form';
 import { makeKeys, settingsFile } from './wireguard-file';
 
@@ -37,7 +38,7 @@ export function DeviceSheet({ namespace, onClose }: { namespace: string; onClose
       ) : (
         <CredentialForm
           button={texts.next}
-          send={(value) => addDevice(namespace, value('name').trim(), keys.publicKey)}
+          send={(value) => addDevice(namespace, value('name').trim(), keys.publicKey, value('currentPassword'))}
         >
           {(problem) => (
             <>
@@ -50,6 +51,7 @@ export function DeviceSheet({ namespace, onClose }: { namespace: string; onClose
                 defaultValue={texts.nameDefault}
                 problem={problem('spec.displayName')}
               />
+              <CurrentPassword problem={problem('currentPassword')} />
             </>
           )}
         </CredentialForm>

@@ -4,7 +4,14 @@ import { lazy, Suspense, useEffect, useRef, useState } from 'react';
 import { subscribeEarly, useConnection } from '../../api/live';
 import { hasSignInCode, type Person, personQuery, signIn, takeSignInCode } from '../../api/session';
 import { onNewSessionKey } from '../../api/session-key';
-import { forgetRecoveryCode, inviteCode, isSignInOnly, unsavedRecoveryCode } from '../../api/sign-in';
+import {
+  finishReview,
+  forgetRecoveryCode,
+  inviteCode,
+  isSignInOnly,
+  unreviewedPerson,
+  unsavedRecoveryCode,
+} from '../../api/sign-in';
 import { readableName } from '../../lib/known-apps';
 import { t } from '../../texts/texts';
 import { Failure, Loading } from '../../ui/states';
@@ -14,6 +21,7 @@ const SignIn = lazy(() => import('./sign-in'));
 const Away = lazy(() => import('./away'));
 const Invite = lazy(() => import('./invite'));
 const RecoveryCode = lazy(() => import('./recovery-code'));
+const Lasting = lazy(() => import('./lasting'));
 const invite = inviteCode();
 /** Read once: the code is removed from the address. */
 const code = takeSignInCode();
@@ -25,7 +33,7 @@ const SESSION_CHECK = 2000;
 
 /** Asks who is signed in, and for what Home shows, so that the server works while the page is first rendered. */
 export function startLoading(queries: QueryClient): void {
-  if (code || invite || isSignInOnly() || unsavedRecoveryCode()) return;
+  if (code || invite || isSignInOnly() || unsavedRecoveryCode() || unreviewedPerson()) return;
   void queries.prefetchQuery(personQuery);
   for (const subscription of ['apps', 'overview']) subscribeEarly(subscription);
 }
@@ -36,6 +44,18 @@ export function Gate() {
     forgetRecoveryCode();
     setRecoveryCode(null);
   };
+  const [unreviewed, setUnreviewed] = useState(unreviewedPerson);
+  const reviewed = () => {
+    finishReview();
+    setUnreviewed(null);
+  };
+  if (unreviewed && !invite && !recoveryCode) {
+    return (
+      <Suspense>
+        <Lasting person={unreviewed} onDone={reviewed} />
+      </Suspense>
+    );
+  }
   if (isSignInOnly()) {
     return (
       <Suspense>

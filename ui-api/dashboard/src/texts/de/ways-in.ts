@@ -1,0 +1,36 @@
+import type { Translation } from '../translation';
+
+export const waysIn: Translation['waysIn'] = {
+  title: 'Zugänge dieser Person',
+  own: 'Weitere Zugänge',
+  kinds: {
+    Password: 'Passwort',
+    Invitation: 'Link zum Wählen eines Passworts',
+    RecoveryCode: 'Notfallcode',
+    Passkey: 'Passkey',
+    Session: 'Angemeldet',
+    AppSignIn: 'In einer App angemeldet',
+    Shares: 'Freigegebene Ordner',
+    Ssh: 'SSH',
+    SshKey: 'SSH-Schlüssel',
+    Device: 'Gerät für unterwegs',
+    Token: 'Token',
+  },
+  named: (kind: string, name: string) => `${kind}: ${name}`,
+  states: { Closing: 'Noch nicht beendet', Suspended: 'Ausgesetzt' },
+  added: 'Hinzugefügt:',
+  lastUsed: 'Zuletzt verwendet:',
+  none: 'Keine',
+  failed: 'Die Zugänge konnten nicht geladen werden',
+  end: 'Beenden',
+  endAll: 'Alle beenden',
+  effect: (names: string) => `Das funktioniert ab sofort nicht mehr und lässt sich nicht rückgängig machen: ${names}.`,
+  confirm: 'Jetzt beenden',
+  keep: 'Behalten',
+  afterReset: {
+    title: 'Diese Zugänge bleiben',
+    own: 'Dein neues Passwort beendet sie nicht. Falls jemand anderes dein Konto benutzt haben könnte, beende alle, die du nicht kennst.',
+    other: 'Ein neues Passwort beendet sie nicht. Falls jemand anderes das Konto benutzt haben könnte, beende sie.',
+    done: 'Weiter',
+  },
+};

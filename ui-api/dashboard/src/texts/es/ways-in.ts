@@ -1,0 +1,36 @@
+import type { Translation } from '../translation';
+
+export const waysIn: Translation['waysIn'] = {
+  title: 'Sus accesos',
+  own: 'Otros accesos',
+  kinds: {
+    Password: 'Contraseña',
+    Invitation: 'Enlace para elegir una contraseña',
+    RecoveryCode: 'Código de recuperación',
+    Passkey: 'Llave de acceso',
+    Session: 'Sesión iniciada',
+    AppSignIn: 'Sesión iniciada en una app',
+    Shares: 'Carpetas compartidas',
+    Ssh: 'SSH',
+    SshKey: 'Clave SSH',
+    Device: 'Dispositivo fuera de casa',
+    Token: 'Token',
+  },
+  named: (kind: string, name: string) => `${kind}: ${name}`,
+  states: { Closing: 'Aún no retirado', Suspended: 'Suspendido' },
+  added: 'Añadido:',
+  lastUsed: 'Último uso:',
+  none: 'Ninguno',
+  failed: 'No se han podido cargar los accesos',
+  end: 'Retirar',
+  endAll: 'Retirarlos todos',
+  effect: (names: string) => `Esto deja de funcionar de inmediato y no se puede deshacer: ${names}.`,
+  confirm: 'Retirar ahora',
+  keep: 'Conservar',
+  afterReset: {
+    title: 'Estos accesos se mantienen',
+    own: 'Tu nueva contraseña no los retira. Si otra persona ha podido usar tu cuenta, retira todos los que no reconozcas.',
+    other: 'Una contraseña nueva no los retira. Si otra persona ha podido usar la cuenta, retíralos.',
+    done: 'Continuar',
+  },
+};

@@ -1,0 +1,36 @@
+import type { Translation } from '../translation';
+
+export const waysIn: Translation['waysIn'] = {
+  title: 'Ses accès',
+  own: 'Autres accès',
+  kinds: {
+    Password: 'Mot de passe',
+    Invitation: 'Lien pour choisir un mot de passe',
+    RecoveryCode: 'Code de récupération',
+    Passkey: 'Clé d’accès',
+    Session: 'Session',
+    AppSignIn: 'Session dans une appli',
+    Shares: 'Dossiers partagés',
+    Ssh: 'SSH',
+    SshKey: 'Clé SSH',
+    Device: 'Appareil hors de la maison',
+    Token: 'Jeton',
+  },
+  named: (kind: string, name: string) => `${kind} : ${name}`,
+  states: { Closing: 'Pas encore révoqué', Suspended: 'Suspendu' },
+  added: 'Ajout :',
+  lastUsed: 'Dernière utilisation :',
+  none: 'Aucun',
+  failed: 'Les accès n’ont pas pu être chargés',
+  end: 'Révoquer',
+  endAll: 'Tout révoquer',
+  effect: (names: string) => `Ceci cesse aussitôt de fonctionner, sans retour possible : ${names}.`,
+  confirm: 'Révoquer maintenant',
+  keep: 'Conserver',
+  afterReset: {
+    title: 'Ces accès restent valables',
+    own: 'Votre nouveau mot de passe ne les révoque pas. Si quelqu’un d’autre a pu utiliser votre compte, révoquez tous ceux que vous ne reconnaissez pas.',
+    other: 'Un nouveau mot de passe ne les révoque pas. Si quelqu’un d’autre a pu utiliser le compte, révoquez-les.',
+    done: 'Continuer',
+  },
+};
