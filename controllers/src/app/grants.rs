@@ -7,7 +7,7 @@ use hearth_charts::admit::{AdmittedApp, Service};
 use hearth_kinds::container::{ExtraHost, FolderMount, PublishedPort};
 use hearth_kinds::permissions::{DeviceGrant, FolderAccess, HostPort, PortGrant, PortReach, Protocol};
 use hearth_kinds::{AppSpec, ContainerSpec};
-use hearth_meta::Problem;
+use hearth_meta::{GRANTABLE_CAPABILITIES, Problem};
 
 use super::networks::is_for_stack;
 use super::render::Rendering;
@@ -66,6 +66,29 @@ pub(super) fn apply(rendering: &Rendering<'_>, service: &Service, spec: &mut Con
     let publishes_ports = !spec.ports.is_empty() && !spec.host_network;
     let mut users = super::networks::stack_users(admitted, service);
     spec.ports_closed = publishes_ports && users.any(|user| rendering.closed_services.contains(&user.name));
+}
+
+/// Whether a Container has a grant that its app no longer has.
+pub(super) fn has_revoked(container: &ContainerSpec, app: &AppSpec) -> bool {
+    let granted = &app.permissions;
+    let has_folder = |mount: &FolderMount| {
+        let allows = |access| mount.read_only || access == FolderAccess::Write;
+        granted.folders.iter().any(|grant| grant.folder == mount.folder && allows(grant.access))
+            || app.data.iter().any(|data| data.folder.as_ref() == Some(&mount.folder))
+    };
+    let has_port = |port: &PublishedPort| {
+        granted.host_network || granted.ports.iter().any(|grant| i32::from(grant.host_port) == port.host_port)
+    };
+    let has_capability = |name: &String| {
+        !GRANTABLE_CAPABILITIES.contains(&name.as_str())
+            || granted.capabilities.iter().any(|it| it.name == *name)
+    };
+    let is_granted = (granted.host_network || !container.host_network)
+        && container.folders.iter().all(has_folder)
+        && container.ports.iter().all(has_port)
+        && container.capabilities.iter().all(has_capability)
+        && container.devices.iter().all(|path| granted.devices.iter().any(|grant| grant.path == *path));
+    !is_granted
 }
 
 fn use_host_network(spec: &mut ContainerSpec, main_port: Option<i32>) {

@@ -51,7 +51,9 @@ pub(super) fn plan(
     let (job, serving) = (children.container(&name), plan_source(observed));
     let is_ready =
         service.summary() == Some(Summary::Ready) && serving.steps.is_empty() && serving.wait.is_none();
-    if desired.object.spec.state == Power::Stopped || job.is_none() && !is_ready {
+    // The job copies the grants of the service, and without them a member may have written the hook.
+    let has_revoked = super::grants::has_revoked(&service.spec, &desired.object.spec);
+    if desired.object.spec.state == Power::Stopped || has_revoked || job.is_none() && !is_ready {
         // Neither a backup nor the update that may repair the app waits for it to work.
         let is_settled = serving.steps.is_empty() && !children.any_container_in_progress();
         let is_skipped = is_settled && matches!(on, HookEvent::BeforeBackup | HookEvent::BeforeUpdate);

@@ -329,7 +329,8 @@ pub(super) fn is_package_copy_current(app: &App, saved: &Files) -> bool {
     })
 }
 
-/// The source in the saved files. Its name, its access and whether the app runs are still decided by the current spec.
+/// The source in the saved files. Its name, its access and whether the app runs are still decided by the current spec, and
+/// it has no grant that was revoked since.
 pub(super) fn last_admitted(desired: &Desired<App>, saved: &Files, settings: &AppSettings) -> Option<Source> {
     let mut app = App::clone(&desired.object);
     let before = read_app(saved)?;
@@ -350,6 +351,11 @@ pub(super) fn last_admitted(desired: &Desired<App>, saved: &Files, settings: &Ap
     if super::saved_spec::may_be_forged(&desired.object) {
         app.spec.permissions.clone_from(&desired.object.spec.permissions);
         app.spec.data.clone_from(&desired.object.spec.data);
+    }
+    let now = &desired.object.spec;
+    app.spec.permissions = super::update::sources::still_granted(app.spec.permissions, &now.permissions);
+    for data in &mut app.spec.data {
+        data.folder.take_if(|folder| !now.data.iter().any(|it| it.folder.as_ref() == Some(folder)));
     }
     let desired = Desired { object: Arc::new(app), ..desired.clone() };
     Some(Source::new(desired, admitted, settings))

@@ -19,7 +19,7 @@ use super::record::RECORD;
 use super::renamed_folders::abandoned_data;
 use super::render::{Rendering, versioned_spec};
 use super::step::{AppStep, delete};
-use super::stop::stop;
+use super::stop::{stop, stop_revoked};
 use super::update::images::needed_images;
 use super::{data_folders, databases, hold, hooks, local_name, restart, storage, teardown, update};
 use crate::image::History;
@@ -106,6 +106,11 @@ pub(super) fn plan(desired: &Desired<App>, observed: &AppObservation) -> Plan<Ap
             .unwrap_or_else(|| teardown::plan(desired, observed));
     }
     let mut plan = plan_app(desired, observed);
+    if plan.steps.is_empty() {
+        // While the app waits for an image or a decision, its old containers must not keep what was taken away.
+        let stops = stop_revoked(desired, &observed.children);
+        plan = if stops.is_empty() { plan } else { Plan::steps(stops) };
+    }
     plan.steps = merge_applies(plan.steps);
     plan
 }

@@ -44,6 +44,25 @@ fn other_service_gets_nothing() {
 }
 
 #[test]
+fn revoked_grant_ends_while_the_new_spec_cannot_run() {
+    let with_all = granted(&grants_of_web(), "");
+    let children = converge(&with_all, Vec::new(), ready).0;
+    for (revoked, power) in [
+        ("none", "Running"),
+        ("ports", "Stopped"),
+        ("folders", "Stopped"),
+        ("devices", "Stopped"),
+        ("capabilities", "Stopped"),
+    ] {
+        let mut permissions = grants_of_web();
+        permissions.as_object_mut().unwrap().remove(revoked);
+        let children = converge(&granted(&permissions, "privileged: true"), children.clone(), ready).0;
+        let power_of = |name| children.iter().find(|it| it.name() == name).unwrap().spec()["power"].clone();
+        assert_eq!([power_of("photos-web"), power_of("photos-db")], [power, "Running"], "{revoked}");
+    }
+}
+
+#[test]
 fn compose_file_cannot_extend_grants() {
     let mut permissions = grants_of_web();
     permissions["hostNetwork"] = json!(true);

@@ -177,7 +177,7 @@ impl Sources {
 }
 
 /// The grants of an earlier version without those that were revoked since.
-fn still_granted(mut kept: Permissions, now: &Permissions) -> Permissions {
+pub(in crate::app) fn still_granted(mut kept: Permissions, now: &Permissions) -> Permissions {
     let port = |kept: PortGrant| {
         let is_same = |now: &&PortGrant| {
             now.name == kept.name || (now.host_port, now.protocol) == (kept.host_port, kept.protocol)
