@@ -23,6 +23,7 @@ use crate::object::{Key, Object};
 
 mod admission;
 mod delete;
+mod members;
 mod mirror;
 mod placement;
 mod restore;

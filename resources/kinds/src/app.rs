@@ -25,6 +25,7 @@ use crate::policy::{DataPolicy, DriftPolicy, Power};
 mod address;
 mod data;
 mod hooks;
+mod members;
 mod oidc;
 mod replicas;
 mod slug;
@@ -171,24 +172,6 @@ pub struct AppSpec {
     pub drift_policy: DriftPolicy,
 }
 
-/// Fields that give access to resources outside the app, so that only an admin may set them.
-pub(crate) const PRIVILEGED_FIELDS: [&str; 14] = [
-    "spec.replicas",
-    "spec.node",
-    "spec.exposure",
-    "spec.storage",
-    "spec.data[].folder",
-    "spec.hostNames",
-    "spec.webPort",
-    "spec.package",
-    "spec.permissions.apps",
-    "spec.permissions.devices",
-    "spec.permissions.folders",
-    "spec.permissions.ports",
-    "spec.permissions.capabilities",
-    "spec.permissions.hostNetwork",
-];
-
 pub fn default_health_deadline() -> i64 {
     120
 }
@@ -230,7 +213,7 @@ pub(crate) fn default(new: &mut Value, old: Option<&Value>) {
     address::keep_local_name(new, old);
     keep_access(new, old);
     crate::placement::keep_node(new, old);
-    // As a value it would be privileged too, and members could not bring their app home.
+    // Members may only remove it, and so bring their app home.
     if let Some(spec) = new
         .get_mut("spec")
         .and_then(Value::as_object_mut)
@@ -273,9 +256,8 @@ impl Kind for App {
         KindInfo {
             default,
             claims: Some(claims),
-            privileged_fields: &PRIVILEGED_FIELDS,
-            protected_fields: grants::protected_fields,
-            remove_own_values: grants::remove_own_folders,
+            member_rules: Some(members::RULES),
+            guarded_secrets: Some(members::guarded_secrets),
             allocate: Arc::new(move |object, holder| {
                 [allocate(object, host_name.as_deref(), holder), grants::propose_ports(object, holder)]
                     .concat()

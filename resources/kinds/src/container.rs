@@ -2,10 +2,12 @@
 
 use std::net::Ipv4Addr;
 
-use hearth_meta::{KindInfo, Problem};
+use hearth_meta::members::Exists;
+use hearth_meta::{GRANTABLE_CAPABILITIES, KindInfo, Problem};
 use kube::CustomResource;
 use schemars::JsonSchema;
 use serde::{Deserialize, Serialize};
+use serde_json::Value;
 
 mod mounted_file;
 mod readiness;
@@ -24,6 +26,7 @@ pub use status::{Address, ContainerStatus, CrashLoop, ExitCause, LastRun};
 use crate::Settings;
 use crate::fields::{Label, Limits, SecretKeyRef};
 use crate::kind::{AppPart, Kind, Locality, Placement, Rights};
+use crate::members::is_own_folder;
 use crate::permissions::Protocol;
 use crate::policy::{DriftPolicy, Power};
 
@@ -459,6 +462,18 @@ impl Kind for Container {
     }
 
     fn extend(info: KindInfo, _: &Settings) -> KindInfo {
-        KindInfo { default: runtime_options::default, ..info }
+        KindInfo { default: runtime_options::default, guarded_secrets: Some(guarded_secrets), ..info }
     }
+}
+
+/// A Container keeps its grants for a while after its App has lost them, and may read the Secrets of an earlier version.
+fn guarded_secrets(container: &Value, exists: Exists<'_>) -> Vec<String> {
+    let spec = ContainerSpec::deserialize(&container["spec"]).unwrap_or_default();
+    let is_granted = spec.host_network
+        || spec.ports.len() + spec.devices.len() > 0
+        || spec.capabilities.iter().any(|name| GRANTABLE_CAPABILITIES.contains(&name.as_str()))
+        || spec.folders.iter().any(|mount| !is_own_folder(container, &mount.folder, exists));
+    let secrets =
+        spec.env.iter().flat_map(EnvVar::secrets).chain(spec.files.iter().flat_map(MountedFile::secrets));
+    secrets.filter(|_| is_granted).map(|secret| secret.name.clone()).collect()
 }

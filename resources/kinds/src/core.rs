@@ -4,11 +4,26 @@
 
 use std::collections::BTreeMap;
 
-use hearth_meta::Problem;
+use hearth_meta::members::{Decision, MemberRules, Right};
 use hearth_meta::name::{check_dns_label, check_dns_subdomain};
+use hearth_meta::{Problem, labels};
 use serde_json::{Value, json};
 
 pub use k8s_openapi::api::core::v1::{Event, Namespace, Secret};
+
+use crate::members::{COMMON, PAUSE_AND_OWNERS};
+
+/// The kinds that read a Secret say when it needs an admin nevertheless.
+pub(crate) const SECRET_MEMBER_RULES: MemberRules = MemberRules::new(&[
+    COMMON,
+    PAUSE_AND_OWNERS,
+    Decision {
+        rights: [Right::Change; 3],
+        fields: &["data", "immutable", "stringData", "type"],
+        labels: &[labels::APP, labels::PACKAGE],
+        annotations: &[labels::PACKAGE_DIGEST],
+    },
+]);
 
 /// Moves `stringData` into `data`, encoded, as the Kubernetes API does. Base64 may have line breaks, as the `base64` program
 /// writes them; they are not stored.

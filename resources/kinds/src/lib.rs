@@ -52,6 +52,7 @@ pub mod core;
 pub mod policy;
 pub mod fields;
 pub mod kind;
+mod members;
 pub mod registry;
 
 pub use access::{Access, Audience};

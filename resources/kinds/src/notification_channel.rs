@@ -1,5 +1,6 @@
 //! `NotificationChannel`: a way to tell one person about health issues while they do not look at the dashboard.
 
+use hearth_meta::members::{Decision, MemberRules, Right};
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::{Gate, ListObjects};
 use hearth_meta::{CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
@@ -12,6 +13,7 @@ use crate::Settings;
 use crate::app::parse_time_of_day;
 use crate::health_issue::Severity;
 use crate::kind::{Kind, Placement, Rights};
+use crate::members::{COMMON, PAUSE_AND_OWNERS};
 
 mod destination;
 
@@ -122,6 +124,28 @@ impl HasCommonStatus for NotificationChannelStatus {
     }
 }
 
+const MEMBER_RULES: MemberRules = MemberRules::new(&[
+    COMMON,
+    PAUSE_AND_OWNERS,
+    Decision::of(
+        [Right::Change; 3],
+        &[
+            "spec.credentials",
+            "spec.mail.from",
+            "spec.mail.host",
+            "spec.mail.port",
+            "spec.mail.security",
+            "spec.mail.to",
+            "spec.minimumSeverity",
+            "spec.ntfy.url",
+            "spec.quietHours.end",
+            "spec.quietHours.start",
+            "spec.webhook.url",
+        ],
+    ),
+    Decision::of([Right::Remove; 3], &["spec.heartbeat"]),
+]);
+
 impl Kind for NotificationChannel {
     const RIGHTS: Rights = Rights::Write;
     const PLACEMENT: Placement = Placement::Server;
@@ -152,7 +176,7 @@ impl Kind for NotificationChannel {
     }
 
     fn extend(info: KindInfo, _: &Settings) -> KindInfo {
-        KindInfo { privileged_fields: &["spec.heartbeat"], ..info }
+        KindInfo { member_rules: Some(MEMBER_RULES), ..info }
     }
 }
 

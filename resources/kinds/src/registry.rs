@@ -186,6 +186,7 @@ fn core_kinds() -> [KindInfo; 2] {
             default: core::default_secret,
             validate: core::validate_secret,
             is_secret: true,
+            member_rules: Some(core::SECRET_MEMBER_RULES),
             locality: Locality::Shared,
             ..core_info("Secret", "secrets", "secret", &[], Scope::Namespaced)
         },

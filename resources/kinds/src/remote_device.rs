@@ -3,6 +3,7 @@
 use std::ops::RangeInclusive;
 use std::sync::Arc;
 
+use hearth_meta::members::{Decision, MemberRules, Right};
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::{Gate, ListObjects};
 use hearth_meta::{Claim, ClaimHolder, CommonStatus, HasCommonStatus, KindInfo, Problem, Time};
@@ -12,6 +13,7 @@ use serde::{Deserialize, Serialize};
 use serde_json::Value;
 
 use crate::kind::{Kind, Placement, Rights};
+use crate::members::{COMMON, PAUSE_AND_OWNERS};
 use crate::{HOUSEHOLD, Settings};
 
 /// A key that was shown as a code is worthless unless a device connects with it within this time.
@@ -172,6 +174,14 @@ fn check_new(new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Option<
     }
 }
 
+const MEMBER_RULES: MemberRules = MemberRules::new(&[
+    COMMON,
+    PAUSE_AND_OWNERS,
+    Decision::of([Right::Change; 3], &["spec.displayName", "spec.number", "spec.publicKey"]),
+    // Its person must neither extend nor remove the time that an admin has given it.
+    Decision::of([Right::Nothing; 3], &["spec.expiresAt"]),
+]);
+
 impl Kind for RemoteDevice {
     const RIGHTS: Rights = Rights::Write;
     const PLACEMENT: Placement = Placement::Agent { status_fields: &["connection", "lastSeenAt"] };
@@ -200,10 +210,8 @@ impl Kind for RemoteDevice {
     }
 
     fn extend(info: KindInfo, _: &Settings) -> KindInfo {
-        // Its person must not extend the time that an admin has given it.
-        let privileged_fields = &["spec.expiresAt"];
         KindInfo {
-            privileged_fields,
+            member_rules: Some(MEMBER_RULES),
             default: keep_number,
             claims: Some(claims),
             allocate: Arc::new(allocate),

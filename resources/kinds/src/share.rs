@@ -1,5 +1,6 @@
 //! `Share`: a Folder that people open over the network, and who may read and change it.
 
+use hearth_meta::members::{Decision, MemberRules, Right};
 use hearth_meta::name::check_dns_label;
 use hearth_meta::resource::{Gate, ListObjects};
 use hearth_meta::{Claim, CommonStatus, HasCommonStatus, KindInfo, Problem};
@@ -10,6 +11,7 @@ use serde_json::Value;
 
 use crate::folder::check_reference;
 use crate::kind::{Kind, Placement, Rights};
+use crate::members::{COMMON, PAUSE_AND_OWNERS};
 use crate::user::check_people;
 use crate::{DriftPolicy, HOUSEHOLD, Settings};
 
@@ -105,6 +107,23 @@ fn check_profile(_new: &Value, old: Option<&Value>, list: ListObjects<'_>) -> Op
         .then(|| format!("{NOT_WHEN_HOSTED}; give the folder to an app instead"))
 }
 
+/// A Share reaches only the Folders of its own namespace.
+const MEMBER_RULES: MemberRules = MemberRules::new(&[
+    COMMON,
+    PAUSE_AND_OWNERS,
+    Decision::of(
+        [Right::Change; 3],
+        &[
+            "spec.driftPolicy",
+            "spec.folder",
+            "spec.read",
+            "spec.recycleBin",
+            "spec.timeMachine",
+            "spec.write",
+        ],
+    ),
+]);
+
 impl Kind for Share {
     const RIGHTS: Rights = Rights::Write;
     const PLACEMENT: Placement = Placement::Agent { status_fields: &[] };
@@ -139,7 +158,7 @@ impl Kind for Share {
     }
 
     fn extend(info: KindInfo, _: &Settings) -> KindInfo {
-        KindInfo { claims: Some(claims), ..info }
+        KindInfo { claims: Some(claims), member_rules: Some(MEMBER_RULES), ..info }
     }
 }
 

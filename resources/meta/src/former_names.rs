@@ -19,6 +19,8 @@ pub const FAKE_VARIABLE: &str = "HEARTH_PRETEND";
 
 /// Now [`RECONCILE_REQUESTED_AT`].
 const POKED_AT: &str = "hearth.dev/poked-at";
+/// The annotation that a member may still use to request a reconcile.
+pub const RECONCILE_ANNOTATION: &str = POKED_AT;
 
 /// Where a field is, its current name and its former name. In the place, `*` stands for every item or field.
 type Renamed = (&'static str, &'static str, &'static str);

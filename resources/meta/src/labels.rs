@@ -73,7 +73,12 @@ pub const PUT_BACK_AT: &str = "hearth.dev/put-back-at";
 pub const DECLARED_IN: &str = "hearth.dev/declared-in";
 /// Annotation: requests a reconcile now. Any new value triggers it.
 pub const RECONCILE_REQUESTED_AT: &str = "hearth.dev/reconcile-requested-at";
-/// Annotation on a BackupTarget: IDs of the findings in its status that an admin has accepted, separated by commas.
+/// Annotation: the name that a household gave an object.
+pub const DISPLAY_NAME: &str = "hearth.dev/display-name";
+/// Annotation on an App: a person has finished its first steps in the dashboard.
+pub const FIRST_STEPS_DONE: &str = "hearth.dev/first-steps-done";
+/// Annotation on a BackupTarget: IDs of the findings in its status that an admin has accepted, separated by commas. On an
+/// object that members may write, any new value agrees to the settings that they have made.
 pub const ACCEPTED: &str = "hearth.dev/accepted";
 /// Annotation on an App or a Folder: `true` while it waits for files from a backup, and is therefore not backed up itself.
 pub const AWAITS_FILES: &str = "hearth.dev/awaits-files";

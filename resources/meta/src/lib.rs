@@ -6,6 +6,7 @@
 //!   The server computes them once, so that all clients show the same.
 //! - [`problem`], [`schema`], [`name`], [`quantity`]: validation of input.
 //! - [`labels`]: the labels, annotations and finalizers that Hearth sets.
+//! - [`members`]: what people who are no admins may change.
 //! - [`database`]: how an app asks for a database.
 //! - [`oidc`]: the names and rules of the sign-in with OpenID Connect.
 //! - [`mod@reference`]: how one object refers to another ([`ObjectRef`]).
@@ -30,6 +31,7 @@ pub mod node;
 pub mod path;
 pub mod quantity;
 pub mod labels;
+pub mod members;
 pub mod capability;
 pub mod oidc;
 pub mod database;

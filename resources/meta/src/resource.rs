@@ -8,6 +8,7 @@ use serde::Serialize;
 use serde::de::DeserializeOwned;
 use serde_json::Value;
 
+use crate::members::{Exists, MemberRules};
 use crate::node::Locality;
 use crate::{HasCommonStatus, Lazy, Problem, schema};
 
@@ -115,8 +116,8 @@ pub struct SlowValidation {
     pub validate: fn(input: &Value) -> Vec<Problem>,
 }
 
-/// `exists` says whether the namespace of the object has one of this kind and name.
-pub type RemoveOwnValues = fn(object: &mut Value, exists: &dyn Fn(&str, &str) -> bool);
+/// The names of the Secrets that an object reads with what an admin has granted. Writing one of them needs an admin.
+pub type GuardedSecrets = fn(object: &Value, exists: Exists<'_>) -> Vec<String>;
 
 /// Lists the stored objects of a kind.
 pub type ListObjects<'a> = &'a dyn Fn(&str) -> Vec<Value>;
@@ -144,14 +145,9 @@ pub struct KindInfo {
     pub has_status: bool,
     /// Whether its content is secret: encrypted in the store, and never in the history or in logs.
     pub is_secret: bool,
-    /// Paths of fields that only an admin may set, such as `spec.package`, because they give access to resources
-    /// outside the object.
-    pub privileged_fields: &'static [&'static str],
-    /// Paths of further fields that only an admin may change in this object, because they decide which program uses
-    /// what an admin has granted.
-    pub protected_fields: fn(&Value) -> &'static [&'static str],
-    /// Removes the values of privileged fields that need no admin, before the rights to both lists are checked.
-    pub remove_own_values: RemoveOwnValues,
+    /// What members may change; `None` if they may not write the kind.
+    pub member_rules: Option<MemberRules>,
+    pub guarded_secrets: Option<GuardedSecrets>,
     /// Paths of fields that the API accepts but never returns, such as `spec.sha256`.
     pub write_only_fields: &'static [&'static str],
     pub columns: Lazy<Vec<Column>>,
@@ -193,9 +189,8 @@ impl KindInfo {
             locality: Locality::Home,
             has_status: false,
             is_secret: false,
-            privileged_fields: &[],
-            remove_own_values: |_, _| {},
-            protected_fields: |_| &[],
+            member_rules: None,
+            guarded_secrets: None,
             write_only_fields: &[],
             columns: Vec::new().into(),
             schema: None,

@@ -26,8 +26,7 @@ impl Stage<'_> {
         let is_restored = old.is_none() && object.metadata.creation_timestamp != Some(Time(self.now));
         let mut value = object.to_value();
         kind.set_defaults(&mut value, old_value.as_ref());
-        self.check_privileged_fields(&object.key(), kind, &value, old_value.as_ref())?;
-        self.check_protected_readers(&object.key(), kind)?;
+        self.check_member_rules(&object.key(), kind, (old_value.as_ref(), &value))?;
         // An unchanged spec is not checked again: rules may be stricter now, and must not block a change of metadata.
         let is_spec_unchanged =
             old_value.as_ref().is_some_and(|old| spec_fields(old).eq(spec_fields(&value)));
@@ -202,84 +201,6 @@ impl Stage<'_> {
         let kind = self.inner.kinds.get(key.kind.as_str())?;
         caller.can_see(kind, &key).then(|| key.to_string())
     }
-
-    /// Writing a secret that a protected field refers to needs the same permission as changing that field.
-    fn check_protected_readers(&self, secret: &Key, kind: &KindInfo) -> Result<(), WriteError> {
-        let Some(caller) = self.caller.as_ref().filter(|_| kind.is_secret) else { return Ok(()) };
-        for kind in self.inner.kinds.values().filter(|kind| !kind.privileged_fields.is_empty()) {
-            for reader in self.state.of_kind(kind.kind, Some(&secret.namespace)) {
-                let key = reader.key();
-                let value = self.without_own_values(&key, kind, reader.to_value());
-                let fields = (kind.protected_fields)(&value).iter();
-                for field in fields.filter(|field| refers_to_secret(read(&value, field), &secret.name)) {
-                    caller.check_field_access(kind, &key, field).map_err(|reason| {
-                        WriteError::Forbidden(format!(
-                            "{key} reads it and has permissions from an admin; {reason}"
-                        ))
-                    })?;
-                }
-            }
-        }
-        Ok(())
-    }
-
-    fn without_own_values(&self, key: &Key, kind: &KindInfo, mut value: Value) -> Value {
-        let exists = |kind: &str, name: &str| {
-            self.state.of_kind(kind, Some(&key.namespace)).any(|it| it.name() == name && !it.is_terminating())
-        };
-        (kind.remove_own_values)(&mut value, &exists);
-        value
-    }
-
-    /// Some fields grant access beyond the object, such as devices. The caller needs a permission to add values to
-    /// them; keeping or removing values is always allowed.
-    fn check_privileged_fields(
-        &self,
-        key: &Key,
-        kind: &KindInfo,
-        new: &Value,
-        old: Option<&Value>,
-    ) -> Result<(), WriteError> {
-        let Some(caller) = &self.caller else { return Ok(()) };
-        if kind.privileged_fields.is_empty() {
-            return Ok(());
-        }
-        let [new, old] =
-            &[new, old.unwrap_or(&Value::Null)].map(|it| self.without_own_values(key, kind, it.clone()));
-        // An earlier version may have stored the same values in another form.
-        let mut converted = old.clone();
-        kind.set_defaults(&mut converted, None);
-        let adds_to = |old: &Value, field: &str| match (&collect(new, field), &collect(old, field)) {
-            (Value::Null | Value::Bool(false), _) => false,
-            (Value::Array(new), Value::Array(old)) => new.iter().any(|item| !old.contains(item)),
-            (Value::Array(new), _) => !new.is_empty(),
-            (new, old) => new != old,
-        };
-        let added =
-            kind.privileged_fields.iter().filter(|field| adds_to(old, field) && adds_to(&converted, field));
-        let changed =
-            (kind.protected_fields)(new).iter().filter(|field| read(new, field) != read(old, field));
-        for field in added.chain(changed) {
-            caller.check_field_access(kind, key, field).map_err(WriteError::Forbidden)?;
-        }
-        Ok(())
-    }
-}
-
-fn read<'a>(value: &'a Value, field: &str) -> &'a Value {
-    field.split('.').fold(value, |value, part| &value[part])
-}
-
-/// Like [`read`], but `list[].field` gives the values that this field has in the items of the list.
-fn collect(value: &Value, field: &str) -> Value {
-    let Some((list, inner)) = field.split_once("[].") else { return read(value, field).clone() };
-    let values = read(value, list).as_array().into_iter().flatten().map(|item| read(item, inner));
-    values.filter(|value| !value.is_null()).cloned().collect()
-}
-
-/// `variables` is a list in the form of a Pod's `env`.
-fn refers_to_secret(variables: &Value, name: &str) -> bool {
-    variables.as_array().into_iter().flatten().any(|item| read(item, "valueFrom.secretKeyRef.name") == name)
 }
 
 /// Adds the finalizers of the kind. A manifest may lack them, and without them the object could be deleted before its

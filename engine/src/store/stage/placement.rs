@@ -22,7 +22,8 @@ impl Stage<'_> {
             Locality::Home | Locality::Shared => None,
         };
         // Otherwise a member could choose a machine by naming an owner there.
-        let may_inherit = self.caller.is_none() || !kind.privileged_fields.contains(&"spec.node");
+        let may_inherit = self.caller.is_none()
+            || kind.member_rules.is_none_or(|it| it.find_decision("spec.node").is_none());
         let owner = self.find_owner(object).filter(|_| may_inherit);
         // Hearth's own data directories have no owner, so that they outlive it.
         let own = (self.caller.is_none() && object.key().namespace == SYSTEM).then(|| object.node());

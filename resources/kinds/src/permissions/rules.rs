@@ -45,40 +45,6 @@ pub(crate) fn validate(new: &Permissions, old: Option<&Permissions>) -> Vec<Prob
     problems.into_iter().map(|problem| problem.under("spec.permissions")).collect()
 }
 
-/// People need no admin to give their own folder to their own app. Without that Folder, its name would mean one of the
-/// household. The folder could cover the app's program, so this ends once an admin has granted the app anything.
-pub(crate) fn remove_own_folders(app: &mut Value, exists: &dyn Fn(&str, &str) -> bool) {
-    let own = crate::user::OWN_FOLDER;
-    let is_own = |grant: &Value| {
-        grant["folder"].as_str().is_some_and(|it| crate::folder::split_reference(it).0 == own)
-    };
-    if app["metadata"]["namespace"] == crate::HOUSEHOLD || !exists("Folder", own) {
-        return;
-    }
-    let mut rest = app.clone();
-    if let Some(Value::Array(grants)) = rest.pointer_mut("/spec/permissions/folders") {
-        grants.retain(|grant| !is_own(grant));
-    }
-    if protected_fields(&rest).is_empty() {
-        *app = rest;
-    }
-}
-
-/// Grants that reach into the machine are given to a program. A member who could replace it would have them too.
-/// The same holds for a place on the internet, which also depends on the app's name and on who may open it.
-pub(crate) fn protected_fields(app: &Value) -> &'static [&'static str] {
-    let granted = permissions(app);
-    let count =
-        granted.capabilities.len() + granted.devices.len() + granted.folders.len() + granted.ports.len();
-    if app["spec"]["exposure"] == "Internet" {
-        &["spec.compose", "spec.values", "spec.mainService", "spec.mainPort", "spec.localName", "spec.access"]
-    } else if granted.host_network || count > 0 || !granted.apps.is_empty() {
-        &["spec.compose", "spec.values", "spec.mainService", "spec.mainPort"]
-    } else {
-        &[]
-    }
-}
-
 pub(crate) fn claims(app: &Value) -> Vec<Claim> {
     let granted = permissions(app).host_ports(None);
     let field = |port| if granted.contains(&port) { PORTS } else { "spec.mainPort" };

@@ -11,9 +11,6 @@ use hearth_meta::labels;
 use hearth_wire::{AccessRequest, Caller};
 use serde::Deserialize;
 
-/// Annotation: the name that a household gave an object.
-pub(crate) const DISPLAY_NAME: &str = "hearth.dev/display-name";
-
 /// The setting of an App or a Route; `None` if it is unreadable.
 pub(crate) fn access_of(object: &Object) -> Option<Access> {
     Option::deserialize(&object.spec()["access"]).ok().map(Option::unwrap_or_default)
@@ -79,7 +76,7 @@ fn shared_app(store: &Store, caller: &Caller, app: &Object) -> Option<SharedApp>
     Some(SharedApp {
         namespace: key.namespace,
         name: key.name,
-        display_name: app.annotation(DISPLAY_NAME).map(str::to_owned),
+        display_name: app.annotation(labels::DISPLAY_NAME).map(str::to_owned),
         package: package_of(app).map(str::to_owned),
         url: app.status()["url"].as_str()?.to_owned(),
         domain_url: app.status()["domainUrl"].as_str().map(str::to_owned),

@@ -15,6 +15,7 @@ mod certificates;
 mod clock;
 mod store;
 mod objects;
+mod members;
 mod joined;
 mod online;
 mod offline;

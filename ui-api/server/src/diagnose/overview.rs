@@ -14,6 +14,7 @@ use hearth_controllers::silence::Silence;
 use hearth_engine::Object;
 use hearth_engine::pause::Pause;
 use hearth_kinds::{App, Backup, HealthIssue, HomeNetwork, Image, Restore, SYSTEM};
+use hearth_meta::labels::DISPLAY_NAME;
 use hearth_meta::labels::{OWNER_UID, RESTORE_TEST};
 use hearth_meta::{ObjectRef, Reason, Summary};
 use hearth_wire::Caller;
@@ -22,7 +23,6 @@ use serde_json::Value;
 use self::causes::{Objects, needs_person, reason_of, summary_of};
 pub use self::diagnosis::diagnose;
 pub(crate) use self::live::read;
-use crate::apps::shared_apps::DISPLAY_NAME;
 use crate::resource::Target;
 
 mod backups;

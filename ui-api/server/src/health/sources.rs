@@ -238,6 +238,7 @@ fn finding_of_check(check: &Check) -> Option<Finding> {
         ("certificates", Warning) => (Severity::Warning, "The server's certificate needs renewing", &[]),
         ("keys", Failure) => (Error, "Other accounts can read the server's keys", &[]),
         ("admins", Warning) => (Error, "No admin can sign in", &[]),
+        ("member-setting", Warning) => (Severity::Warning, "A member's setting needs your review", &[]),
         ("copies", Warning) => (Severity::Warning, "Hearth cannot copy its store", &[]),
         ("manifests", Failure) => (Error, "The folder of manifests has errors", &[]),
         ("manifests" | "question", Warning) => (Severity::Warning, "Hearth waits for a decision", &[]),

@@ -23,6 +23,8 @@ mod machine;
 mod hosted;
 mod internet;
 mod personal;
+mod random_member;
+mod member_settings;
 mod second_factor;
 mod versions;
 mod ways_in;

@@ -163,6 +163,7 @@ export const de: Sentences = {
   "The server's certificate needs renewing": 'Das Zertifikat des Servers muss erneuert werden',
   "Other accounts can read the server's keys": 'Andere Konten können die Schlüssel des Servers lesen',
   'No admin can sign in': 'Kein Admin kann sich anmelden',
+  "A member's setting needs your review": 'Die Einstellung eines Mitglieds muss geprüft werden',
   'Hearth cannot copy its store': 'Hearth kann seine eigenen Daten nicht kopieren',
   'The folder of manifests has errors': 'Der Ordner mit Konfigurationsdateien enthält Fehler',
   'Hearth waits for a decision': 'Hearth wartet auf eine Entscheidung',

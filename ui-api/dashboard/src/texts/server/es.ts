@@ -164,6 +164,7 @@ export const es: Sentences = {
   "The server's certificate needs renewing": 'Hay que renovar el certificado del servidor',
   "Other accounts can read the server's keys": 'Otras cuentas pueden leer las claves del servidor',
   'No admin can sign in': 'Ningún administrador puede iniciar sesión',
+  "A member's setting needs your review": 'Hay que revisar un ajuste de un miembro',
   'Hearth cannot copy its store': 'Hearth no puede copiar sus propios datos',
   'The folder of manifests has errors': 'La carpeta de archivos de configuración tiene errores',
   'Hearth waits for a decision': 'Hearth espera una decisión',

@@ -167,6 +167,7 @@ export const fr: Sentences = {
   "The server's certificate needs renewing": 'Le certificat du serveur doit être renouvelé',
   "Other accounts can read the server's keys": 'D’autres comptes peuvent lire les clés du serveur',
   'No admin can sign in': 'Aucun admin ne peut se connecter',
+  "A member's setting needs your review": 'Un réglage d’un membre doit être vérifié',
   'Hearth cannot copy its store': 'Hearth ne peut pas copier ses propres données',
   'The folder of manifests has errors': 'Le dossier des fichiers de configuration contient des erreurs',
   'Hearth waits for a decision': 'Hearth attend une décision',

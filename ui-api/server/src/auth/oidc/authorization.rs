@@ -15,6 +15,7 @@ use axum::response::{self, IntoResponse, Response};
 use hearth_api::oidc::{OidcCode, OidcCodeRequest};
 use hearth_engine::Key;
 use hearth_kinds::Token;
+use hearth_meta::labels::DISPLAY_NAME;
 use hearth_wire::{ApiError, Caller};
 use url::form_urlencoded::byte_serialize;
 
@@ -22,7 +23,6 @@ use super::Provider;
 use super::client::{Client, Redirect};
 use super::discovery::SCOPES;
 use super::protocol::{OAuthRequest, Parameters, Refusal};
-use crate::apps::shared_apps::DISPLAY_NAME;
 use crate::auth::sign_in::{internal, uncached};
 use crate::auth::tokens::has_account;
 use crate::credentials::generate_token;

@@ -65,6 +65,7 @@ pub async fn check_server(parts: &ServerParts<'_>) -> Vec<Check> {
         checks.extend(super::backups::check_backups(store, machine).await);
     }
     checks.extend(objects::check_admins(store));
+    checks.extend(super::members::check_settings(store).await);
     checks.push(clock::check_server_clock(store, &parts.started));
     checks.extend(store::check_running_store(store, parts.started.age(clock)));
     checks.extend(certificates::check_files(data_dir, clock.now()));

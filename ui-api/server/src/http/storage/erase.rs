@@ -15,12 +15,12 @@ use hearth_engine::{Key, Object, WriteError};
 use hearth_kinds::backup_target::{DiskLocation, Location};
 use hearth_kinds::{BackupTarget, BackupTargetSpec, Disk, DiskSpec, Erasure, ErasureSpec};
 use hearth_meta::labels::API_VERSION;
+use hearth_meta::labels::DISPLAY_NAME;
 use hearth_meta::node::MAIN;
 use hearth_meta::{OwnerReference, Reason};
 use hearth_wire::ApiError;
 
 use super::{find_uuid, node_of_disk};
-use crate::apps::shared_apps::DISPLAY_NAME;
 use crate::auth::sign_in::{internal, invalid};
 use crate::backups::api_error;
 use crate::http::state::{Authorized, ServerAccess};

@@ -1,0 +1,165 @@
+//! What a member may change in their App.
+//!
+//! A grant, or a place on the internet, is given to one program. So while the app has either, all that chooses its code
+//! or the input of that code needs an admin.
+
+use hearth_meta::labels;
+use hearth_meta::members::Right::{Change, Nothing, Remove};
+use hearth_meta::members::{Decision, Exists, MemberRules, Situation};
+use serde::Deserialize;
+use serde_json::Value;
+
+use super::{AppSpec, Permissions};
+use crate::folder::split_reference;
+use crate::members::{COMMON, is_own_folder};
+use crate::user::OWN_FOLDER;
+
+pub(super) const RULES: MemberRules = MemberRules { decisions: DECISIONS, situations, remove_own_values };
+
+const DECISIONS: &[Decision] = &[
+    COMMON,
+    // How it runs, and what becomes of its own data.
+    Decision {
+        annotations: &[
+            labels::CHECK_REQUESTED_AT,
+            labels::EXPORTING_UNTIL,
+            labels::FIRST_STEPS_DONE,
+            labels::RESTART_REQUESTED_AT,
+        ],
+        ..Decision::of(
+            [Change; 3],
+            &[
+                "spec.data[].class",
+                "spec.data[].path",
+                "spec.dataPolicy",
+                "spec.driftPolicy",
+                "spec.healthDeadlineSeconds",
+                "spec.migrationDeadlineSeconds",
+                "spec.preferredSlugs",
+                "spec.resources.cpuLimit",
+                "spec.resources.memoryLimit",
+                "spec.resources.processLimit",
+                "spec.secureContext",
+                "spec.slug",
+                "spec.state",
+            ],
+        )
+    },
+    // The approval for the internet covers its name, and who may open it.
+    Decision::of(
+        [Change, Change, Nothing],
+        &[
+            "spec.access.people",
+            "spec.access.publicPaths",
+            "spec.access.setup.by",
+            "spec.access.setup.done",
+            "spec.access.who",
+            "spec.localName",
+        ],
+    ),
+    // Its program. An update or a rollback replaces that too, since the member may control the tags.
+    Decision {
+        labels: &[labels::PACKAGE],
+        annotations: &[
+            labels::MIGRATION_REQUESTED_AT,
+            labels::PACKAGE_DIGEST,
+            labels::PACKAGE_ORIGIN,
+            labels::PACKAGE_VERSION,
+            labels::PULL_REQUESTED_AT,
+            labels::RETRY_REQUESTED_AT,
+            labels::ROLLBACK,
+        ],
+        ..Decision::of(
+            [Change, Nothing, Nothing],
+            &[
+                "spec.compose",
+                "spec.databases[].engine",
+                "spec.databases[].name",
+                "spec.databases[].password",
+                "spec.databases[].version",
+                "spec.hooks[].command",
+                "spec.hooks[].on",
+                "spec.hooks[].service",
+                "spec.hooks[].user",
+                "spec.imagePullSecrets[].name",
+                "spec.mainPort",
+                "spec.mainService",
+                "spec.neededFiles",
+                "spec.oidc.enabled",
+                "spec.oidc.public",
+                "spec.oidc.redirects",
+                "spec.updates.policy",
+                "spec.updates.window.end",
+                "spec.updates.window.start",
+                "spec.values[].name",
+                "spec.values[].value",
+                "spec.values[].valueFrom.secretKeyRef.key",
+                "spec.values[].valueFrom.secretKeyRef.name",
+            ],
+        )
+    },
+    // A pause, also that of an owner, would keep an admin from taking a grant away.
+    Decision {
+        annotations: &[labels::PAUSED_UNTIL],
+        ..Decision::of([Change, Nothing, Nothing], &["metadata.ownerReferences"])
+    },
+    // An admin may have granted a folder only because the app cannot send it anywhere.
+    Decision::of([Change, Remove, Remove], &["spec.permissions.internet"]),
+    // What an admin has given can be given back.
+    Decision::of(
+        [Remove; 3],
+        &[
+            "spec.data[].folder",
+            "spec.exposure",
+            "spec.hostNames",
+            "spec.permissions.apps",
+            "spec.permissions.capabilities",
+            "spec.permissions.devices",
+            "spec.permissions.folders",
+            "spec.permissions.hostNetwork",
+            "spec.permissions.ports",
+            "spec.replicas",
+            "spec.webPort",
+        ],
+    ),
+    Decision::of([Remove, Nothing, Nothing], &["spec.package"]),
+    // Removing either would move the data.
+    Decision::of([Nothing; 3], &["spec.node", "spec.storage"]),
+];
+
+fn situations(app: &Value, exists: Exists<'_>) -> Vec<Situation> {
+    let spec = &app["spec"];
+    // The schema rejects grants that cannot be read.
+    let Permissions { internet: _, ports, folders, devices, capabilities, host_network, apps } =
+        Permissions::deserialize(&spec["permissions"]).unwrap_or_default();
+    let mut data = spec["data"].as_array().into_iter().flatten().filter_map(|data| data["folder"].as_str());
+    let is_granted = host_network
+        || ports.len() + folders.len() + devices.len() + capabilities.len() + apps.len() > 0
+        || data.any(|folder| !is_own_folder(app, folder, exists));
+    let on_internet = (spec["exposure"] == "Internet").then_some(Situation::OnInternet);
+    is_granted.then_some(Situation::Granted).into_iter().chain(on_internet).collect()
+}
+
+/// People need no admin to give their own folder to their own app. The folder could cover the app's program, so this ends
+/// once an admin has granted the app anything.
+fn remove_own_values(app: &mut Value, exists: Exists<'_>) {
+    let is_own = |folder: &str| split_reference(folder).0 == OWN_FOLDER && is_own_folder(app, folder, exists);
+    let mut rest = app.clone();
+    if let Some(Value::Array(grants)) = rest.pointer_mut("/spec/permissions/folders") {
+        grants.retain(|grant| !grant["folder"].as_str().is_some_and(is_own));
+    }
+    if situations(&rest, exists).is_empty() {
+        *app = rest;
+    }
+}
+
+pub(super) fn guarded_secrets(app: &Value, exists: Exists<'_>) -> Vec<String> {
+    let mut app = app.clone();
+    remove_own_values(&mut app, exists);
+    if situations(&app, exists).is_empty() {
+        return Vec::new();
+    }
+    let spec = AppSpec::deserialize(&app["spec"]).unwrap_or_default();
+    let values = spec.values.into_iter().filter_map(|value| Some(value.value_from?.secret_key_ref.name));
+    values.chain(spec.image_pull_secrets.into_iter().map(|secret| secret.name)).collect()
+}
