@@ -141,6 +141,27 @@ async fn member_can_read_own_namespace_with_every_command() {
 }
 
 #[tokio::test(flavor = "multi_thread")]
+async fn commands_wait_for_the_rate_limit_of_a_token() {
+    let (server, file) = two_users().await;
+    let mut config = kube::Config::from_custom_kubeconfig(
+        kube::config::Kubeconfig::read_from(&file).unwrap(),
+        &Default::default(),
+    )
+    .await
+    .unwrap();
+    (config.proxy_url, config.default_retry) = (None, false);
+    let script = kube::Client::try_from(config).unwrap();
+    // A machine that is too slow to reach the limit has nothing to wait for.
+    for _ in 0..2000 {
+        if script.list_core_api_versions().await.is_err() {
+            break;
+        }
+    }
+    let output = server.run_with(&file, &["describe", "app/photos"]).await;
+    assert_eq!(output.exit, Exit::Done, "{}", output.stderr);
+}
+
+#[tokio::test(flavor = "multi_thread")]
 async fn rejects_revoked_token() {
     let (server, file) = two_users().await;
     let listed = server.run(&["token", "list"]).await;
