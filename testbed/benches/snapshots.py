@@ -49,7 +49,7 @@ def database(directory, size):
 def timed(program, root):
     os.sync()
     before = os.times()
-    command = [program, "--exact", HELPER, "--nocapture"]
+    command = [program, "--ignored", "--exact", HELPER, "--nocapture"]
     output = subprocess.check_output(command, env={"HEARTH_TEST_SNAPSHOT_ROOT": root}, text=True)
     assert "Ok(Complete)" in output, output
     after = os.times()

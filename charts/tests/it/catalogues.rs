@@ -3,7 +3,7 @@
 
 use std::collections::BTreeMap;
 use std::fs;
-use std::path::{Path, PathBuf};
+use std::path::Path;
 
 use hearth_charts::admit::COMPOSE_NAMES;
 use hearth_charts::compose::{LocalConfigRequest, config_from_disk};
@@ -46,13 +46,15 @@ fn outcome(text: &str, name: &str) -> String {
 /// Counts the files that end as an app with nothing known against it: admitted, without a warning, and with at most
 /// three questions that need an answer. [`find_exclusion`] says which files are not counted.
 #[test]
-fn most_published_files_become_apps_without_warnings() {
+fn long_most_published_files_become_apps_without_warnings() {
     let (folders, is_corpus) = corpus::app_folders();
-    // Dokploy's values and files are in its templates, so a corpus without them cannot reach the goal.
-    let lacks_template = |path: &PathBuf| {
-        path.parent().is_some_and(|it| it.ends_with("dokploy")) && !path.join("template.toml").exists()
-    };
-    let goal = if folders.iter().any(lacks_template) { 75 } else { 85 };
+    if !is_corpus {
+        return println!("skipped: HEARTH_CORPUS is not set");
+    }
+    for path in folders.iter().filter(|path| path.parent().is_some_and(|it| it.ends_with("dokploy"))) {
+        let template = path.join("template.toml");
+        assert!(template.exists(), "the corpus lacks {}, which has the app's values", template.display());
+    }
     let mut table: BTreeMap<String, Vec<String>> = BTreeMap::new();
     let mut counts: BTreeMap<String, (usize, usize)> = BTreeMap::new();
     for path in folders {
@@ -90,7 +92,7 @@ fn most_published_files_become_apps_without_warnings() {
         println!("{key}: {good} of {files} are good ({:.1} %)", 100.0 * *good as f64 / *files as f64);
     }
     let (good, files) = counts["all"];
-    assert!(!is_corpus || good * 100 >= files * goal, "{good} of {files}");
+    assert!(good * 100 >= files * 85, "{good} of {files}");
 }
 
 /// Why a file is not counted: it is invalid, or needs a permission that is never granted. This depends only on the

@@ -23,13 +23,14 @@ pub(crate) fn cases() -> (Vec<Case>, bool) {
 /// The folder of each case, and whether they are from `$HEARTH_CORPUS`.
 pub(crate) fn app_folders() -> (Vec<PathBuf>, bool) {
     let named = std::env::var_os("HEARTH_CORPUS").map(PathBuf::from);
-    let found = named.as_deref().map(root).filter(|root| root.is_dir());
-    let is_corpus = found.is_some();
-    let root = found.unwrap_or_else(|| Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/oracle"));
+    let is_corpus = named.is_some();
+    let fixtures = || Path::new(env!("CARGO_MANIFEST_DIR")).join("tests/fixtures/oracle");
+    let root = named.as_deref().map_or_else(fixtures, root);
     if !is_corpus {
         println!("HEARTH_CORPUS is not set: using the fixtures");
     }
     let mut apps: Vec<PathBuf> = folders(&root).iter().flat_map(|catalogue| folders(catalogue)).collect();
+    assert!(!apps.is_empty(), "{} has no folders of the form catalogue/app", root.display());
     apps.sort();
     (apps, is_corpus)
 }

@@ -1,6 +1,6 @@
 //! Compares our models of random compose files with the output of Docker Compose.
 //!
-//! - `$HEARTH_COMPOSE_PROGRAM`: the Docker Compose program. Without it, the tests pass without comparing.
+//! - `$HEARTH_COMPOSE_PROGRAM`: the Docker Compose program. Without it, the comparison is skipped.
 //! - `$HEARTH_FUZZ_COUNT`: number of files, 300 by default.
 //! - `$HEARTH_FUZZ_SEED`: the printed seed of an earlier run, to repeat it.
 //! - `$HEARTH_FUZZ_KEEP`: a folder for files with differences.
@@ -35,7 +35,7 @@ fn setting(name: &str) -> Option<u64> {
 #[test]
 fn long_matches_docker_compose_for_generated_files() {
     let Some(program) = std::env::var_os("HEARTH_COMPOSE_PROGRAM") else {
-        println!("HEARTH_COMPOSE_PROGRAM is not set: nothing is compared");
+        println!("skipped: HEARTH_COMPOSE_PROGRAM is not set");
         return;
     };
     let clock =
@@ -88,13 +88,10 @@ fn long_matches_docker_compose_for_generated_files() {
 
 /// Compares all compose files under `$HEARTH_COMPARE_FOLDER`, for test data that is not part of this project.
 #[test]
+#[ignore = "needs files that are not part of this project"]
 fn matches_docker_compose_for_files_of_a_folder() {
-    let (Some(program), Some(root)) =
-        (std::env::var_os("HEARTH_COMPOSE_PROGRAM"), std::env::var_os("HEARTH_COMPARE_FOLDER"))
-    else {
-        println!("HEARTH_COMPARE_FOLDER is not set: nothing is compared");
-        return;
-    };
+    let [program, root] =
+        ["HEARTH_COMPOSE_PROGRAM", "HEARTH_COMPARE_FOLDER"].map(|name| std::env::var_os(name).expect(name));
     let folder = tempfile::tempdir().expect("a temporary folder");
     let (mut same, mut differences, mut folders) = (0, Vec::new(), vec![Path::new(&root).to_owned()]);
     while let Some(next) = folders.pop() {

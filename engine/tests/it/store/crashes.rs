@@ -27,6 +27,7 @@ async fn open(folder: &Path) -> Store {
 
 /// Not a test: the process that the next test kills. It creates, updates and deletes cards and copies the store.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "a process that another test starts"]
 async fn child_writes_randomly_until_killed() {
     let Some(folder) = std::env::var_os(CHILD) else { return };
     let mut seed: u64 = std::env::var(SEED).unwrap().parse().unwrap();
@@ -78,7 +79,7 @@ async fn child_writes_randomly_until_killed() {
 /// The acknowledged writes of a killed process: the newest version of each card, and whether it exists.
 fn run_and_kill(folder: &Path, seed: u64, acknowledged: usize) -> BTreeMap<String, (u64, bool)> {
     let mut child = Command::new(std::env::current_exe().unwrap())
-        .args(["--exact", "store::crashes::child_writes_randomly_until_killed", "--nocapture"])
+        .args(["--ignored", "--exact", "store::crashes::child_writes_randomly_until_killed", "--nocapture"])
         .env(CHILD, folder)
         .env(SEED, seed.to_string())
         .stdout(Stdio::piped())
@@ -187,6 +188,7 @@ proptest! {
 
 /// Not a test: the process that the next test kills.
 #[tokio::test(flavor = "multi_thread", worker_threads = 2)]
+#[ignore = "a process that another test starts"]
 async fn child_restores_until_killed() {
     let Some(folder) = std::env::var_os(RESTORES) else { return };
     let data = Path::new(&folder).join("data");
@@ -220,7 +222,7 @@ async fn killed_restore_leaves_old_or_new_store() {
             break;
         }
         let mut child = Command::new(std::env::current_exe().unwrap())
-            .args(["--exact", "store::crashes::child_restores_until_killed", "--nocapture"])
+            .args(["--ignored", "--exact", "store::crashes::child_restores_until_killed", "--nocapture"])
             .env(RESTORES, folder.path())
             .stdout(Stdio::piped())
             .stderr(Stdio::null())

@@ -73,6 +73,7 @@ async fn write(store: &Store, step: i64) -> (&'static str, String, Result<Arc<Ob
 
 /// Not a test: the process whose disk fails. It reports the result of each write.
 #[tokio::test]
+#[ignore = "a process that another test starts"]
 async fn child_writes_and_reports_results() {
     let Some(folder) = std::env::var_os(CHILD) else { return };
     let folder = Path::new(&folder);
@@ -133,7 +134,7 @@ fn run(folder: &Path, fault: Option<Fault>, exits: bool) -> (String, BTreeMap<St
     let child = "store::disk_errors::child_writes_and_reports_results";
     let end = strace
         .arg(std::env::current_exe().unwrap())
-        .args(["--exact", child, "--nocapture"])
+        .args(["--ignored", "--exact", child, "--nocapture"])
         .env(CHILD, folder)
         .output()
         .unwrap();

@@ -62,16 +62,11 @@ async fn fill(server: &TestServer) -> String {
     query(server, FINGERPRINT).await
 }
 
-#[expect(
-    clippy::print_stdout,
-    reason = "micromamba is optional, so its absence is reported and is no failure"
-)]
+#[expect(clippy::print_stdout, reason = "a skipped test says why")]
 fn on_real_postgres(story: impl AsyncFnOnce(&TestServer)) {
     match std::env::var_os("HEARTH_TEST_POSTGRES_VERSIONS") {
         Some(_) => on_real(story),
-        None => println!(
-            "not run: PostgreSQL 18 is missing; testbed/test --long gets it if micromamba is installed"
-        ),
+        None => println!("skipped: PostgreSQL 18 is missing; testbed/test --long gets it"),
     }
 }
 

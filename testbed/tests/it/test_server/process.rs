@@ -15,6 +15,7 @@ const SERVER_SETTINGS: &str = "HEARTH_TEST_SERVER_SETTINGS";
 
 /// Not a test: the entry point of the server process that other tests start and kill.
 #[test]
+#[ignore = "a process that other tests start"]
 fn helper_process_runs_server_until_killed() {
     let Ok(settings) = std::env::var(SERVER_SETTINGS) else { return };
     // Ends with the test that started it: its standard input closes.
@@ -52,7 +53,12 @@ impl Process {
     fn start(config: &Config, settings: &str, path: &str) -> Self {
         let log = OpenOptions::new().create(true).append(true).open(log_path(config)).unwrap();
         let child = Command::new(std::env::current_exe().unwrap())
-            .args(["--exact", "test_server::process::helper_process_runs_server_until_killed", "--nocapture"])
+            .args([
+                "--ignored",
+                "--exact",
+                "test_server::process::helper_process_runs_server_until_killed",
+                "--nocapture",
+            ])
             .env(SERVER_SETTINGS, settings)
             .env("PATH", path)
             .stdin(Stdio::piped())

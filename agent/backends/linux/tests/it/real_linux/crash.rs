@@ -28,6 +28,7 @@ fn files(letter: u8) -> BTreeMap<String, Vec<u8>> {
 
 /// Not a test of its own, but the process that the test below starts and kills.
 #[tokio::test]
+#[ignore = "a process that another test starts"]
 async fn helper_process_changes_files_until_killed() {
     let Ok(root) = std::env::var(ROOT) else { return };
     let volumes = LinuxVolumes::new(&root).unwrap();
@@ -84,7 +85,7 @@ async fn kill_leaves_data_dir_and_files_complete_or_absent() {
 fn run_and_kill_helper(root: &Path, duration: Duration) {
     #[expect(clippy::disallowed_methods, reason = "only a separate process can be killed")]
     let mut child = Command::new(std::env::current_exe().unwrap())
-        .args(["--exact", "real_linux::crash::helper_process_changes_files_until_killed"])
+        .args(["--ignored", "--exact", "real_linux::crash::helper_process_changes_files_until_killed"])
         .env(ROOT, root)
         .stdin(Stdio::null())
         .stdout(Stdio::null())

@@ -178,6 +178,7 @@ async fn restore_creates_nothing_inside_a_former_data_dir() {
 
 /// Not a test of its own: creates the snapshot `second`, which restores `first` if that exists. The benchmark runs it too.
 #[tokio::test]
+#[ignore = "a process that another test starts"]
 async fn helper_process_creates_snapshot() {
     let Ok(root) = std::env::var(ROOT) else { return };
     let source = Path::new(&root).join("i/snapshots/first").exists().then_some("first");
@@ -189,7 +190,7 @@ async fn helper_process_creates_snapshot() {
 /// The command that runs the helper process with a fault in a system call.
 fn helper(call: &str, fault: &str) -> String {
     let program = std::env::current_exe().unwrap();
-    let test = "--exact real_linux::snapshots::helper_process_creates_snapshot --nocapture";
+    let test = "--ignored --exact real_linux::snapshots::helper_process_creates_snapshot --nocapture";
     format!("{ROOT}=$PWD strace -f -e trace={call} -e inject={call}:{fault} {program:?} {test}")
 }
 

@@ -104,7 +104,7 @@ async function measure(page: Page): Promise<void> {
   report('change to screen, p95', changes, 500, 0.95);
 }
 
-test('a home of 500 objects loads and responds', { tag: '@long' }, async ({ launchOptions }) => {
+test('a home of 500 objects loads and responds', async ({ launchOptions }) => {
   test.slow();
   const server = await startFakeServer({ manifests: APPS.map(webApp).join(''), ready: APPS.slice(-1) });
   try {
