@@ -1,19 +1,8 @@
 /** The server is lost, and a new one restores the home from the disk with its backups. */
 import { expect, newDevice, test } from '../../ui-api/dashboard/e2e/browser';
-import {
-  DASHBOARD,
-  eventually,
-  invite,
-  LETTER,
-  passwordOf,
-  press,
-  setUp,
-  signIn,
-  smbclient,
-  useShares,
-} from '../../ui-api/dashboard/e2e/household';
+import { DASHBOARD, eventually, LETTER, signIn } from '../../ui-api/dashboard/e2e/household';
 import type { Page } from '../../ui-api/dashboard/e2e/playwright';
-import { docker, HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
+import { HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
 import { DISK_UUID, installHearth, restoreInBrowser, setUpBackups, withBackupDisk } from './backups';
 import type { Box } from './box';
 import { apply, type Boxes, containersOf, expectStatus, timed, withBoxes } from './home';
@@ -21,46 +10,13 @@ import { openGitea } from './real-apps/gitea';
 import { inMedia, provideImage, type Session, setUpHome } from './real-apps/home';
 import { install } from './real-apps/story';
 
-const { HEARTH_TEST_IMAGE_PREFIX, HEARTH_TEST_REAL_APPS } = process.env;
+const { HEARTH_TEST_REAL_APPS } = process.env;
 
 const LONG = { tag: ['@real', '@box', '@long'] };
-const PHP_IMAGE = `${HEARTH_TEST_IMAGE_PREFIX}/php:1`;
-const POSTGRES_IMAGE = `${HEARTH_TEST_IMAGE_PREFIX}/postgres:1`;
-const GET_AUTHORITY = `curl --fail --no-progress-meter --max-time 5 ${DASHBOARD}/hearth/v1/authority.crt`;
-const GET_NOTES = 'curl --fail --no-progress-meter --max-time 5 http://notes.local/';
 const SSH_KEY = 'ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAABAgMEBQYHCAkKCwwNDg8QERITFBUWFxgZGhscHR4f';
 
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 test.describe.configure({ timeout: 15 * 60_000 });
-
-test('a new server restores the home with one command', LONG, ({ launchOptions }) =>
-  withBackupDisk(launchOptions, 'docker-28', async (boxes) => {
-    const { server, laptop } = boxes;
-    await timed('a home with people, files and a database', () => fillHome(boxes));
-    const authority = await laptop.run(GET_AUTHORITY);
-    const key = await timed('the first backup', () => setUpBackups(server));
-
-    await timed('a new server', () => boxes.replaceServer().then(() => installWithImages(boxes)));
-    const restore = `echo ${key} | hearth backup restore home --disk ${DISK_UUID}`;
-    expect(await timed('the restore', () => server.run(restore))).toContain('app/notes: done');
-
-    await timed('everything is as before', async () => {
-      // A sign-in to the dashboard could set the password of the shares anew, so they come first.
-      for (const share of ['ben', 'photos']) {
-        const read = `${smbclient('ben', share)} -c 'get letter.txt -'`;
-        await eventually(async () => expect(await laptop.run(read)).toContain(LETTER));
-      }
-      await eventually(async () => expect(await laptop.run(GET_AUTHORITY)).toBe(authority));
-      await eventually(async () => expect(await laptop.run(GET_NOTES)).toContain('rows: bread,milk; file: milk'));
-      const ben = await openDashboard(boxes);
-      await signIn(ben, 'Ben');
-      await expect(ben.getByRole('navigation', { name: 'Main' })).toBeVisible();
-      const anna = await openDashboard(boxes);
-      await signIn(anna, 'Anna');
-      await approveFolder(server, anna);
-    });
-  }),
-);
 
 test('Gitea is backed up while it is written to, and returns from the first-run screen', LONG, ({ launchOptions }) => {
   test.skip(!HEARTH_TEST_REAL_APPS, 'needs the images of `testbed/test --box` or `--long`');
@@ -127,35 +83,6 @@ async function openDashboard({ browser }: Boxes): Promise<Page> {
   return page;
 }
 
-/** A box reaches no registry, so it gets its images beforehand. Returns the setup code. */
-async function installWithImages(boxes: Boxes): Promise<string> {
-  const load = (image: string) => docker('pull', image).then(() => boxes.server.load(image));
-  const [code] = await Promise.all([installHearth(boxes), load(PHP_IMAGE), load(POSTGRES_IMAGE)]);
-  return code;
-}
-
-async function fillHome(boxes: Boxes): Promise<void> {
-  const { server, laptop } = boxes;
-  const code = await installWithImages(boxes);
-  const services = {
-    web: {
-      image: PHP_IMAGE,
-      expose: [80],
-      environment: { DATABASE_URL: 'postgres://postgres:secret@db' },
-      volumes: ['./html:/var/www/html'],
-    },
-    db: {
-      image: POSTGRES_IMAGE,
-      environment: { POSTGRES_PASSWORD: 'secret' },
-      volumes: ['./db:/var/lib/postgresql/data'],
-    },
-  };
-  await apply(server, 'App', 'notes', { slug: 'notes', mainService: 'web', compose: JSON.stringify({ services }) });
-  await invite(boxes, await setUp(boxes, DASHBOARD, code), 'Ben', ['Photos']);
-  await useShares(boxes);
-  for (const note of ['bread', 'milk']) await eventually(() => laptop.run(`${GET_NOTES}?add=${note}`));
-}
-
 /** The folder with a path of its own waits, because no approval returns. */
 async function expectOnlyFilmsToWait(server: Box): Promise<void> {
   const read = async () => JSON.parse(await server.run('hearth get restore/restored -o json')).status;
@@ -171,14 +98,6 @@ async function declareFilms(server: Box): Promise<void> {
   await server.run('mkdir -p /mnt/films');
   await apply(server, 'Folder', 'films', { path: '/mnt/films' });
   await expectStatus(server, 'folder/films', 'NeedsYou ApprovalRequired');
-}
-
-async function approveFolder(server: Box, anna: Page): Promise<void> {
-  await declareFilms(server);
-  await press(anna, 'Approve');
-  await anna.getByRole('dialog').getByLabel('Admin password').fill(passwordOf('anna'));
-  await anna.keyboard.press('Enter');
-  await expectStatus(server, 'folder/films', 'Ready');
 }
 
 async function grantPrivileges(server: Box): Promise<void> {

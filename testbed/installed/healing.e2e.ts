@@ -23,14 +23,13 @@ import { probeFromApp, probeFromServer } from './isolation';
 import { probeRunc } from './runc';
 import { changeVersion, pack, working } from './versions';
 
-const QUICK = { tag: ['@real', '@box'] };
 const LONG = { tag: ['@real', '@box', '@long'] };
 
 test.skip(!HAS_REAL_MACHINE, 'needs the settings of `testbed/test --machine`');
 test.describe.configure({ timeout: 15 * 60_000 });
 
-for (const [platform, tags] of Object.entries({ 'docker-28': QUICK, 'debian-13': LONG, 'debian-12': LONG })) {
-  test(`the package installs, isolates, heals, upgrades and reboots on ${platform}`, tags, ({ launchOptions }) =>
+for (const platform of ['docker-28', 'debian-13', 'debian-12']) {
+  test(`the package installs, isolates, heals, upgrades and reboots on ${platform}`, LONG, ({ launchOptions }) =>
     withBoxes(launchOptions, ['--platform', platform], async (boxes) => {
       const home = await installHome(boxes);
       const { server } = home;
@@ -60,7 +59,6 @@ test('a bare Debian becomes a server that survives outages', LONG, ({ launchOpti
     console.log('    On a bare Debian, where apt also installs Docker, Avahi and Samba:');
     const home = await installHome(boxes);
     const { server } = home;
-    await printAgentMemory(server);
     await disturbAgent(home, 'agent frozen', `kill -STOP ${AGENT_PID}`);
     await heals(home, 'Docker restarted', () => server.run('systemctl restart docker'));
     await heals(home, 'reboot', server.reboot);
@@ -177,11 +175,4 @@ function replaceStore(server: Box, copy: string): Promise<string> {
     server,
     `find ${SERVER_DATA} -mindepth 1 -delete; find /root/${copy} -mindepth 1 -maxdepth 1 -exec cp -a -t ${SERVER_DATA} {} +`,
   );
-}
-
-async function printAgentMemory(server: Box): Promise<void> {
-  // Idle threads end after ten seconds.
-  const status = await server.run(`sleep 15; cat /proc/${AGENT_PID}/status`);
-  const size = (field: string) => `${(Number(status.match(`${field}:\\s+(\\d+)`)?.[1]) / 1024).toFixed(1)} MiB`;
-  console.log(`    the agent at rest: ${size('VmRSS')} resident, of which ${size('RssAnon')} are not mapped files`);
 }

@@ -23,9 +23,9 @@ export const press = (page: Page, name: string) => page.getByRole('button', { na
 export const passwordField = (page: Page) => page.getByLabel('Password', { exact: true });
 const navigation = (page: Page) => page.getByRole('navigation', { name: 'Main' });
 
-/** Repeats the attempt until it succeeds. */
+/** Repeats the attempt until it succeeds, and ever less often, since attempts take the processor from the server. */
 export const eventually = (attempt: () => Promise<unknown>) =>
-  expect(attempt).toPass({ intervals: [100], timeout: 90_000 });
+  expect(attempt).toPass({ intervals: [100, 100, 200, 200, 500], timeout: 90_000 });
 
 /** `enter` is a command that runs a program on the laptop. */
 export function startBrowser(

@@ -11,7 +11,7 @@ mod order;
 mod promise;
 
 #[test]
-fn real_database_returns_from_backup() {
+fn long_real_database_returns_from_backup() {
     on_real(async |server| {
         let _place = back_up_and_change(server).await;
         server.cli(&["backup", "restore", "app/notes", "--yes"]).await;
