@@ -5,7 +5,7 @@ PASSED=0
 FAILED=0
 FAILED_CHECKS=()
 # Lints come late: while cargo runs for them, the test runner could not begin.
-CHECKS=(format spelling scripts slots python conformance dashboard lints)
+CHECKS=(format spelling scripts slots python parts conformance dashboard lints)
 LONG_CHECKS=(docs benchmarks fuzz_targets)
 # These have no type annotations, and ruff and mypy leave them alone.
 UNCHECKED_PYTHON=(
@@ -57,6 +57,7 @@ check_format() { cargo fmt --all --check && cargo fmt --check --manifest-path "$
 check_lints() { nice -n 19 cargo clippy --quiet --locked --workspace --all-targets -- -D warnings; }
 check_docs() { RUSTDOCFLAGS="-D warnings" nice -n 19 cargo doc --quiet --locked --workspace --no-deps; }
 check_spelling() { typos --config .typos.toml; }
+check_parts() { python3 -B -m unittest discover --start-directory "$TESTBED/machine"; }
 check_slots() { "$TESTBED/appliance/decisions"; }
 
 check_benchmarks() {

@@ -11,6 +11,8 @@ ensure_disk_programs() {
     install_debian "${missing[@]}"
 }
 
+ensure_xfs() { has mkfs.xfs || install_debian xfsprogs; }
+
 ensure_tpm_host() {
     local package missing=()
     [ "$(uname -m)" = x86_64 ] || return 0

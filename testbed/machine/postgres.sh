@@ -7,7 +7,7 @@ POSTGRES_PROGRAMS=(postgres initdb pg_config pg_ctl pg_dump pg_dumpall pg_isread
 ensure_postgres_versions() {
     local folder
     if ! command -v micromamba >/dev/null; then
-        note "micromamba is not installed, so the tests of database migrations are skipped"
+        NOT_TRIED+=("migrations of databases: install micromamba")
         return 0
     fi
     folder=$(mktemp -d)

@@ -4,7 +4,8 @@ were the slowest, and whether every real suite really ran.
     summary.py RUST.xml BROWSER.xml CHECKS_PASSED CHECKS_FAILED --quick|--all|--long|--box [FAILED_CHECK...]
 
 Ends with "N passed, N failed" on its own line; exits 1 if anything failed, a
-real suite ran no test, or a real test printed that it was skipped.
+real suite ran no test, or a real test was skipped. With --long, which runs one
+part, no test may be skipped.
 """
 
 import os
@@ -43,33 +44,39 @@ def suite_of(test):
 
 
 def cases_in(reports):
-    """The tests that ran."""
     for report in filter(os.path.isfile, reports):
-        yield from (case for case in xml.parse(report).iter("testcase") if case.find("skipped") is None)
+        yield from xml.parse(report).iter("testcase")
 
 
 def main(reports, passed, failed, mode, failed_checks):
-    required = {"--quick": [], "--box": [BOX_SUITE]}.get(mode, REAL_SUITES)
+    required = {"--quick": [], "--long": [], "--box": [BOX_SUITE]}.get(mode, REAL_SUITES)
     counts = {name: [0, 0] for name in REAL_SUITES | OTHER_SUITES}
     complaints, times = [], []
     spent = dict.fromkeys(counts, 0.0)
     for case in cases_in(reports):
         test = f"{case.get('classname')} {case.get('name')}"
-        times.append((float(case.get("time", 0)), test))
         suite = suite_of(test)
+        output = "\n".join(case.itertext())
+        has_not_run = case.find("skipped") is not None
+        is_skipped = has_not_run or re.search(r"(^|\.\.\. )skipped: ", output, re.MULTILINE)
+        if is_skipped and (mode == "--long" or suite in required):
+            complaints.append(f"{test} was skipped")
+        if has_not_run:
+            continue
+        times.append((float(case.get("time", 0)), test))
         is_bad = case.find("failure") is not None or case.find("error") is not None
         counts[suite][is_bad] += 1
         spent[suite] += times[-1][0]
-        output = "".join(case.itertext())
-        if suite in required and re.search(r"(^|\.\.\. )skipped: ", output, re.MULTILINE):
-            complaints.append(f"{test} was skipped")
+    if not times and passed + failed == 0:
+        complaints.append("no test ran")
 
     print(f"\nThe {SLOWEST} slowest tests:")
     for seconds, test in sorted(times, reverse=True)[:SLOWEST]:
         print(f"    {seconds:6.1f} s  {test}")
     print("\nTests per backend, with the sum of their times:")
     for suite, (good, bad) in counts.items():
-        print(f"    {suite:<34}{good:>5} passed {bad:>4} failed {spent[suite]:6.0f} s")
+        if good + bad > 0:
+            print(f"    {suite:<34}{good:>5} passed {bad:>4} failed {spent[suite]:6.0f} s")
         if suite in required and good + bad == 0:
             complaints.append(f"the real suite '{suite}' ran no test")
     print(f"    {'checks (format, lints, ...)':<34}{passed:>5} passed {failed:>4} failed")

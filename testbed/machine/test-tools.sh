@@ -14,20 +14,16 @@ ensure_build_tools() {
     ensure_runner
 }
 
-# ensure_test_tools MODE
 ensure_test_tools() {
     step "test tools"
     ensure_tool typos
     ensure_shellcheck
     ensure_browser
     [ -z "$(new_python_files)" ] || ensure_python_environment linters "$TESTBED/machine/linters.txt"
-    [ "$1" != long ] || ensure_protoc
-    has mkfs.xfs || [ "$1" != long ] || install_debian xfsprogs
     if [ "$(uname -m)" = x86_64 ]; then
         ensure_compose
         ensure_tool kubectl
         ensure_old_kubectl
-        ensure_clients "$1"
     else
         NOT_TRIED+=("Docker Compose and kubectl: none to fetch for $(uname -m)")
     fi
@@ -88,7 +84,6 @@ ensure_old_kubectl() {
 }
 
 # Kubernetes clients in Python, in an environment of their own. Only the long run makes random requests with them.
-ensure_clients() {
-    [ "$1" = long ] || return 0
+ensure_python_clients() {
     ensure_python_environment clients "$TESTBED/conformance/clients/requirements.txt"
 }
