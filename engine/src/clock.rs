@@ -9,7 +9,13 @@ use std::time::{Duration, Instant};
 
 use async_trait::async_trait;
 use hearth_meta::Timestamp;
+use hearth_patience::Load;
 use tokio::sync::oneshot;
+
+pub use hearth_patience::MAX_STRETCH;
+
+/// Long enough that a short calm does not hide an overload.
+const LOAD_SAMPLE: Duration = Duration::from_secs(2);
 
 /// A source of time.
 #[async_trait]
@@ -26,6 +32,16 @@ pub trait Clock: Send + Sync {
     async fn sleep(&self, duration: Duration) {
         self.sleep_until(self.elapsed().saturating_add(duration)).await;
     }
+
+    /// Like [`Clock::sleep`], but up to [`MAX_STRETCH`] times as long while the machine is overloaded.
+    async fn sleep_patiently(&self, duration: Duration) {
+        self.sleep(duration).await;
+    }
+
+    /// Whether the machine's processor or a disk is overloaded. It takes a moment to find out.
+    async fn is_overloaded(&self) -> bool {
+        false
+    }
 }
 
 impl dyn Clock + '_ {
@@ -34,6 +50,14 @@ impl dyn Clock + '_ {
         tokio::select! { biased;
             output = work => Some(output),
             () = self.sleep(limit) => None,
+        }
+    }
+
+    /// The same for work on this machine, which gets longer while the machine is overloaded.
+    pub async fn patient_timeout<T>(&self, limit: Duration, work: impl Future<Output = T>) -> Option<T> {
+        tokio::select! { biased;
+            output = work => Some(output),
+            () = self.sleep_patiently(limit) => None,
         }
     }
 }
@@ -65,6 +89,16 @@ impl Clock for SystemClock {
     #[expect(clippy::disallowed_methods, reason = "the only place that reads the machine's clock")]
     async fn sleep_until(&self, until: Duration) {
         tokio::time::sleep(until.saturating_sub(self.started.elapsed())).await;
+    }
+
+    async fn sleep_patiently(&self, duration: Duration) {
+        hearth_patience::sleep(duration).await;
+    }
+
+    async fn is_overloaded(&self) -> bool {
+        let before = Load::read();
+        self.sleep(LOAD_SAMPLE).await;
+        Load::read().is_overloaded_since(&before, LOAD_SAMPLE)
     }
 }
 

@@ -102,7 +102,11 @@ impl Client {
 
     pub async fn check_health(&self) -> Result<(), BackendError> {
         let probe = self.exchange(Method::GET, HEALTH_PATH, Body::empty());
-        self.clock.timeout(PROBE_TIMEOUT, probe).await.ok_or_else(|| self.unavailable("timed out"))?.map(drop)
+        self.clock
+            .patient_timeout(PROBE_TIMEOUT, probe)
+            .await
+            .ok_or_else(|| self.unavailable("timed out"))?
+            .map(drop)
     }
 
     pub(crate) async fn request(
@@ -127,7 +131,7 @@ impl Client {
         loop {
             self.clock.sleep(PROBE_INTERVAL).await;
             let probe = self.exchange(Method::GET, HEALTH_PATH, Body::empty());
-            if self.clock.timeout(PROBE_TIMEOUT, probe).await.is_none() {
+            if self.clock.patient_timeout(PROBE_TIMEOUT, probe).await.is_none() {
                 return;
             }
         }

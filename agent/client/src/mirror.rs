@@ -121,7 +121,7 @@ impl Mirror {
             let _first = self.waiting.lock().await;
             settled.await
         };
-        let state = self.store.clock().timeout(SILENCE_TIMEOUT, settled).await;
+        let state = self.store.clock().patient_timeout(SILENCE_TIMEOUT, settled).await;
         let state = state.and_then(Result::ok).ok_or_else(silence)?;
         state.problem.clone().map_or(Ok(()), |problem| Err(BackendError::Unavailable(problem.message)))
     }
@@ -170,7 +170,7 @@ impl Mirror {
         request: &(impl Serialize + Sync),
     ) -> Result<R, BackendError> {
         let answer = Box::pin(self.client.exchange(Method::POST, path, encode(request)?.into()));
-        decode(&self.store.clock().timeout(SILENCE_TIMEOUT, answer).await.ok_or_else(silence)??)
+        decode(&self.store.clock().patient_timeout(SILENCE_TIMEOUT, answer).await.ok_or_else(silence)??)
     }
 }
 

@@ -22,7 +22,7 @@ pub(crate) async fn status(socket: &Path, path: &str) -> Option<u16> {
         stream.read_exact(&mut start).await.ok()?;
         str::from_utf8(&start).ok()?.strip_prefix("HTTP/1.1 ")?.parse().ok()
     };
-    tokio::time::timeout(TIMEOUT, exchange).await.ok()?
+    hearth_patience::timeout(TIMEOUT, exchange).await?
 }
 
 /// Like [`status`], for a socket that the server could replace with a link to any other one of the machine.

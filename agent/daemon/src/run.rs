@@ -42,6 +42,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
             result = disk::wait_for_disk(&config, missing) => result,
         };
     }
+    let starting = Notifier::extend_start();
     disk::make_room_for_start(&config);
     let (backends, remapping) = connect_backends(&config)?;
     let agent = Agent::open(config, backends).await?;
@@ -78,6 +79,7 @@ async fn serve(config: Config) -> anyhow::Result<()> {
         tokio::spawn(crate::traffic::serve_gateways(agent.clone()));
         tokio::spawn(agent.mirror.clone().survey(agent.backends.clone()));
     }
+    drop(starting);
     // Not among the tasks: the watchdog must also be fed while they finish.
     if let Some(notifier) = Notifier::from_environment() {
         tokio::spawn(notifier.run(config.agent_socket()));

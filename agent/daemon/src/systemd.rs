@@ -1,7 +1,8 @@
 //! Reports to systemd that the agent is ready, and that it is still alive.
 //!
 //! The agent is alive while its event loop turns. Slow work runs on other threads and does not delay that. A loop that
-//! only waits for the processor or a disk is busy, and gets longer than one that is stuck on a lock.
+//! only waits for the processor or a disk is busy, and gets longer than one that is stuck on a lock. So does any loop
+//! on an overloaded machine, where the holder of the lock may be waiting for the processor.
 
 use std::ffi::OsStr;
 use std::io;
@@ -9,10 +10,11 @@ use std::os::linux::net::SocketAddrExt;
 use std::os::unix::ffi::OsStrExt;
 use std::os::unix::net::{SocketAddr, UnixDatagram};
 use std::path::Path;
-use std::sync::mpsc::{Receiver, RecvTimeoutError, channel};
+use std::sync::mpsc::{Receiver, RecvTimeoutError, Sender, channel};
 use std::time::Duration;
 
 use hearth_agent_client::HEALTH_PATH;
+use hearth_patience::{Load, Stopwatch};
 
 use crate::probe;
 
@@ -20,6 +22,12 @@ const PINGS_PER_TIMEOUT: u32 = 4;
 /// A loop that is busy for this long is taken as endless.
 const BUSY_LIMIT: Duration = Duration::from_secs(120);
 const PROBE_INTERVAL: Duration = Duration::from_millis(50);
+const LOAD_SAMPLE: Duration = Duration::from_millis(250);
+/// `TimeoutStartSec` of the unit.
+const START_LIMIT: Duration = Duration::from_secs(180);
+/// Each request lets the start last another minute, and several fit into that.
+const EXTENSION: &str = "EXTEND_TIMEOUT_USEC=60000000";
+const EXTENSION_INTERVAL: Duration = Duration::from_secs(10);
 
 pub(crate) struct Notifier {
     address: SocketAddr,
@@ -39,6 +47,22 @@ impl Notifier {
             _ => SocketAddr::from_pathname(socket)?,
         };
         Ok(Self { address, watchdog })
+    }
+
+    /// Keeps systemd from ending a start that is slow because the machine is overloaded, until the result is dropped.
+    pub(crate) fn extend_start() -> Option<Sender<()>> {
+        let (notifier, (guard, started)) = (Self::from_environment()?, channel());
+        std::thread::spawn(move || notifier.extend_until(&started, EXTENSION_INTERVAL));
+        Some(guard)
+    }
+
+    fn extend_until(&self, started: &Receiver<()>, interval: Duration) {
+        let mut stopwatch = Stopwatch::start();
+        while started.recv_timeout(interval) == Err(RecvTimeoutError::Timeout)
+            && stopwatch.elapsed() < START_LIMIT
+        {
+            self.send(EXTENSION);
+        }
     }
 
     /// Reports readiness once the API has answered, then feeds the watchdog for as long as this future is polled.
@@ -70,7 +94,7 @@ impl Notifier {
             }
             // The state of the process is that of its first thread, which runs the loop.
             let status = || std::fs::read_to_string("/proc/self/status").unwrap_or_default();
-            if silence.is_zero() || is_busy(&status(), silence) {
+            if silence.is_zero() || is_busy(&status(), silence, is_overloaded) {
                 self.send("WATCHDOG=1");
             }
         }
@@ -85,8 +109,15 @@ impl Notifier {
     }
 }
 
-fn is_busy(status: &str, silence: Duration) -> bool {
-    silence < BUSY_LIMIT && (status.contains("\nState:\tR") || status.contains("\nState:\tD"))
+fn is_busy(status: &str, silence: Duration, is_overloaded: impl FnOnce() -> bool) -> bool {
+    silence < BUSY_LIMIT
+        && (status.contains("\nState:\tR") || status.contains("\nState:\tD") || is_overloaded())
+}
+
+fn is_overloaded() -> bool {
+    let before = Load::read();
+    std::thread::sleep(LOAD_SAMPLE);
+    Load::read().is_overloaded_since(&before, LOAD_SAMPLE)
 }
 
 #[cfg(test)]
@@ -118,10 +149,27 @@ mod tests {
 
     #[test]
     fn silent_loop_is_busy_only_while_it_works() {
-        let busy = |silence| {
-            ["R", "D", "S"].map(|state| is_busy(&format!("Name:\thearth\nState:\t{state}"), silence))
+        let busy = |silence, is_overloaded: bool| {
+            ["R", "D", "S"]
+                .map(|state| is_busy(&format!("Name:\thearth\nState:\t{state}"), silence, || is_overloaded))
         };
-        assert_eq!(busy(BUSY_LIMIT / 2), [true, true, false]);
-        assert_eq!(busy(BUSY_LIMIT), [false; 3]);
+        assert_eq!(busy(BUSY_LIMIT / 2, false), [true, true, false]);
+        assert_eq!(busy(BUSY_LIMIT / 2, true), [true; 3]);
+        assert_eq!(busy(BUSY_LIMIT, true), [false; 3]);
+    }
+
+    #[test]
+    fn asks_for_more_time_until_it_has_started() {
+        let folder = tempfile::tempdir().unwrap();
+        let notify = folder.path().join("notify");
+        let systemd = std::os::unix::net::UnixDatagram::bind(&notify).unwrap();
+        let (notifier, (guard, started)) =
+            (Notifier::new(notify.as_os_str(), None).unwrap(), std::sync::mpsc::channel());
+        let asking = std::thread::spawn(move || notifier.extend_until(&started, Duration::from_millis(10)));
+        let mut message = [0; 32];
+        let length = systemd.recv(&mut message).unwrap();
+        assert!(message[..length].starts_with(b"EXTEND_TIMEOUT_USEC="));
+        drop((guard, systemd));
+        asking.join().unwrap();
     }
 }

@@ -53,6 +53,7 @@ pub async fn prepare(config: &Config, installed: PathBuf) -> Result<String> {
         // The versions are on that disk. The installed one only waits for it.
         return Ok(format!("{:?} {}", Mode::Blocked, installed.display()));
     }
+    let _starting = crate::systemd::Notifier::extend_start();
     let (mode, executable) =
         Preparation { directory: Directory::of(config), installed, machine: config }.run().await?;
     Ok(format!("{mode:?} {}", executable.display()))
@@ -146,6 +147,6 @@ impl Machine for &Config {
             }
             Ok::<_, BackendError>(())
         };
-        Ok(tokio::time::timeout(REMOVAL_TIMEOUT, removal).await.context("Docker does not answer")??)
+        Ok(hearth_patience::timeout(REMOVAL_TIMEOUT, removal).await.context("Docker timed out")??)
     }
 }

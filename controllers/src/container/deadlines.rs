@@ -2,8 +2,11 @@
 //! but keeps running, because it may still succeed.
 
 use hearth_backends::containers::{Health, ObservedContainer};
+use hearth_engine::clock::MAX_STRETCH;
 use hearth_engine::controller::{Desired, Plan, Wait};
 use hearth_kinds::Container;
+use hearth_kinds::app::default_health_deadline;
+use hearth_kinds::container::ContainerType;
 use hearth_meta::{Reason, SignedDuration, Timestamp};
 
 use super::ContainerAction;
@@ -38,17 +41,39 @@ pub(super) fn wait_for_service(
             ),
         ),
     };
+    let (_, deadline) = start_period(desired, container);
+    Plan::wait(match desired.now < deadline {
+        true => Wait::new(Reason::Starting, waiting).until(deadline),
+        false if readiness.is_unchecked => Wait::new(Reason::Starting, waiting).until(after(desired.now, 5)),
+        false if readiness.is_excused => {
+            Wait::new(Reason::Starting, format!("{waiting}; the machine is busy"))
+                .until(after(desired.now, 10))
+        }
+        false => Wait::new(Reason::HealthDeadlineExceeded, failure),
+    })
+}
+
+/// The beginning and the end of the time that a service has for its start.
+fn start_period(desired: &Desired<Container>, container: &ObservedContainer) -> (Timestamp, Timestamp) {
     // From `waitingSince` in the status, so that a restart of the server does not extend the deadline.
     let since = desired.object.status.as_ref().and_then(|status| status.waiting_since.as_ref());
     let since = since.map_or(desired.now, |time| time.0);
     // The author of the check expects it to fail during its start period.
     let check = container.health_check.as_ref().filter(|check| check.is_enabled());
-    let deadline = after(since, seconds.max(check.map_or(0, |check| check.start_period_seconds)));
-    Plan::wait(match desired.now < deadline {
-        true => Wait::new(Reason::Starting, waiting).until(deadline),
-        false if readiness.is_unchecked => Wait::new(Reason::Starting, waiting).until(after(desired.now, 5)),
-        false => Wait::new(Reason::HealthDeadlineExceeded, failure),
-    })
+    let seconds = desired.object.spec.start_deadline_seconds();
+    (since, after(since, seconds.max(check.map_or(0, |check| check.start_period_seconds))))
+}
+
+/// Whether an overloaded machine would extend a deadline that has passed. One that a person has shortened is exact, one
+/// that was reported as missed stays so, and a container that has crashed is not merely slow.
+pub(super) fn may_be_excused(desired: &Desired<Container>, container: &ObservedContainer) -> bool {
+    let (spec, (since, deadline)) = (&desired.object.spec, start_period(desired, container));
+    let ceiling = after(since, spec.health_deadline_seconds.saturating_mul(MAX_STRETCH.into()));
+    spec.r#type == ContainerType::Service
+        && container.state.restarts == 0
+        && spec.health_deadline_seconds >= default_health_deadline()
+        && desired.object.status.as_ref().is_some_and(|status| status.common.reason == Some(Reason::Starting))
+        && (deadline..ceiling).contains(&desired.now)
 }
 
 /// A job that has missed its deadline runs again if a person requests a reconcile after that.

@@ -13,7 +13,7 @@ use hearth_meta::{SignedDuration, Time, Timestamp};
 
 use super::ContainerController;
 use super::crashes::{STABLE_AFTER, crash_history};
-use super::deadlines::probe_interval;
+use super::deadlines::{may_be_excused, probe_interval};
 use crate::errors::unavailable;
 
 /// A port that opens within this time never counts as closed, so a quick restart shows visitors no page of Hearth.
@@ -27,6 +27,8 @@ pub(super) struct Readiness {
     pub(super) is_unchecked: bool,
     /// Whether Hearth has to probe again, because no event announces the change that it waits for.
     pub(super) needs_probe: bool,
+    /// Whether its deadline has passed, but the machine is too busy for that to mean anything.
+    pub(super) is_excused: bool,
 }
 
 impl Readiness {
@@ -58,6 +60,10 @@ impl ContainerController {
         let mut readiness = self.observe_health(desired, container).await;
         readiness.port = self.observe_port(desired, container).await?;
         readiness.needs_probe |= readiness.awaited_port().is_some();
+        let is_awaited =
+            container.state.health.map_or(readiness.awaited_port().is_some(), |it| it != Health::Healthy);
+        readiness.is_excused =
+            is_awaited && may_be_excused(desired, container) && self.store.clock().is_overloaded().await;
         Ok(readiness)
     }
 
@@ -97,7 +103,12 @@ impl ContainerController {
         if early_check.is_some() {
             container.state.health = Some(Health::Healthy);
         }
-        Readiness { needs_probe: is_probed && early_check.is_none(), early_check, is_unchecked, port: None }
+        Readiness {
+            needs_probe: is_probed && early_check.is_none(),
+            early_check,
+            is_unchecked,
+            ..Readiness::default()
+        }
     }
 
     async fn observe_port(

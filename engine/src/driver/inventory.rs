@@ -115,7 +115,7 @@ impl ControllerRunner {
     async fn list_once(&self) -> Vec<ExternalResource> {
         let resources = self
             .clock
-            .timeout(OBSERVE_TIMEOUT, self.controller.list_external())
+            .patient_timeout(OBSERVE_TIMEOUT, self.controller.list_external())
             .await
             .unwrap_or_else(|| Err(no_answer()));
         match resources {
@@ -173,7 +173,8 @@ impl ControllerRunner {
         timeout: Duration,
         orphan: &ExternalResource,
     ) -> Result<(), StepError> {
-        let removed = self.clock.timeout(timeout, catch_panic(self.controller.remove_orphan(orphan))).await;
+        let removed =
+            self.clock.patient_timeout(timeout, catch_panic(self.controller.remove_orphan(orphan))).await;
         match removed {
             Some(Ok(removed)) => removed,
             Some(Err(message)) => {

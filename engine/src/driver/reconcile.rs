@@ -186,7 +186,7 @@ impl ControllerRunner {
     }
 
     async fn observe(&self, desired: &[AnyDesired]) -> Result<(AnyObserved, Vec<Assessment>), Unavailable> {
-        let observed = self.clock.timeout(OBSERVE_TIMEOUT, self.controller.observe(desired)).await;
+        let observed = self.clock.patient_timeout(OBSERVE_TIMEOUT, self.controller.observe(desired)).await;
         let observed = observed.unwrap_or_else(|| Err(no_answer()))?;
         let assessments = desired.iter().map(|desired| self.assess(desired, &observed)).collect();
         Ok((observed, assessments))

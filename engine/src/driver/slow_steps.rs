@@ -198,10 +198,15 @@ async fn run_in_pool(
 
 async fn wait_for_stall(monitor: &StepMonitor, clock: &dyn Clock, timeout: Duration) {
     loop {
-        let end = monitor.lock().last_progress_at.saturating_add(timeout);
-        if clock.elapsed() >= end {
+        let progress_at = monitor.lock().last_progress_at;
+        let is_unchanged = || monitor.lock().last_progress_at == progress_at;
+        // Only the second half is stretched, so that a step which reports its progress never makes the clock read the load.
+        clock.sleep_until(progress_at.saturating_add(timeout / 2)).await;
+        if is_unchanged() {
+            clock.sleep_patiently(timeout / 2).await;
+        }
+        if is_unchanged() {
             return;
         }
-        clock.sleep_until(end).await;
     }
 }

@@ -30,13 +30,14 @@ impl ControllerRunner {
         let context =
             StepContext { store: self.store.clone(), cancel: Default::default(), progress: Arc::new(|_| {}) };
         let timeout = step.timeout();
-        self.clock.timeout(timeout, self.controller.act(step, desired, &context)).await.unwrap_or_else(
-            || {
+        self.clock
+            .patient_timeout(timeout, self.controller.act(step, desired, &context))
+            .await
+            .unwrap_or_else(|| {
                 context.cancel.cancel();
                 let message = format!("the step did not end within {} s", timeout.as_secs());
                 Err(StepError::new(Reason::Stalled, message))
-            },
-        )?;
+            })?;
         self.emit_step_event(desired, Some(assessments), step).await;
         Ok(())
     }

@@ -13,3 +13,5 @@ mod test_engine;
 mod store;
 #[cfg(test)]
 mod driver;
+#[cfg(test)]
+mod patience;

@@ -8,7 +8,8 @@ use crate::repository::{assert_none, metadata};
 const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
     ("hearth-meta", &[], &[]),
     ("hearth-kinds", &["hearth-meta"], &[]),
-    ("hearth-engine", &["hearth-meta"], &[]),
+    ("hearth-patience", &[], &[]),
+    ("hearth-engine", &["hearth-meta", "hearth-patience"], &[]),
     ("hearth-wire", &["hearth-meta", "hearth-engine"], &[]),
     ("hearth-charts", &["hearth-meta"], &[]),
     ("hearth-api", &["hearth-meta", "hearth-kinds", "hearth-charts"], &[]),
@@ -46,6 +47,7 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
             "hearth-gate",
             "hearth-receiver",
             "hearth-link",
+            "hearth-patience",
         ],
         &["hearth-fake"],
     ),
@@ -83,13 +85,14 @@ const DEPENDENCIES: &[(&str, &[&str], &[&str])] = &[
             "hearth-agent-client",
             "hearth-backends",
             "hearth-docker",
+            "hearth-patience",
         ],
         &["hearth-fake", "hearth-gate"],
     ),
     ("hearth", &["hearth-cli"], &["hearth-meta", "hearth-kinds", "hearth-engine", "hearth-server"]),
 ];
 
-const BACKEND: &[&str] = &["hearth-meta", "hearth-kinds", "hearth-backends"];
+const BACKEND: &[&str] = &["hearth-meta", "hearth-kinds", "hearth-backends", "hearth-patience"];
 
 const LIBRARIES: &[&str] = &[
     "hearth-api",
@@ -108,6 +111,7 @@ const LIBRARIES: &[&str] = &[
     "hearth-fake",
     "hearth-agent-client",
     "hearth-link",
+    "hearth-patience",
 ];
 
 /// External crates that only some crates may use: those that do I/O, and `anyhow`, whose errors callers cannot match.

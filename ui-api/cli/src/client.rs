@@ -11,6 +11,7 @@ use bytes::Bytes;
 use hearth_kinds::HOUSEHOLD;
 use hearth_meta::problem::nearest;
 use hearth_meta::{Problem, Timestamp};
+use hearth_patience::Stopwatch;
 use hearth_server::diagnose::support::Bundle;
 use http::{HeaderValue, Method, Request, Response, header};
 use http_body_util::BodyExt;
@@ -206,6 +207,11 @@ impl Client {
         self.wait_timeout.unwrap_or(default)
     }
 
+    /// Whether `--timeout` has set the time for a wait, which then does not grow on a slow machine.
+    pub(super) fn has_wait_timeout(&self) -> bool {
+        self.wait_timeout.is_some()
+    }
+
     /// The server's address, for messages.
     pub(super) fn address(&self) -> &str {
         &self.address
@@ -292,9 +298,11 @@ impl Client {
         request: impl Future<Output = Result<T, ClientError>>,
     ) -> Result<T, ClientError> {
         let Some(timeout) = self.request_timeout else { return request.await };
-        tokio::time::timeout(timeout, request)
+        let stopwatch = if self.has_custom_timeout { Stopwatch::start_exact() } else { Stopwatch::start() };
+        stopwatch
+            .timeout(timeout, request)
             .await
-            .unwrap_or_else(|_| Err(ClientError::TimedOut { address: self.address.clone(), timeout }))
+            .unwrap_or_else(|| Err(ClientError::TimedOut { address: self.address.clone(), timeout }))
     }
 
     /// Opens a stream of lines, such as a watch or a log.

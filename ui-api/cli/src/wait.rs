@@ -1,12 +1,15 @@
 //! Watches objects until they reach a state or fail, and shows their progress meanwhile.
 
+use std::collections::BTreeSet;
 use std::time::Duration;
 
 use hearth_api::update::Requests;
 use hearth_meta::Summary;
 use hearth_meta::labels::RESTART_REQUESTED_AT;
+use hearth_patience::Stopwatch;
 use progress::ProgressDisplay;
 use serde_json::Value;
+use tokio::sync::Notify;
 use tokio::time::Instant;
 use tree::load_tree;
 
@@ -118,32 +121,56 @@ pub(super) fn current_summary(object: &Value) -> Option<Summary> {
     serde_json::from_value(object["status"]["summary"].clone()).ok()
 }
 
-/// Watches an object until it reaches the goal, fails or the time is over. `on_change` gets every state on the way.
+/// Measures a wait. It stands still while this machine is overloaded, unless `--timeout` has set the time.
+pub(super) fn start_stopwatch(client: &Client) -> Stopwatch {
+    if client.has_wait_timeout() { Stopwatch::start_exact() } else { Stopwatch::start() }
+}
+
+/// Watches an object until it reaches the goal, fails or the time is over. Without `--timeout`, the time begins again
+/// whenever its status shows new progress. `on_change` gets every state on the way.
 pub(super) async fn wait_until(
     client: &Client,
     target: &Target,
     goal: &Goal,
-    deadline: Instant,
+    timeout: Duration,
+    mut on_change: impl FnMut(Option<&Value>),
+) -> Result<WaitResult, Failure> {
+    // An app that fails returns to the same stages again and again, which is no progress.
+    let (progressed, mut seen) = (Notify::new(), BTreeSet::new());
+    let on_change = |object: Option<&Value>| {
+        let progress = object.map(|object| &object["status"]["progress"]).filter(|it| it.is_object());
+        if !client.has_wait_timeout() && progress.is_some_and(|it| seen.insert(it.to_string())) {
+            progressed.notify_one();
+        }
+        on_change(object);
+    };
+    let mut watching = Box::pin(watch(client, target, goal, on_change));
+    loop {
+        let mut stopwatch = start_stopwatch(client);
+        tokio::select! { biased;
+            result = &mut watching => return result,
+            () = progressed.notified() => {}
+            () = stopwatch.reach(timeout) => return Ok(WaitResult::TimedOut),
+        }
+    }
+}
+
+async fn watch(
+    client: &Client,
+    target: &Target,
+    goal: &Goal,
     mut on_change: impl FnMut(Option<&Value>),
 ) -> Result<WaitResult, Failure> {
     let mut was_reachable = false;
     loop {
-        let result = tokio::time::timeout_at(
-            deadline,
-            watch_once(client, target, goal, &mut was_reachable, &mut on_change),
-        )
-        .await;
-        match result {
-            Err(_) => return Ok(WaitResult::TimedOut),
-            Ok(Ok(Some(result))) => return Ok(result),
+        match watch_once(client, target, goal, &mut was_reachable, &mut on_change).await {
+            Ok(Some(result)) => return Ok(result),
             // Watches end regularly, and the server may restart: list and watch again.
-            Ok(Ok(None)) => {}
-            Ok(Err(error)) if error.is_unreachable() && was_reachable => {}
-            Ok(Err(error)) => return Err(error.into()),
+            Ok(None) => {}
+            Err(error) if error.is_unreachable() && was_reachable => {}
+            Err(error) => return Err(error.into()),
         }
-        if tokio::time::timeout_at(deadline, tokio::time::sleep(RECONNECT_DELAY)).await.is_err() {
-            return Ok(WaitResult::TimedOut);
-        }
+        tokio::time::sleep(RECONNECT_DELAY).await;
     }
 }
 
@@ -201,11 +228,10 @@ pub(super) async fn wait_for_all(
     goal: &Goal,
     timeout: Duration,
 ) -> Outcome {
-    let deadline = Instant::now() + timeout;
     let display = ProgressDisplay::new(out, targets);
     let waits = targets.iter().enumerate().map(|(line, target)| {
         let display = &display;
-        async move { wait_until(client, target, goal, deadline, |object| display.show(line, object)).await }
+        async move { wait_until(client, target, goal, timeout, |object| display.show(line, object)).await }
     });
     let waits = futures::future::join_all(waits);
     let results = if display.is_live() {

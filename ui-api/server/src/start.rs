@@ -246,7 +246,7 @@ async fn wait_for_agent(agent: &Client) {
         }
     };
     // The next call reports the failure.
-    let _ = tokio::time::timeout(Duration::from_secs(20), answers).await;
+    let _ = hearth_patience::timeout(Duration::from_secs(20), answers).await;
 }
 
 /// If the store is empty but the machine has apps, the old store was probably lost. Then the server only observes until a

@@ -57,7 +57,8 @@ impl Caddy {
     ) -> Result<Self, BackendError> {
         let client = Client::builder()
             .unix_socket(socket.as_ref())
-            .timeout(TIMEOUT)
+            // For the body. `send` has a shorter limit for the start of the response.
+            .timeout(TIMEOUT * (hearth_patience::MAX_STRETCH + 1))
             // Caddy closes connections to its admin API on each reload, so a reused one would fail.
             .pool_max_idle_per_host(0)
             .build()
@@ -144,7 +145,9 @@ impl Caddy {
         for attempt in 0.. {
             let origin = (attempt % 2 == 0).then_some(origin.as_str());
             let is_last = attempt + 1 >= MAX_ATTEMPTS;
-            match self.send_once(origin, &method, path, etag, body).await {
+            let sent = hearth_patience::timeout(TIMEOUT, self.send_once(origin, &method, path, etag, body));
+            let late = || format!("the proxy timed out: it did not respond within {} s", TIMEOUT.as_secs());
+            match sent.await.ok_or_else(|| BackendError::Unavailable(late()))? {
                 Ok(response) if response.status() != StatusCode::FORBIDDEN || is_last => return Ok(response),
                 Err(error) if error.is_connect() || error.is_timeout() || is_last => {
                     return Err(BackendError::Unavailable(format!(

@@ -154,10 +154,10 @@ async fn within<T>(
     call: Call,
     response: impl Future<Output = Result<T, Error>>,
 ) -> Result<T, BackendError> {
-    match tokio::time::timeout(limit, response).await {
-        Ok(result) => result.map_err(|error| call.backend_error(error)),
-        Err(_) => Err(BackendError::Unavailable(format!(
-            "Docker did not respond within {} seconds",
+    match hearth_patience::timeout(limit, response).await {
+        Some(result) => result.map_err(|error| call.backend_error(error)),
+        None => Err(BackendError::Unavailable(format!(
+            "Docker timed out: it did not respond within {} seconds",
             limit.as_secs()
         ))),
     }

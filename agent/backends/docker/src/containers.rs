@@ -219,7 +219,7 @@ impl Docker {
             Ok(())
         };
         let timeout_error = || Err(BackendError::Failed(format!("container {id} is still being removed")));
-        tokio::time::timeout(READ_TIMEOUT, removal).await.unwrap_or_else(|_| timeout_error())
+        hearth_patience::timeout(READ_TIMEOUT, removal).await.unwrap_or_else(timeout_error)
     }
 
     /// Docker's default runtime. It is requested only if the container uses another one than `runc`.

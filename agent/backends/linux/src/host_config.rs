@@ -24,7 +24,7 @@ pub(crate) const CONFIGURATION: Unit = Unit {
         "ReadWritePaths=/etc",
         "NoNewPrivileges=yes",
         "RestrictAddressFamilies=AF_UNIX",
-        "RuntimeMaxSec=20",
+        crate::transient::CEILING,
     ],
 };
 

@@ -11,9 +11,14 @@ use hearth_backends::BackendError;
 
 use crate::transient::Unit;
 
+pub(crate) mod activity;
+mod limit;
+
+pub(crate) use limit::output_within;
+
 const PATH: &str = "/usr/sbin:/usr/bin:/sbin:/bin";
 /// A program that waits for a lock would otherwise block every sign-in.
-const TIMEOUT: &str = "20s";
+const TIMEOUT: Duration = Duration::from_secs(20);
 const START_INTERVAL: Duration = Duration::from_millis(200);
 const START_CHECKS: usize = 300;
 
@@ -61,7 +66,8 @@ pub(crate) fn run_in(unit: &Unit, command: &[&str], input: &str) -> Result<(), B
 /// Like [`run_in`], without a time limit. The program continues if this process ends.
 pub(crate) fn run_long(unit: &Unit, command: &[&str], input: &str) -> Result<(), BackendError> {
     let words = unit.command(command);
-    let output = collect(new_command(&words[0]).args(&words[1..]).process_group(0), command[0], input)?;
+    let child = spawn(new_command(&words[0]).args(&words[1..]).process_group(0), command[0])?;
+    let output = finish(child, input).map_err(|error| cannot_run(command[0], &error))?;
     if output.status.success() { Ok(()) } else { Err(failure(command, &output)) }
 }
 
@@ -120,15 +126,21 @@ pub(crate) fn new_command(program: &str) -> Command {
 }
 
 pub(crate) fn output(command: &[&str], input: &str) -> Result<Output, BackendError> {
-    collect(new_command("timeout").args(["--kill-after=5s", TIMEOUT]).args(command), command[0], input)
+    output_within(TIMEOUT, command, input)
 }
 
-fn collect(command: &mut Command, name: &str, input: &str) -> Result<Output, BackendError> {
-    let unavailable = |error| BackendError::Unavailable(format!("cannot run {name}: {error}"));
-    let mut child = command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().map_err(unavailable)?;
+fn spawn(command: &mut Command, name: &str) -> Result<Child, BackendError> {
+    command.stdin(Stdio::piped()).stdout(Stdio::piped()).spawn().map_err(|error| cannot_run(name, &error))
+}
+
+fn finish(mut child: Child, input: &str) -> std::io::Result<Output> {
     // If the program exits without reading, its exit code says why.
     let _ = child.stdin.take().map(|mut stdin| stdin.write_all(input.as_bytes()));
-    child.wait_with_output().map_err(unavailable)
+    child.wait_with_output()
+}
+
+fn cannot_run(name: &str, error: &std::io::Error) -> BackendError {
+    BackendError::Unavailable(format!("cannot run {name}: {error}"))
 }
 
 pub(crate) fn failure(command: &[&str], output: &Output) -> BackendError {

@@ -172,8 +172,9 @@ impl Configuration {
 }
 
 fn is_running() -> Result<bool, BackendError> {
-    let command = ["smbcontrol", "smbd", "ping"];
-    match program::output(&command, "")? {
+    // It would give up after 10 seconds, however busy the machine is.
+    let command = ["smbcontrol", "--timeout=3600", "smbd", "ping"];
+    match program::output(&command, "").map_err(name_samba)? {
         ping if ping.status.success() => Ok(true),
         ping if String::from_utf8_lossy(&ping.stderr).contains("Can't find pid") => Ok(false),
         ping => Err(program::failure(&command, &ping)),
@@ -187,5 +188,15 @@ fn has_time_machine() -> bool {
 }
 
 fn run(command: &[&str]) -> Result<String, BackendError> {
-    program::run(command, "")
+    program::run(command, "").map_err(name_samba)
+}
+
+/// Few people know the names of its programs.
+fn name_samba(error: BackendError) -> BackendError {
+    match error {
+        BackendError::Unavailable(cause) => {
+            BackendError::Unavailable(format!("Samba does not answer ({cause})"))
+        }
+        other => other,
+    }
 }

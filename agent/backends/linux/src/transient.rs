@@ -12,6 +12,9 @@ use std::sync::atomic::{AtomicU64, Ordering};
 /// Set by the agent's unit, which has a mount namespace of its own with most of the machine read-only.
 const SANDBOX_VARIABLE: &str = "HEARTH_SANDBOXED";
 
+/// Ends a short program whose agent has died. It is above the longest time that the agent gives one.
+pub(crate) const CEILING: &str = "RuntimeMaxSec=210";
+
 /// What one kind of operation may do.
 pub struct Unit {
     /// Part of the unit's name.
@@ -28,7 +31,7 @@ pub(crate) const ACCOUNTS: Unit = Unit {
         "ReadWritePaths=/etc /home -/var/log -/var/mail",
         "CapabilityBoundingSet=CAP_CHOWN CAP_DAC_OVERRIDE CAP_FOWNER CAP_FSETID CAP_SETUID CAP_SETGID CAP_AUDIT_WRITE",
         "NoNewPrivileges=yes",
-        "RuntimeMaxSec=20",
+        CEILING,
     ],
 };
 
@@ -40,7 +43,7 @@ pub(crate) const MOUNTS: Unit = Unit {
         "CapabilityBoundingSet=CAP_SYS_ADMIN CAP_SYS_PTRACE CAP_DAC_READ_SEARCH",
         "NoNewPrivileges=yes",
         "RestrictAddressFamilies=AF_UNIX",
-        "RuntimeMaxSec=20",
+        CEILING,
     ],
 };
 
@@ -84,6 +87,13 @@ impl Unit {
     }
 }
 
+/// The unit and the program of a command line that runs in a unit.
+pub(crate) fn find_unit<'a>(command: &[&'a str]) -> Option<(&'a str, &'a str)> {
+    let mut words = command.strip_prefix(&["systemd-run"])?.iter().copied();
+    let unit = words.find_map(|word| word.strip_prefix("--unit="))?;
+    Some((unit, words.skip_while(|word| *word != "--").nth(1)?))
+}
+
 fn is_sandboxed() -> bool {
     std::env::var_os(SANDBOX_VARIABLE).is_some()
 }
@@ -107,5 +117,7 @@ mod tests {
     fn arguments_are_neither_options_nor_variables() {
         let words = super::ACCOUNTS.wrap(&["usermod", "--comment", "$UNSET"]);
         assert_eq!(words[words.len() - 4..], ["--", "usermod", "--comment", "$$UNSET"]);
+        let (unit, program) = super::find_unit(&Vec::from_iter(words.iter().map(String::as_str))).unwrap();
+        assert!(unit.starts_with("hearth-accounts-") && program == "usermod", "{unit} {program}");
     }
 }

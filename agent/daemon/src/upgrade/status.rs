@@ -1,9 +1,10 @@
 //! Which version runs and why, for the output of apt and for a rescue.
 
 use std::path::Path;
-use std::time::{Duration, Instant};
+use std::time::Duration;
 
 use anyhow::Result;
+use hearth_patience::Stopwatch;
 
 use super::POLL_INTERVAL;
 use super::directory::{Directory, load_version};
@@ -23,21 +24,22 @@ pub async fn status(config: &Config, installed: &Path, wait: bool) -> Result<(St
     if let Some(missing) = DataDisks::default().find_missing(&config.data_dir) {
         return Ok((format!("Hearth does not run, because {missing}."), false));
     }
-    let (directory, installed, start) = (Directory::of(config), load_version(installed)?, Instant::now());
-    let mut docker_deadline = start + DOCKER_WAIT;
+    let (directory, installed) = (Directory::of(config), load_version(installed)?);
+    let (mut stopwatch, mut docker_deadline) = (Stopwatch::start(), DOCKER_WAIT);
     loop {
         let (record, health) = (directory.load()?, observe(config).await);
+        let now = stopwatch.elapsed();
         let is_settled = plan(&record, &installed).is_none();
         let is_final = match health {
             Health::Healthy => is_settled,
-            Health::DockerUnavailable | Health::ServerAway if Instant::now() < docker_deadline => false,
+            Health::DockerUnavailable | Health::ServerAway if now < docker_deadline => false,
             Health::DockerUnavailable | Health::ServerAway => is_settled || is_on_trial(&record, &installed),
             Health::AgentSilent | Health::ServerNotReady => {
-                docker_deadline = Instant::now() + DOCKER_WAIT;
+                docker_deadline = now + DOCKER_WAIT;
                 false
             }
         };
-        if is_final || !wait || start.elapsed() >= WAIT_LIMIT {
+        if is_final || !wait || now >= WAIT_LIMIT {
             let works = is_settled && health == Health::Healthy && record.held.is_none();
             return Ok((describe(&record, &installed, health), works));
         }

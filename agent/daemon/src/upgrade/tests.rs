@@ -302,11 +302,19 @@ async fn agent_exits_only_for_other_content_that_is_not_held() {
 
 /// The second in which a trial ends, and how. The seconds of each health repeat.
 fn outcome(series: &[(Health, usize)]) -> Option<(u64, Decision)> {
+    outcome_slowed(1, series)
+}
+
+/// The same on a machine whose time counts only in part.
+fn outcome_slowed(factor: u32, series: &[(Health, usize)]) -> Option<(u64, Decision)> {
     let mut probes = Probes::default();
     let healths = series.iter().flat_map(|&(health, seconds)| std::iter::repeat_n(health, seconds)).cycle();
     (0..2000)
         .zip(healths)
-        .map(|(second, health)| (second, probes.add(health, Duration::from_secs(second))))
+        .map(|(second, health)| {
+            let now = Duration::from_secs(second);
+            (second, probes.add(health, now, now / factor))
+        })
         .find(|(_, decision)| matches!(decision, Decision::Passed | Decision::Failed(_)))
 }
 
@@ -325,4 +333,11 @@ fn trial_ends_exactly_at_its_limits() {
     assert_eq!(outcome(&[(DockerUnavailable, 1)]), None);
     assert_eq!(outcome(&[(DockerUnavailable, 1000), (ServerNotReady, 119), (Healthy, 11)]), passed(1129));
     assert_eq!(outcome(&[(DockerUnavailable, 1000), (AgentSilent, 61)]), agent(1060));
+}
+
+#[test]
+fn overloaded_machine_gets_longer_for_its_trial() {
+    let slow_start = [(AgentSilent, 300), (ServerNotReady, 600), (Healthy, 11)];
+    assert_eq!(outcome_slowed(10, &slow_start), Some((910, Decision::Passed)));
+    assert!(matches!(outcome_slowed(10, &[(ServerNotReady, 1)]), Some((1200, Decision::Failed(_)))));
 }

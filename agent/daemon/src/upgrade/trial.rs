@@ -33,23 +33,26 @@ pub(super) enum Decision {
 pub(super) struct Probes {
     latest: Health,
     unchanged_since: Duration,
+    /// These two leave out the time in which the machine was overloaded.
+    silent_since: Duration,
     docker_since: Duration,
 }
 
 impl Probes {
-    pub(super) fn add(&mut self, health: Health, now: Duration) -> Decision {
+    /// `counted` is `now` without the time in which the machine was overloaded, which is no fault of the version.
+    pub(super) fn add(&mut self, health: Health, now: Duration, counted: Duration) -> Decision {
         if health != self.latest {
-            (self.latest, self.unchanged_since) = (health, now);
+            (self.latest, self.unchanged_since, self.silent_since) = (health, now, counted);
         }
         if matches!(health, Health::DockerUnavailable | Health::ServerAway) {
-            self.docker_since = now;
+            self.docker_since = counted;
         }
         let unchanged = now - self.unchanged_since;
-        let is_overdue = now - self.docker_since >= SERVER_LIMIT;
+        let is_overdue = counted - self.docker_since >= SERVER_LIMIT;
         match health {
             Health::Healthy if unchanged >= STABLE => Decision::Passed,
             Health::DockerUnavailable | Health::ServerAway if unchanged >= STABLE => Decision::Postponed,
-            Health::AgentSilent if unchanged >= AGENT_LIMIT || is_overdue => {
+            Health::AgentSilent if counted - self.silent_since >= AGENT_LIMIT || is_overdue => {
                 Decision::Failed("its agent did not answer".to_owned())
             }
             Health::ServerNotReady if is_overdue => {

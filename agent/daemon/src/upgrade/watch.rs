@@ -8,6 +8,7 @@ use std::time::{Duration, Instant};
 use anyhow::{Context, Result};
 use axum::extract::State;
 use axum::http::StatusCode;
+use hearth_patience::Stopwatch;
 use rustix::process::{Pid, Signal, kill_process, test_kill_process};
 use tokio::net::TcpStream;
 
@@ -25,14 +26,14 @@ const ANSWER_TIMEOUT: Duration = Duration::from_secs(2);
 /// Ready once the server accepts requests, has started the proxy, and has reached the agent, which it cannot with another
 /// protocol. Another program on the proxy's port is no fault of the version. A joined machine needs its link instead.
 pub(crate) async fn ready(State(agent): State<Arc<Agent>>) -> StatusCode {
-    let server = tokio::time::timeout(ANSWER_TIMEOUT, async {
+    let server = hearth_patience::timeout(ANSWER_TIMEOUT, async {
         if agent.link.is_joined() {
             return agent.link.problem().is_none();
         }
         let proxy = (Ipv4Addr::LOCALHOST, agent.config.edge_http_port);
         launch::is_server_ready(&agent.config).await && TcpStream::connect(proxy).await.is_ok()
     });
-    match agent.mirror.last_contact().is_some() && server.await == Ok(true) {
+    match agent.mirror.last_contact().is_some() && server.await == Some(true) {
         true => StatusCode::OK,
         false => StatusCode::SERVICE_UNAVAILABLE,
     }
@@ -54,9 +55,9 @@ pub async fn watch(config: &Config, agent: i32) -> Result<()> {
     let agent = Pid::from_raw(agent.max(0)).context("--pid needs the process ID of the agent")?;
     let directory = Directory::of(config);
     let Some(mut trial) = directory.load()?.trial else { return Ok(()) };
-    let (start, mut probes) = (Instant::now(), Probes::default());
+    let (start, mut stopwatch, mut probes) = (Instant::now(), Stopwatch::start(), Probes::default());
     loop {
-        let decision = probes.add(observe(config).await, start.elapsed());
+        let decision = probes.add(observe(config).await, start.elapsed(), stopwatch.elapsed());
         if test_kill_process(agent).is_err() {
             return Ok(());
         }

@@ -19,7 +19,7 @@ use crate::output::{Output, prompt};
 use crate::resource::{Target, find_kind};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
-const MAX_POLLS: u32 = 40;
+const TIMEOUT: Duration = Duration::from_secs(10);
 
 /// Put an app on the internet, or show what is there.
 ///
@@ -81,7 +81,8 @@ pub(super) async fn run(args: Expose, client: &Client, out: &Output) -> Outcome 
 /// The Exposure of an app has the app's name.
 async fn offer_approval(subject: &Target, client: &Client, out: &Output) -> Result<(), Failure> {
     let target = Target { kind: find_kind("exposure")?, ..subject.clone() };
-    for _ in 0..MAX_POLLS {
+    let mut stopwatch = hearth_patience::Stopwatch::start();
+    while stopwatch.elapsed() < TIMEOUT {
         tokio::time::sleep(POLL_INTERVAL).await;
         let exposure = client.find(&target).await?.unwrap_or_default();
         match exposure["status"]["reason"].as_str() {

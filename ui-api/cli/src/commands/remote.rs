@@ -9,7 +9,6 @@ use hearth_kinds::{Domain, RemoteAccess, RemoteAccessSpec};
 use hearth_meta::{Reason, Summary};
 use http::Method;
 use serde_json::json;
-use tokio::time::Instant;
 
 use super::approval::approve;
 use crate::client::{Client, JSON, MERGE_PATCH, parse_answer};
@@ -184,8 +183,8 @@ async fn save(
 
 /// Returns once it works, needs a person or is deleted.
 async fn follow(client: &Client, out: &Output) -> Result<Option<RemoteAccess>, Failure> {
-    let (deadline, mut is_approved) = (Instant::now() + client.wait_timeout(TIMEOUT), false);
-    while Instant::now() < deadline {
+    let (mut stopwatch, mut is_approved) = (crate::wait::start_stopwatch(client), false);
+    while stopwatch.elapsed() < client.wait_timeout(TIMEOUT) {
         tokio::time::sleep(POLL_INTERVAL).await;
         let Some(access) = find(client).await? else { return Ok(None) };
         let (metadata, status) = (&access.metadata, access.status.clone().unwrap_or_default().common);

@@ -11,7 +11,7 @@ use crate::wait::{DEFAULT_TIMEOUT, Goal, wait_for_all};
 
 /// Wait until an object is ready, deleted or in another state.
 ///
-/// Stops with an error after 2 minutes (see --timeout), or as soon as the object has failed or needs you.
+/// Stops with an error after 2 minutes without progress (see --timeout), or as soon as the object has failed or needs you.
 #[derive(Debug, Args)]
 #[command(
     after_help = "Examples:\n  hearth wait app/photos --for=ready --timeout 120s\n  hearth wait app/photos --for=deleted\n  hearth wait app/photos --for=condition=Healthy\n  hearth wait app/photos --for=NeedsYou"

@@ -8,7 +8,6 @@ use hearth_kinds::app::{UpdatePhase, UpdateStatus, UpdateTrigger};
 use hearth_meta::labels::{PULL_REQUESTED_AT, RECONCILE_REQUESTED_AT};
 use hearth_meta::{Reason, Summary};
 use serde_json::{Value, json};
-use tokio::time::Instant;
 
 use super::last_output::read_excerpts;
 use super::progress::state_of;
@@ -125,7 +124,6 @@ async fn show_progress(
     out: &Output,
 ) -> Result<Value, Failure> {
     let (mut app, mut shown, mut drawn) = (Value::Null, String::new(), 0);
-    let deadline = Instant::now() + client.wait_timeout(TIMEOUT);
     let show = |object: Option<&Value>| {
         app = object.cloned().unwrap_or_default();
         let step = Some(step_of(&app)).filter(|step| !step.is_empty() && *step != shown);
@@ -140,7 +138,7 @@ async fn show_progress(
             drawn = out.draw(drawn, &[format!("  {}", state_of(out, &app))]);
         }
     };
-    let result = wait_until(client, target, goal, deadline, show).await;
+    let result = wait_until(client, target, goal, client.wait_timeout(TIMEOUT), show).await;
     if drawn > 0 {
         out.draw(drawn, &[]);
     }

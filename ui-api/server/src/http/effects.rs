@@ -28,9 +28,9 @@ pub(super) async fn of(access: &ServerAccess, object: &Object) -> Result<Vec<Str
         return Ok(own_effects(object, &steps).into_iter().map(|effect| effect.description).collect());
     }
     let preview = Preview { store: access.store(), access };
-    let effects = tokio::time::timeout(TIMEOUT, preview.effects_of(object, 0)).await;
+    let effects = hearth_patience::timeout(TIMEOUT, preview.effects_of(object, 0)).await;
     let mut effects = effects
-        .unwrap_or_else(|_| Err(Unavailable(format!("no answer within {} seconds", TIMEOUT.as_secs()))))?;
+        .unwrap_or_else(|| Err(Unavailable(format!("no answer within {} seconds", TIMEOUT.as_secs()))))?;
     let is_disruptive = effects.iter().any(|effect| effect.is_disruptive);
     if object.is::<App>() && is_disruptive && has_data(access.store(), object) {
         effects.push(Effect::of("its data is kept".into()));

@@ -193,7 +193,8 @@ impl Restic<'_> {
             forward(child.stdout.take(), (false, piece_bytes), sender.clone());
             forward(child.stderr.take(), (true, MAX_DESCRIPTION_BYTES + 1), sender);
         }
-        let mut watch = Watch::new(process.0.as_ref().map(Child::id), call.patience);
+        let mut watch =
+            Watch::new(process.0.as_ref().map(Child::id), call.patience, self.local_path.is_some());
         loop {
             self.job.advance(0)?;
             let (line, is_error) = match lines.recv_timeout(CANCEL_CHECK_INTERVAL) {

@@ -1,13 +1,16 @@
 //! The packages for which apt knows a security update.
 
 use std::collections::BTreeMap;
+use std::time::Duration;
 
 use hearth_backends::BackendError;
 
-use crate::program::{run, run_long, run_step};
+use crate::program::{failure, output_within, run};
 use crate::transient::Unit;
 
-const LISTS: Unit = Unit { name: "package-lists", properties: &["ProtectHome=read-only", "Nice=10"] };
+const LISTS: Unit =
+    Unit { name: "package-lists", properties: &["ProtectHome=read-only", "Nice=10", "RuntimeMaxSec=1h"] };
+const APT_TIME: Duration = Duration::from_mins(5);
 
 /// Debian has a suite for security updates. Raspberry Pi OS has none for its kernel and for the packages that it rebuilds,
 /// such as the C library, so any of their updates may be one. On 32 bits, that is the whole system.
@@ -17,15 +20,23 @@ const SECURITY_ORIGINS: [&str; 3] = ["-security", "Raspberry Pi Foundation:", "R
 pub(super) type Pending = BTreeMap<String, String>;
 
 pub(super) fn refresh_lists() -> Result<(), String> {
-    let command = ["timeout", "300", "apt-get", "update", "--quiet", "--error-on=any"];
-    run_long(&LISTS, &command, "").map_err(|error| {
-        let cause = error.message().split("E: ").nth(1).unwrap_or("it has no answer");
+    let words = LISTS.command(&["apt-get", "update", "--quiet", "--error-on=any"]);
+    run_apt(&Vec::from_iter(words.iter().map(String::as_str))).map(drop).map_err(|message| {
+        let cause = message.split("E: ").nth(1).unwrap_or(&message);
         format!("`apt-get update` has failed: {}", cause.trim_end_matches([';', ' ']))
     })
 }
 
 pub(super) fn find_pending() -> Result<Pending, String> {
-    run_step(&["timeout", "300", "apt-get", "--simulate", "--with-new-pkgs", "upgrade"]).map(|it| parse(&it))
+    run_apt(&["apt-get", "--simulate", "--with-new-pkgs", "upgrade"]).map(|it| parse(&it))
+}
+
+fn run_apt(command: &[&str]) -> Result<String, String> {
+    let output = output_within(APT_TIME, command, "").map_err(|error| error.message().to_owned())?;
+    match output.status.success() {
+        true => Ok(String::from_utf8_lossy(&output.stdout).into_owned()),
+        false => Err(failure(&["apt-get"], &output).message().to_owned()),
+    }
 }
 
 /// Those that nobody has updated or removed since they were found.

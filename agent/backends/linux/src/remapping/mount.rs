@@ -20,7 +20,7 @@ const MAPPED_MOUNTS: Unit = Unit {
         "CapabilityBoundingSet=CAP_SYS_ADMIN CAP_SYS_PTRACE CAP_DAC_READ_SEARCH CAP_SETUID CAP_SETGID CAP_SETFCAP",
         "NoNewPrivileges=yes",
         "RestrictAddressFamilies=AF_UNIX",
-        "RuntimeMaxSec=20",
+        crate::transient::CEILING,
     ],
 };
 

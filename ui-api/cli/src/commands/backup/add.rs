@@ -9,6 +9,7 @@ use hearth_kinds::backup_target::{DiskLocation, Location, S3Location, SftpLocati
 use hearth_kinds::{BackupTarget, BackupTargetSpec, SYSTEM};
 use hearth_meta::labels::RECONCILE_REQUESTED_AT;
 use hearth_meta::{Reason, Summary};
+use hearth_patience::Stopwatch;
 use http::Method;
 use serde_json::{Value, json};
 
@@ -163,7 +164,7 @@ impl PlaceOptions {
             }
             client.send(Method::PATCH, &path, "application/merge-patch+json", &change).await?;
             // Until then the status has the result of the earlier attempt.
-            tokio::time::sleep(4 * POLL_INTERVAL).await;
+            hearth_patience::sleep(4 * POLL_INTERVAL).await;
         } else {
             client
                 .send(
@@ -198,7 +199,8 @@ fn parse_sftp(text: &str) -> Option<SftpLocation> {
 
 /// Returns when the object is absent.
 async fn remove(path: &str, client: &Client) -> Result<(), Failure> {
-    for _ in 0..TEST_TIME.div_duration_f32(POLL_INTERVAL) as u32 {
+    let mut stopwatch = Stopwatch::start();
+    while stopwatch.elapsed() < TEST_TIME {
         match client.send(Method::DELETE, path, JSON, &json!({})).await {
             Err(error) if error.is_not_found() => return Ok(()),
             other => drop(other?),
@@ -250,7 +252,8 @@ pub(super) enum Tested {
 /// On a terminal it also waits for an approval.
 pub(super) async fn wait_until_tested(name: &str, client: &Client, out: &Output) -> Result<Tested, Failure> {
     let notice = Once::new();
-    for _ in 0..TEST_TIME.div_duration_f32(POLL_INTERVAL) as u32 {
+    let mut stopwatch = Stopwatch::start();
+    while stopwatch.elapsed() < TEST_TIME {
         let target: BackupTarget =
             parse_answer(&client.get(&format!("{KINDS_PATH}/backuptargets/{name}")).await?)?;
         let status = target.status.unwrap_or_default();

@@ -10,7 +10,6 @@ use hearth_kinds::Erasure;
 use hearth_kinds::backup_target::Location;
 use hearth_meta::{Reason, Summary};
 use serde_json::json;
-use tokio::time::Instant;
 
 use super::show::print;
 use super::{KINDS_PATH, list_targets, size};
@@ -88,8 +87,8 @@ pub(super) async fn erase(name: &str, device: &str, client: &Client, out: &Outpu
             Failure::new(Exit::Conflict, format!("the backup target {name} exists, with another location"));
         return Err(failure.hint(format!("choose another name, or remove it with {cancel}")));
     }
-    let (deadline, mut is_approved) = (Instant::now() + client.wait_timeout(ERASE_TIMEOUT), false);
-    while Instant::now() < deadline {
+    let (mut stopwatch, mut is_approved) = (crate::wait::start_stopwatch(client), false);
+    while stopwatch.elapsed() < client.wait_timeout(ERASE_TIMEOUT) {
         let erasure = find_erasure(name, client).await?;
         let erasure = erasure.ok_or_else(|| Failure::new(Exit::NotFound, "the erasure was cancelled"))?;
         let status = erasure.status.unwrap_or_default().common;
@@ -97,7 +96,7 @@ pub(super) async fn erase(name: &str, device: &str, client: &Client, out: &Outpu
         match (status.reason, status.summary) {
             (Some(Reason::Completed), _) => {
                 // Until then the target may have the result of an attempt before the drive was ready.
-                tokio::time::sleep(4 * POLL_INTERVAL).await;
+                hearth_patience::sleep(4 * POLL_INTERVAL).await;
                 return Ok(());
             }
             (Some(Reason::ApprovalRequired), _) if is_approved => {}

@@ -19,7 +19,7 @@ use crate::resource::{Target, find_kind};
 
 const POLL_INTERVAL: Duration = Duration::from_millis(250);
 const MAX_PASTED_BYTES: usize = 64 * 1024;
-const MAX_POLLS: u32 = 240;
+const TIMEOUT: Duration = Duration::from_secs(60);
 
 /// Offer space for the backups of a friend's Hearth, and print the code for it. You cannot read those backups.
 #[derive(Debug, Args)]
@@ -95,7 +95,8 @@ async fn wait_until_receiving(
     out: &Output,
 ) -> Result<BackupSpace, Failure> {
     let mut is_approved = false;
-    for _ in 0..MAX_POLLS {
+    let mut stopwatch = hearth_patience::Stopwatch::start();
+    while stopwatch.elapsed() < TIMEOUT {
         let space: BackupSpace = parse_answer(&client.get_existing(target).await?)?;
         let status = space.status.clone().unwrap_or_default();
         let is_current = status.common.observed_generation == space.metadata.generation;

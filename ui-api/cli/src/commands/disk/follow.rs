@@ -7,7 +7,6 @@ use hearth_kinds::Disk;
 use hearth_meta::{CommonStatus, Reason, Summary};
 use http::Method;
 use serde_json::{Value, json};
-use tokio::time::Instant;
 
 use super::{DiskName, KINDS_PATH};
 use crate::client::{Client, JSON, parse_answer};
@@ -27,9 +26,9 @@ fn current(object: &Value) -> Option<CommonStatus> {
 }
 
 pub(super) async fn until_mounted(disk: &DiskName, client: &Client, out: &Output) -> Result<(), Failure> {
-    let (name, deadline) = (disk.name()?, Instant::now() + client.wait_timeout(TIMEOUT));
-    let mut answered: Option<(Option<Reason>, Instant)> = None;
-    while Instant::now() < deadline {
+    let (name, mut stopwatch) = (disk.name()?, crate::wait::start_stopwatch(client));
+    let mut answered: Option<(Option<Reason>, Duration)> = None;
+    while stopwatch.elapsed() < client.wait_timeout(TIMEOUT) {
         tokio::time::sleep(POLL_INTERVAL).await;
         let object = client.get_existing(&disk.target(client)?).await?;
         let erasure = match client.get(&format!("{KINDS_PATH}/erasures/{name}")).await {
@@ -39,8 +38,8 @@ pub(super) async fn until_mounted(disk: &DiskName, client: &Client, out: &Output
         let Some(status) = current(erasure.as_ref().unwrap_or(&object)) else { continue };
         let (message, is_mounted) =
             (status.message.unwrap_or_default(), object["status"]["mountPoint"].is_string());
-        let is_stale =
-            answered.is_some_and(|(reason, at)| reason == status.reason && at.elapsed() < SETTLING_TIME);
+        let is_stale = answered
+            .is_some_and(|(reason, at)| reason == status.reason && stopwatch.elapsed() < at + SETTLING_TIME);
         match (status.reason, status.summary) {
             _ if is_mounted && erasure.is_none() => {
                 out.record_fields(
@@ -67,7 +66,7 @@ pub(super) async fn until_mounted(disk: &DiskName, client: &Client, out: &Output
                 );
             }
         }
-        answered = Some((status.reason, Instant::now()));
+        answered = Some((status.reason, stopwatch.elapsed()));
     }
     Err(Failure::new(Exit::TimedOut, format!("disk/{name} is not mounted yet"))
         .hint(format!("see `hearth why disk/{name}`")))

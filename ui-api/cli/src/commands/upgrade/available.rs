@@ -5,7 +5,6 @@ use std::time::Duration;
 use hearth_meta::labels::CHECK_REQUESTED_AT;
 use hearth_server::resource::collection;
 use serde_json::{Value, json};
-use tokio::time::Instant;
 
 use crate::client::Client;
 use crate::exit::{Exit, Failure, Outcome};
@@ -45,9 +44,9 @@ async fn check(target: Target, mut app: Value, client: &Client) -> Result<Checke
         Err(error) if error.is_forbidden() => WaitResult::Reached,
         Err(error) => return Err(error.into()),
         Ok(_) => {
-            let deadline = Instant::now() + client.wait_timeout(CHECK_TIMEOUT).min(CHECK_TIMEOUT);
+            let timeout = client.wait_timeout(CHECK_TIMEOUT).min(CHECK_TIMEOUT);
             let keep = |object: Option<&Value>| app = object.cloned().unwrap_or_default();
-            wait_until(client, &target, &Goal::Checked(request), deadline, keep).await?
+            wait_until(client, &target, &Goal::Checked(request), timeout, keep).await?
         }
     };
     let error = match result {

@@ -9,7 +9,8 @@ import { t } from '../../texts/texts';
 
 const texts = t.people.invite;
 const POLL_INTERVAL = 200;
-const POLLS = 100;
+/** As long as the server waits for an account on an overloaded machine. */
+const POLLS = 1500;
 
 interface Invitation {
   name: string;

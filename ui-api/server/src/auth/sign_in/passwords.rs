@@ -302,19 +302,23 @@ async fn request_reconcile(state: &SignInState, person: &Person) {
 /// Returns when the controller has created the person's account on the machine.
 pub(super) async fn wait_for_account(state: &SignInState, person: &Person) -> Result<(), ApiError> {
     let clock = state.store.clock();
-    let end = clock.elapsed() + ACCOUNT_TIMEOUT;
-    loop {
-        let user = state.store.by_uid(person.uid()).ok_or_else(|| unavailable("the person was removed"))?;
-        let status = user.status();
-        if status["uid"].is_number() {
-            return Ok(());
+    let created = async {
+        loop {
+            let user =
+                state.store.by_uid(person.uid()).ok_or_else(|| unavailable("the person was removed"))?;
+            if user.status()["uid"].is_number() || user.status()["summary"] == "NeedsYou" {
+                return Ok::<_, ApiError>(());
+            }
+            clock.sleep(ACCOUNT_CHECK_INTERVAL).await;
         }
-        if status["summary"] == "NeedsYou" || clock.elapsed() >= end {
-            let reason = status["message"].as_str().unwrap_or("try again in a moment");
-            return Err(unavailable(format!("the account does not exist yet: {reason}")));
-        }
-        clock.sleep(ACCOUNT_CHECK_INTERVAL).await;
+    };
+    clock.patient_timeout(ACCOUNT_TIMEOUT, created).await.transpose()?;
+    let user = state.store.by_uid(person.uid()).ok_or_else(|| unavailable("the person was removed"))?;
+    if user.status()["uid"].is_number() {
+        return Ok(());
     }
+    let reason = user.status()["message"].as_str().unwrap_or("creating it timed out; try again in a moment");
+    Err(unavailable(format!("the account does not exist yet: {reason}")))
 }
 
 fn account_of(person: &Person) -> AccountRef {

@@ -6,6 +6,7 @@ use hearth_backends::snapshots::CopyProgress;
 
 use super::Message;
 use crate::backups::diagnosis::{self, Failure};
+use crate::program::activity::{Activity, ProcessTree};
 use crate::volumes::snapshots::job::Job;
 
 /// How long restic may retry a target that has not answered yet.
@@ -15,6 +16,10 @@ const FIRST_RETRY_TIME: Duration = Duration::from_secs(15);
 const RETRY_TIME: Duration = Duration::from_mins(10);
 /// Work that reports no progress, such as a check, has reached its target if it has run this long without a retry.
 const START_TIME: Duration = Duration::from_secs(30);
+/// How long restic may compute, or wait for the processor, without any progress. It yields to everything else, so on a
+/// busy machine it takes minutes for a second of work.
+const MAX_WORKING_TIME: Duration = Duration::from_mins(25);
+const SAMPLE_INTERVAL: Duration = Duration::from_secs(1);
 /// Less than this may be only restic's messages.
 const SIGNIFICANT_BYTES: u64 = 1 << 20;
 const MAX_MESSAGES: usize = 10;
@@ -29,29 +34,38 @@ pub(super) struct Watch {
     /// restic's last words, oldest first.
     pub(super) messages: Vec<String>,
     process: Option<u32>,
+    processes: Option<ProcessTree>,
     patience: Option<Duration>,
+    is_local: bool,
     started_at: Instant,
     is_under_way: bool,
     retrying_since: Option<Instant>,
     progress: [u64; 3],
     advanced_at: Instant,
     written_bytes: u64,
+    sampled_at: Instant,
+    /// The part of the time since the last progress in which restic has worked.
+    working_time: Duration,
 }
 
 impl Watch {
-    /// `patience` is how long the process may go without progress.
-    pub(super) fn new(process: Option<u32>, patience: Option<Duration>) -> Self {
+    /// `patience` is how long the process may wait without progress. `is_local` says that its target is a disk or a folder.
+    pub(super) fn new(process: Option<u32>, patience: Option<Duration>, is_local: bool) -> Self {
         let now = Instant::now();
         Self {
             messages: Vec::new(),
             process,
+            processes: process.map(ProcessTree::new),
             patience,
+            is_local,
             started_at: now,
             is_under_way: false,
             retrying_since: None,
             progress: Default::default(),
             advanced_at: now,
             written_bytes: 0,
+            sampled_at: now,
+            working_time: Duration::ZERO,
         }
     }
 
@@ -61,7 +75,8 @@ impl Watch {
             "status" if progress != self.progress => {
                 // The search for files goes on while the target is away.
                 self.retrying_since = self.retrying_since.filter(|_| progress[1..] == self.progress[1..]);
-                (self.progress, self.advanced_at, self.is_under_way) = (progress, Instant::now(), true);
+                (self.progress, self.is_under_way) = (progress, true);
+                self.advance();
                 job.set_progress(CopyProgress {
                     done_bytes: message.bytes_done,
                     total_bytes: message.total_bytes,
@@ -97,17 +112,43 @@ impl Watch {
     pub(super) fn check(&mut self) -> Result<(), Failure> {
         let retry_time = if self.is_under_way { RETRY_TIME } else { FIRST_RETRY_TIME };
         let is_stuck = self.retrying_since.is_some_and(|since| since.elapsed() > retry_time);
-        let exhausted = self.patience.filter(|patience| self.advanced_at.elapsed() > *patience);
+        let exhausted = self.patience.filter(|patience| self.waiting_time() > *patience);
         if !is_stuck && exhausted.is_none() || self.is_under_way && self.has_sent_data() {
             return Ok(());
         }
         Err(Failure::Away(match exhausted.filter(|_| self.retrying_since.is_none()) {
+            Some(_) if self.working_time >= MAX_WORKING_TIME => format!(
+                "restic timed out after {} minutes without a result; see what keeps the machine busy",
+                MAX_WORKING_TIME.as_secs() / 60
+            ),
+            Some(patience) if self.is_local => format!(
+                "Timed out: the disk of the target has not answered for {} seconds; check its cable and its power, or \
+                 the server that it is mounted from",
+                patience.as_secs()
+            ),
             Some(patience) => format!(
-                "The target has not answered for {} seconds; check that it runs, its address and the network",
+                "Timed out: the target has not answered for {} seconds; check that it runs, its address and the network",
                 patience.as_secs()
             ),
             None => diagnosis::diagnose(&self.messages).into_message(),
         }))
+    }
+
+    fn advance(&mut self) {
+        let now = Instant::now();
+        (self.advanced_at, self.sampled_at, self.working_time) = (now, now, Duration::ZERO);
+    }
+
+    /// The time since the last progress in which restic has only waited for its target.
+    fn waiting_time(&mut self) -> Duration {
+        let span = self.sampled_at.elapsed();
+        if span >= SAMPLE_INTERVAL {
+            self.sampled_at += span;
+            if self.processes.as_mut().is_some_and(|processes| processes.sample() == Activity::Working) {
+                self.working_time = (self.working_time + span).min(MAX_WORKING_TIME);
+            }
+        }
+        self.sampled_at.duration_since(self.advanced_at).saturating_sub(self.working_time)
     }
 
     /// restic counts what it has read, so on a slow link it reports nothing for as long as its queue of packs takes.
@@ -119,9 +160,46 @@ impl Watch {
         let written = text.lines().find_map(|line| line.strip_prefix("wchar: ")?.parse().ok()).unwrap_or(0);
         let has_sent = written > std::mem::replace(&mut self.written_bytes, written) + SIGNIFICANT_BYTES;
         if has_sent {
-            self.advanced_at = Instant::now();
+            self.advance();
             self.retrying_since = self.retrying_since.and(Some(self.advanced_at));
         }
         has_sent
+    }
+}
+
+#[cfg(test)]
+mod tests {
+    use std::time::Duration;
+
+    use super::{MAX_WORKING_TIME, Watch};
+
+    const PATIENCE: Duration = Duration::from_secs(2);
+
+    /// The message, if it is ended after twice its patience.
+    fn judge(mut watch: Watch) -> Option<String> {
+        watch.advanced_at -= 2 * PATIENCE;
+        watch.sampled_at = watch.advanced_at;
+        watch.check().err().map(super::Failure::into_message)
+    }
+
+    #[test]
+    fn waits_for_a_restic_that_works() {
+        // This thread runs while it looks.
+        let working = || Watch::new(Some(std::process::id()), Some(PATIENCE), true);
+        assert_eq!(judge(working()), None);
+        let mut endless = Watch { working_time: MAX_WORKING_TIME, ..working() };
+        endless.advanced_at -= MAX_WORKING_TIME + 2 * PATIENCE;
+        assert!(endless.check().unwrap_err().into_message().contains("keeps the machine busy"));
+    }
+
+    #[test]
+    fn advice_after_a_timeout_fits_the_target() {
+        let [disk, server] =
+            [true, false].map(|is_local| judge(Watch::new(None, Some(PATIENCE), is_local)).unwrap());
+        assert!(
+            disk.starts_with("Timed out") && disk.contains("cable") && !disk.contains("address"),
+            "{disk}"
+        );
+        assert!(server.starts_with("Timed out") && server.contains("address"), "{server}");
     }
 }
