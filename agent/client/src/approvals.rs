@@ -14,6 +14,9 @@ use serde_json::Value;
 pub const LIST_PATH: &str = "/v1/approvals/list";
 /// Takes [`Approval`]. A wrong password is `Rejected`, and a grant that is not declared is a `Conflict`.
 pub const APPROVE_PATH: &str = "/v1/approvals/approve";
+/// Takes the UIDs of approved objects, and answers once the server's statuses no longer ask for these approvals: with
+/// `true`, or with `false` if the server is away or takes too long.
+pub const WAIT_PATH: &str = "/v1/approvals/wait";
 /// Takes [`ApproverChange`], from root only.
 pub const APPROVER_PATH: &str = "/v1/approvals/approver";
 /// The reason of the event that the agent records on an object whose grant was approved.

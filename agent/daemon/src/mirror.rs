@@ -5,7 +5,7 @@
 //!
 //! Four things trigger reconciles: the start, a declaration, a server that connects, and a timer for drift.
 
-use std::collections::BTreeMap;
+use std::collections::{BTreeMap, BTreeSet};
 use std::path::PathBuf;
 use std::sync::{Arc, Mutex, MutexGuard, PoisonError};
 use std::time::Duration;
@@ -23,6 +23,7 @@ use crate::approvals::Approvals;
 
 mod store;
 mod apply;
+mod approvals;
 mod report;
 mod routes;
 mod survey;
@@ -44,6 +45,8 @@ pub struct Mirror {
     state: Arc<Mutex<State>>,
     /// Held from checking changes until they are written.
     writing: Arc<tokio::sync::Mutex<()>>,
+    /// The UIDs of approved objects for whose new status on the server somebody waits.
+    awaited_approvals: tokio::sync::watch::Sender<BTreeSet<String>>,
 }
 
 #[derive(Default)]
@@ -88,6 +91,7 @@ impl Mirror {
             stopping: CancellationToken::new(),
             state: Arc::default(),
             writing: Arc::default(),
+            awaited_approvals: Default::default(),
         }
     }
 

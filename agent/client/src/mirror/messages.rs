@@ -19,6 +19,8 @@ pub const WATCH: &str = "/v1/mirror/watch";
 pub const PREVIEW: &str = "/v1/mirror/preview";
 /// [`AcceptChanges`], answered with the new spec or its problems.
 pub const ACCEPT_CHANGES: &str = "/v1/mirror/accept-changes";
+/// The UIDs of [`Report::awaited_approvals`] whose statuses no longer ask for an approval.
+pub const APPROVALS_SEEN: &str = "/v1/mirror/approvals-seen";
 pub const RESYNC: &str = "/v1/mirror/resync";
 /// Answered with a [`Heartbeat`] at once.
 pub const STATUS: &str = "/v1/status";
@@ -67,6 +69,9 @@ pub struct Report {
     /// The status of every object that the agent reconciles, by UID; `None` if none has changed.
     pub statuses: Option<BTreeMap<String, Value>>,
     pub events: Vec<NewEvent>,
+    /// The UIDs of approved objects for whose new status somebody waits.
+    #[serde(default, rename = "awaitedApprovals", skip_serializing_if = "BTreeSet::is_empty")]
+    pub awaited_approvals: BTreeSet<String>,
 }
 
 #[derive(Clone, Debug, Default, Serialize, Deserialize)]

@@ -1,12 +1,13 @@
 //! The routes for approvals.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use axum::extract::State;
 use axum::routing::{get, post};
 use axum::{Extension, Json, Router};
 use hearth_agent_client::approvals::{
-    APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange, LIST_PATH, Listing,
+    APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange, LIST_PATH, Listing, WAIT_PATH,
 };
 use hearth_kinds::SYSTEM;
 
@@ -17,6 +18,7 @@ pub(crate) fn routes() -> Router<Arc<Agent>> {
     Router::new()
         .route(LIST_PATH, get(list))
         .route(APPROVE_PATH, post(approve))
+        .route(WAIT_PATH, post(wait))
         .route(APPROVER_PATH, post(change_approver))
 }
 
@@ -44,6 +46,13 @@ async fn approve(
         }
     }
     Ok(Json(()))
+}
+
+/// An object with a further grant that is not approved is right to go on asking.
+async fn wait(State(agent): State<Arc<Agent>>, Json(mut uids): Json<BTreeSet<String>>) -> Json<bool> {
+    let Listing { approved, pending, .. } = agent.approvals.list();
+    uids.retain(|uid| approved.iter().any(|it| it.uid == *uid) && !pending.iter().any(|it| it.uid == *uid));
+    Json(agent.mirror.wait_until_seen(&uids).await)
 }
 
 async fn change_approver(

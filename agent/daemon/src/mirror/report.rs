@@ -2,6 +2,7 @@
 //!
 //! An event that repeats while the server is away arrives once, with the time of its arrival.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 
 use hearth_agent_client::mirror::copy::is_run_by_agent;
@@ -24,6 +25,7 @@ const MAX_EVENTS: usize = 1000;
 /// What the connected server has received. It connects again if it misses an answer.
 pub(super) struct Session {
     commits: watch::Receiver<()>,
+    awaited_approvals: watch::Receiver<BTreeSet<String>>,
     /// The resourceVersions of the objects whose statuses it has.
     versions: Vec<u64>,
     cursor: Option<EventCursor>,
@@ -35,8 +37,13 @@ impl Mirror {
         self.check_lineage(&request.lineage)?;
         let mut commits = self.store.watch_commits();
         commits.mark_changed();
-        let session =
-            Session { commits, versions: Vec::new(), cursor: None, events_after: request.events_after };
+        let session = Session {
+            commits,
+            awaited_approvals: self.awaited_approvals.subscribe(),
+            versions: Vec::new(),
+            cursor: None,
+            events_after: request.events_after,
+        };
         self.state().session = Some(Arc::new(session.into()));
         // A server with an older store connects again and again.
         if self.check_server().is_ok() {
@@ -56,7 +63,8 @@ impl Mirror {
     pub(super) async fn next_report(&self) -> Result<Report, BackendError> {
         let mut session = self.session()?.lock_owned().await;
         self.state().last_contact = Some(self.store.clock().now());
-        self.store.clock().timeout(HEARTBEAT_INTERVAL, session.commits.changed()).await;
+        self.store.clock().timeout(HEARTBEAT_INTERVAL, session.news()).await;
+        let awaited_approvals = session.awaited_approvals.borrow_and_update().clone();
         let mut objects = self.store.all();
         objects.retain(|object| is_run_by_agent(&object.kind));
         let versions = objects.iter().map(|object| object.resource_version()).collect();
@@ -65,6 +73,7 @@ impl Mirror {
         let statuses = has_changed.then(|| statuses.collect());
         Ok(Report {
             statuses,
+            awaited_approvals,
             events: session.new_events(&self.store).await?,
             heartbeat: self.heartbeat().await,
         })
@@ -93,6 +102,13 @@ impl Mirror {
 }
 
 impl Session {
+    async fn news(&mut self) {
+        tokio::select! { biased;
+            _ = self.commits.changed() => {}
+            _ = self.awaited_approvals.changed() => {}
+        }
+    }
+
     async fn new_events(&mut self, store: &Store) -> Result<Vec<NewEvent>, BackendError> {
         let (mut records, cursor) =
             store.events_since(&EventQuery::default(), self.cursor).await.map_err(store_error)?;

@@ -1,5 +1,6 @@
 //! The routes of the mirror. [`messages`] describes each.
 
+use std::collections::BTreeSet;
 use std::sync::Arc;
 use std::time::Duration;
 
@@ -32,6 +33,7 @@ pub(crate) fn routes() -> Router<Arc<Agent>> {
             messages::RESYNC,
             post(async |agent: Shared| Json(agent.mirror.engine.resync(RESYNC_TIMEOUT).await)),
         )
+        .route(messages::APPROVALS_SEEN, post(record_seen))
         .route(messages::STATUS, post(async |agent: Shared| Json(agent.mirror.heartbeat().await)))
         .route(messages::METRICS, post(async |agent: Shared| Json(agent.mirror.metrics())))
         .route(messages::ADOPT, post(adopt))
@@ -54,6 +56,11 @@ async fn apply(agent: Shared, Json(changes): Json<Changes>) -> Reply<Applied> {
 async fn watch(agent: Shared) -> Reply<Report> {
     let report = agent.mirror.stopping.run_until_cancelled(agent.mirror.next_report()).await;
     Ok(Json(report.ok_or_else(|| BackendError::Unavailable("the agent is stopping".into()))??))
+}
+
+async fn record_seen(agent: Shared, Json(uids): Json<BTreeSet<String>>) -> Json<()> {
+    agent.mirror.record_seen(&uids);
+    Json(())
 }
 
 async fn preview(agent: Shared, Json(object): Json<Object>) -> Reply<Vec<PreviewedStep>> {

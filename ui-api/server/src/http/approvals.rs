@@ -35,8 +35,13 @@ pub(super) async fn approve(
     let Some(mirror) = access.state().mirror() else {
         return Err(ApiError::bad_request("this server has no agent, so its grants need no approval"));
     };
+    let uids = grants.iter().map(|grant| grant.uid.clone()).collect();
     match mirror.approve(grants, password).await {
-        Ok(()) => Ok(()),
+        Ok(()) => {
+            // The caller's next request must not find the status from before.
+            mirror.wait_until_seen(&uids).await;
+            Ok(())
+        }
         Err(BackendError::Rejected(message)) => Err(invalid("password", &message)),
         Err(BackendError::Conflict(message) | BackendError::ApprovalRequired(message)) => {
             Err(ApiError::new(StatusCode::CONFLICT, "Conflict", message))

@@ -15,6 +15,7 @@ use crate::test_server::app;
 
 mod split;
 mod api;
+mod approvals;
 
 async fn make_read_only(store: &Store) {
     let change = |old: &Object| {

@@ -3,7 +3,7 @@
 use clap::Args;
 use hearth_agent_client::Client;
 use hearth_agent_client::approvals::{
-    APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange, Grant, LIST_PATH, Listing,
+    APPROVE_PATH, APPROVER_PATH, Approval, ApproverChange, Grant, LIST_PATH, Listing, WAIT_PATH,
 };
 use serde_json::json;
 
@@ -60,6 +60,7 @@ pub(super) async fn approve(args: &Approve, agent: &Client, out: &Output) -> Out
         return Err(Failure::usage("approving needs confirmation on a terminal")
             .hint("name the object, and add --yes"));
     }
+    let mut uids = Vec::new();
     for grant in pending {
         let description = describe(&grant);
         if !args.yes {
@@ -68,12 +69,17 @@ pub(super) async fn approve(args: &Approve, agent: &Client, out: &Output) -> Out
                 continue;
             }
         }
+        uids.push(grant.uid.clone());
         let approval = Approval { grants: vec![grant], password: None };
         agent.post::<_, ()>(APPROVE_PATH, &approval).await.map_err(failure)?;
         if out.is_json() {
             out.add_fields(agent.get(LIST_PATH).await.map_err(failure)?);
         }
         out.line(&format!("Approved: {description}"));
+    }
+    // The next command must not find the status from before. An earlier agent cannot wait for that.
+    if agent.post(WAIT_PATH, &uids).await == Ok(false) {
+        out.note("The server has not caught up yet, so a status may still ask for this approval.");
     }
     Ok(Exit::Done)
 }

@@ -43,6 +43,8 @@ impl Host {
         let (stop, mut tasks) = (CancellationToken::new(), JoinSet::new());
         tasks.spawn(agent.mirror.clone().run(stop.clone()));
         tasks.spawn(api::serve(api::router(agent.clone()), listener, api::Peer::Server, stop.clone()));
+        let listener = socket::bind(&self.config.root_socket(), self.config.account.gid).unwrap();
+        tasks.spawn(api::serve(api::router(agent.clone()), listener, api::Peer::Root, stop.clone()));
         Process { store: agent.store.clone(), mirror: agent.mirror.clone(), stop, tasks }
     }
 
