@@ -44,6 +44,7 @@ mod stack;
 mod user;
 mod limits;
 mod crashes;
+mod last_exit;
 mod runs;
 mod readiness;
 mod deadlines;
@@ -177,7 +178,10 @@ impl Controller for ContainerController {
     }
 
     fn status_events(&self, before: Option<&ContainerStatus>, after: &ContainerStatus) -> Vec<StatusEvent> {
-        crashes::status_events(before, after)
+        last_exit::status_event(before, after)
+            .into_iter()
+            .chain(crashes::status_events(before, after))
+            .collect()
     }
 
     async fn remove_orphan(&self, orphan: &ExternalResource) -> Result<(), StepError> {

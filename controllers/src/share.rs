@@ -251,7 +251,9 @@ impl Controller for ShareController {
         let conditions =
             vec![ready_condition(observed.map(|_| common.summary == Some(Summary::Ready)), &common)];
         let address = Some(format!("smb://{}/{}", self.host, desired.name()));
-        StatusReport { status: ShareStatus { common, address }, conditions }
+        let missing_package =
+            observed.ok().and_then(|it| plan::find_missing_package(desired, it)).map(str::to_owned);
+        StatusReport { status: ShareStatus { common, address, missing_package }, conditions }
     }
 
     fn accept_change(&self, spec: &mut Value, difference: &FieldDiff) -> Result<(), String> {

@@ -27,6 +27,34 @@ steps:
 ---
 apiVersion: test.hearth.dev/v1
 kind: Case
+name: the cause of an exit is named while the container runs again
+steps:
+  - apply:
+      apiVersion: hearth.dev/v1
+      kind: App
+      metadata: { name: queue }
+      spec:
+        resources: { memoryLimit: 32Mi }
+        compose: |
+          services:
+            worker: { image: "registry.home/worker:1", restart: unless-stopped }
+  - settle
+  - break: { container: queue-worker, is: out of memory }
+  - waitFor: { container/queue-worker: { status: { state: running, restarts: 1 } } }
+  - waitFor: { app/queue: { status: { message: { $contains: too much memory; its limit is 32Mi } } } }
+  - why: { app/queue: { $contains: too much memory } }
+  - settle
+  - assert:
+      container/queue-worker: { status: { summary: Ready, exitCode: 137, lastExit: { outOfMemory: true } } }
+  - events: { container/queue-worker: [{ reason: OutOfMemory }] }
+  - break: { container: queue-worker, is: exited, exitCode: 139 }
+  - waitFor: { container/queue-worker: { status: { state: running, restarts: 2 } } }
+  - assert:
+      container/queue-worker:
+        status: { message: The container exited with code 139 (killed by SIGSEGV) and is restarting }
+---
+apiVersion: test.hearth.dev/v1
+kind: Case
 name: a completed job does not run again after its container was pruned
 steps:
   - apply: apps/shop.yaml

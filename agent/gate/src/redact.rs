@@ -28,7 +28,7 @@ const INFO: &[&str] = &[
     "PidsLimit",
     "ServerVersion",
 ];
-const EVENT_ATTRIBUTES: &[&str] = &["name", "container", labels::UID];
+const EVENT_ATTRIBUTES: &[&str] = &["name", "container", "exitCode", labels::UID];
 
 #[derive(Deserialize, Serialize)]
 #[serde(rename_all = "PascalCase")]

@@ -176,6 +176,7 @@ macro_rules! container_contract_tests {
             events {
                 emits_container_lifecycle_events
                 exit_cause_distinguishes_stop_from_own_end
+                last_exit_outlasts_the_next_start
                 container_event_includes_owner_uid
                 emits_event_when_health_changes
                 emits_network_lifecycle_events

@@ -3,7 +3,7 @@
 
 use futures::stream::BoxStream;
 use hearth_backend_macros::backend;
-use hearth_kinds::container::ExitCause;
+use hearth_kinds::container::{ExitCause, LastExit};
 
 use crate::BackendError;
 use crate::containers::ObservedContainer;
@@ -20,6 +20,10 @@ pub trait Events: Send + Sync {
     /// What ended the last run of a container that has exited.
     #[read(ReadExitCause, target = container.name)]
     async fn exit_cause(&self, container: &ObservedContainer) -> Result<ExitCause, BackendError>;
+
+    /// How a container last exited, even if it runs again. `None` if it never has, or the engine has forgotten it.
+    #[read(ReadLastExit, target = container.name)]
+    async fn last_exit(&self, container: &ObservedContainer) -> Result<Option<LastExit>, BackendError>;
 }
 
 impl Observation for ExitCause {}

@@ -7,6 +7,7 @@ use hearth_engine::Object;
 use hearth_engine::controller::{Desired, Outcome, StatusReport, Unavailable, join_problems};
 use hearth_kinds::app::{Permissions, ServiceStatus};
 use hearth_kinds::container::ContainerType;
+use hearth_kinds::container::OUT_OF_MEMORY;
 use hearth_kinds::{App, AppStatus, Container, Power};
 use hearth_meta::{CommonStatus, Condition, ConditionStatus, Progress, Reason, Summary, Unit};
 
@@ -333,6 +334,13 @@ fn conditions(status: &AppStatus, children: &Children) -> Vec<Condition> {
             let reason = if all_ready { Reason::InSync } else { Reason::DependencyNotReady };
             conditions.push(Condition::new(condition, all_ready, reason, ""));
         }
+    }
+    let mut containers = children.of_kind("Container").filter_map(|child| child.status.as_ref());
+    // Only if that is the problem which the App reports.
+    if containers
+        .any(|it| it.reason == Some(reason) && it.conditions.iter().any(|it| it.type_ == OUT_OF_MEMORY))
+    {
+        conditions.push(Condition::new(OUT_OF_MEMORY, true, reason, ""));
     }
     conditions
 }

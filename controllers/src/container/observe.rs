@@ -10,7 +10,7 @@ use hearth_backends::volumes::DataDirState;
 use hearth_engine::controller::{Desired, Unavailable};
 use hearth_engine::{Key, Store};
 use hearth_kinds::baseline::Baseline;
-use hearth_kinds::container::{ContainerType, DependencyCondition, EnvVar, LastRun};
+use hearth_kinds::container::{ContainerType, DependencyCondition, EnvVar, LastExit, LastRun};
 use hearth_kinds::fields::SecretKeyRef;
 use hearth_kinds::{Container, Network, Volume};
 use hearth_meta::{ObjectRef, Resource, Summary, labels};
@@ -66,6 +66,7 @@ pub struct ContainerObservation {
     pub(super) user_problem: Option<UserProblem>,
     pub(super) host: HostInfo,
     pub(super) crashes: CrashHistory,
+    pub(super) last_exit: Option<LastExit>,
     pub(super) readiness: Readiness,
     /// How the last run ended; only for containers that may complete.
     pub(super) last_run: Option<LastRun>,
@@ -144,6 +145,7 @@ impl ContainerController {
         let mut crashes = history.unwrap_or_default();
         crashes.is_recovering &= readiness.awaited_port().is_none();
         Ok(ContainerObservation {
+            last_exit: self.last_exit(desired, own_container).await,
             last_run: self.last_run(desired, own_container).await?,
             replaced_mounts: self.find_replaced_mounts(own_container).await,
             user_problem: self.find_user_problem(desired, image.as_ref(), own_container).await?,

@@ -13,6 +13,7 @@ use super::act::{allowed_grace, grace};
 use super::crashes::STABLE_AFTER;
 use super::deadlines::{probe_again, wait_for_job, wait_for_service};
 use super::diff;
+use super::last_exit;
 use super::mounts::replaced_mounts;
 use super::observe::{ContainerObservation, UnmetDependency};
 use super::runs::{RunResult, plan_interrupted_job, requested_at, run_result};
@@ -195,7 +196,7 @@ fn plan_running(
         }
         "running" => wait_for_health(desired, observed, container),
         // Docker restarts it, so Hearth must not.
-        "restarting" => Plan::wait(Wait::new(Reason::Restarting, restart_message(container))),
+        "restarting" => Plan::wait(Wait::new(Reason::Restarting, restart_message(observed))),
         "exited" if desired.object.spec.r#type == ContainerType::Job => {
             plan_exited_job(desired, observed, container)
         }
@@ -257,13 +258,10 @@ fn wait_for_crash_loop(
     container: &ObservedContainer,
 ) -> Plan<ContainerAction> {
     let crashes = &observed.crashes;
-    let message = match (crashes.is_recovering, container.state.running) {
+    let message = match (crashes.is_recovering, last_exit::describe(observed.last_exit.as_ref())) {
         (true, _) => "The container is running again after repeated crashes".to_owned(),
-        // Docker does not report the last exit code while the container runs.
-        (false, true) => "The container crashes repeatedly".to_owned(),
-        (false, false) => {
-            format!("The container crashes repeatedly, last with exit code {}", container.state.exit_code)
-        }
+        (false, None) => "The container crashes repeatedly".to_owned(),
+        (false, Some(code)) => format!("The container crashes repeatedly, last with exit {code}"),
     };
     let stable_at = stable_at(container).filter(|at| container.state.running && desired.now < *at);
     let wait = Wait::new(Reason::CrashLoopBackOff, message);
@@ -273,8 +271,11 @@ fn wait_for_crash_loop(
     })
 }
 
-fn restart_message(container: &ObservedContainer) -> String {
-    format!("The container exited with code {} and is restarting", container.state.exit_code)
+fn restart_message(observed: &ContainerObservation) -> String {
+    match last_exit::describe(observed.last_exit.as_ref()) {
+        Some(code) => format!("The container exited with {code} and is restarting"),
+        None => "The container exited and is restarting".to_owned(),
+    }
 }
 
 /// Corrects the first network that differs; `None` if all are as declared.
@@ -307,7 +308,7 @@ fn wait_for_health(
     // Without a health check, a restarted container counts as running only after a while.
     let is_on_trial = container.state.health.is_none() && container.state.restarts > 0;
     match stable_at(container).filter(|at| is_on_trial && desired.now < *at) {
-        Some(until) => Plan::wait(Wait::new(Reason::Restarting, restart_message(container)).until(until)),
+        Some(until) => Plan::wait(Wait::new(Reason::Restarting, restart_message(observed)).until(until)),
         None => wait_for_service(desired, &observed.readiness, container),
     }
 }

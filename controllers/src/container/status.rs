@@ -2,14 +2,14 @@
 
 use hearth_backends::containers::{Health, ObservedContainer};
 use hearth_engine::controller::{Desired, Outcome, StatusReport, Unavailable};
-use hearth_kinds::container::{Address, ContainerType, CrashLoop, NetworkLink};
+use hearth_kinds::container::{Address, ContainerType, CrashLoop, NetworkLink, OUT_OF_MEMORY};
 use hearth_kinds::{Container, ContainerStatus, Power};
 use hearth_meta::{CommonStatus, Condition, ConditionStatus, Reason, Summary, Time};
 
 use super::ContainerStep;
 use super::observe::ContainerObservation;
 use super::runs::{RunResult, may_complete, run_result};
-use super::{deviations, diff, limits};
+use super::{deviations, diff, last_exit, limits};
 use crate::database::find_database;
 use crate::naming::Ownership;
 
@@ -52,8 +52,17 @@ pub(super) fn report(
             .looping_since
             .map(|since| CrashLoop { since: Some(Time(since)), recovering: observed.crashes.is_recovering });
     }
-    refine_summary(&mut status.common, desired, container, outcome);
-    let conditions = conditions(&status, container);
+    refine_summary(&mut status.common, desired, outcome);
+    let memory =
+        container.filter(|_| !desired.deleting).and_then(|it| last_exit::explain_memory(&status, &it.state));
+    if let Some(sentence) = &memory {
+        let message = status.common.message.take().map(|message| format!("{message}. ")).unwrap_or_default();
+        status.common.message = Some(format!("{message}{sentence}"));
+    }
+    let mut conditions = conditions(&status, container);
+    conditions.extend(
+        memory.and(status.common.reason).map(|reason| Condition::new(OUT_OF_MEMORY, true, reason, "")),
+    );
     StatusReport { status, conditions }
 }
 
@@ -85,7 +94,8 @@ fn observed_status(
         image_id: Some(container.image_id.clone()),
         state: Some(state.status.clone()),
         health: state.health.map(|health| health.as_str().to_owned()),
-        exit_code: state.finished_at.is_some().then_some(state.exit_code),
+        exit_code: observed.last_exit.as_ref().and_then(|exit| exit.exit_code),
+        last_exit: observed.last_exit.clone(),
         restarts: Some(state.restarts),
         started_at: state.started_at.map(Time),
         addresses: desired.object.spec.networks.iter().filter_map(address).collect(),
@@ -152,12 +162,7 @@ pub(super) fn waiting_since(
 }
 
 /// Adjusts the summary where the outcome of the reconcile alone does not decide it.
-fn refine_summary(
-    common: &mut CommonStatus,
-    desired: &Desired<Container>,
-    container: Option<&ObservedContainer>,
-    outcome: &Outcome<ContainerStep>,
-) {
+fn refine_summary(common: &mut CommonStatus, desired: &Desired<Container>, outcome: &Outcome<ContainerStep>) {
     if desired.deleting || common.reason == Some(Reason::BackendUnavailable) {
         return;
     }
@@ -177,12 +182,6 @@ fn refine_summary(
             );
         }
         _ => {}
-    }
-    // Docker still reports the last out-of-memory kill after the container has recovered.
-    let was_killed = container.is_some_and(|container| container.state.out_of_memory);
-    if common.summary != Some(Summary::Ready) && was_killed {
-        let message = common.message.take().map(|message| format!("{message}. ")).unwrap_or_default();
-        common.message = Some(format!("{message}It was killed because it used too much memory"));
     }
 }
 

@@ -10,7 +10,7 @@ use hearth_backends::containers::{
 use hearth_backends::images::ObservedImage;
 use hearth_engine::controller::{Comparison, Desired, Outcome, Plan};
 use hearth_kinds::container::{
-    ContainerType, DependencyCondition, EnvVar, HealthCheck, ImagePin, Mount, NetworkLink, Restart,
+    ContainerType, DependencyCondition, EnvVar, HealthCheck, ImagePin, LastExit, Mount, NetworkLink, Restart,
 };
 use hearth_kinds::{Container, ContainerSpec, ContainerStatus, Power};
 use hearth_meta::{Reason, Summary, Time, Timestamp, labels};
@@ -24,6 +24,7 @@ use crate::completed_jobs::CompletedJob;
 use crate::naming::Ownership;
 
 mod limits;
+mod slow_starts;
 mod mounted_files;
 
 const UID: &str = "uid-1";
@@ -136,6 +137,7 @@ pub(super) fn observed() -> ContainerObservation {
         host: Default::default(),
         crashes: CrashHistory::default(),
         readiness: Default::default(),
+        last_exit: None,
         last_run: None,
         recorded_completion: None,
     }
@@ -491,8 +493,9 @@ fn deletion_stops_and_then_removes_container() {
 fn crash_loop_is_reported_with_exit_code() {
     let mut observed = with(|container| {
         (container.state.status, container.state.running) = ("restarting".into(), false);
-        container.state.exit_code = 3;
     });
+    observed.last_exit =
+        Some(LastExit { at: Time(Timestamp::UNIX_EPOCH), exit_code: Some(3), out_of_memory: false });
     observed.crashes.looping_since = Some(Timestamp::UNIX_EPOCH);
     let desired = desired(spec());
     let planned = plan(&desired, &observed);

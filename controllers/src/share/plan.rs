@@ -78,6 +78,18 @@ fn wait_until_usable(desired: &Desired<Share>, observed: &ShareObservation) -> P
     Plan::wait(wait_for_machine(Reason::BackendUnavailable, message.to_owned(), desired.now))
 }
 
+pub(super) fn find_missing_package(
+    desired: &Desired<Share>,
+    observed: &ShareObservation,
+) -> Option<&'static str> {
+    let (spec, machine) = (&desired.object.spec, &observed.machine);
+    if machine.samba == SambaState::NotInstalled {
+        return Some("samba");
+    }
+    ((spec.time_machine || spec.has_recycle_bin()) && !machine.has_time_machine)
+        .then_some("samba-vfs-modules")
+}
+
 impl Step for ShareStep {
     fn description(&self) -> String {
         match self {

@@ -21,7 +21,7 @@ pub use readiness::{EarlyCheck, PortState, PortStatus};
 pub use replicas::{MAX_REPLICAS, Replica};
 pub use rules::is_reserved;
 pub use runtime_options::{ExtraHost, RuntimeOptions, Ulimit};
-pub use status::{Address, ContainerStatus, CrashLoop, ExitCause, LastRun};
+pub use status::{Address, ContainerStatus, CrashLoop, ExitCause, LastExit, LastRun, OUT_OF_MEMORY};
 
 use crate::Settings;
 use crate::fields::{Label, Limits, SecretKeyRef};

@@ -87,6 +87,9 @@ pub struct ShareStatus {
     /// Address on the network, such as `smb://hearth.local/movies`.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub address: Option<String>,
+    /// Package that has to be installed on the machine before the share works.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub missing_package: Option<String>,
 }
 
 impl HasCommonStatus for ShareStatus {

@@ -85,9 +85,9 @@ reasons! {
     /// A step succeeded, but the change is not visible on the machine.
     StepHadNoEffect was "EffectMissing": Retrying, "Read the message; the step is retried automatically";
     /// A slow step made no progress for too long and was cancelled.
-    Stalled: Retrying, "Check the network; the step is retried automatically";
+    Stalled: Retrying, "Check what the step needs, such as a disk or the network; it is retried automatically";
     /// The backend could not be read. Its state is unknown, so nothing is changed.
-    BackendUnavailable was "CannotSee": Retrying, "Check that the backend named in the message is running";
+    BackendUnavailable was "CannotSee": Retrying, "Check that the backend named in the message is running; if it has timed out, see what keeps the machine busy";
     /// The host agent does not answer. Apps keep running, and changes to the machine wait.
     AgentUnavailable: Retrying, "Run `systemctl status hearth-agent` at the machine";
     /// The image could not be pulled.

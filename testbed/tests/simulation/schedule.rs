@@ -74,6 +74,7 @@ const EXCLUDED: &[(Op, &str)] = &[
     (Op::AdoptDataDir, "called only when a user decides whose data it is"),
     (Op::ListInstances, "called only when the server starts, and for users"),
     (Op::ReadArchitecture, "called only before an app moves to another machine"),
+    (Op::ReadLastExit, "called only after Docker has restarted a container, and only for its message"),
 ];
 
 /// Backends that the random households do not use. `host_calls`, `people`, `backups`, `disks`, `domain` and `moving_in` make

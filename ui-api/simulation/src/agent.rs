@@ -25,7 +25,7 @@ use hearth_backends::remote::Remote;
 use hearth_backends::{BackendError, Backends, Events, Op};
 use hearth_controllers::Naming;
 use hearth_engine::{Clock, ManualClock, Store};
-use hearth_kinds::container::ExitCause;
+use hearth_kinds::container::{ExitCause, LastExit};
 use hearth_meta::node::MAIN;
 use http::{Request, Response};
 use tokio::runtime::{Handle, Runtime};
@@ -281,6 +281,10 @@ impl Events for GatedEvents {
 
     async fn exit_cause(&self, container: &ObservedContainer) -> Result<ExitCause, BackendError> {
         self.events.exit_cause(container).await
+    }
+
+    async fn last_exit(&self, container: &ObservedContainer) -> Result<Option<LastExit>, BackendError> {
+        self.events.last_exit(container).await
     }
 }
 

@@ -13,7 +13,7 @@ use hearth_backends::layer::{Call, Layer, Observation, Pending};
 use hearth_backends::{Backend, BackendError, Backends, Events, Op};
 use hearth_engine::{Clock, ManualClock};
 use hearth_fake::Machine;
-use hearth_kinds::container::ExitCause;
+use hearth_kinds::container::{ExitCause, LastExit};
 use tokio::sync::mpsc;
 
 use super::scheduler::{EventResult, Fault, Operation, Scheduler};
@@ -143,6 +143,10 @@ impl Events for ScheduledEvents {
 
     async fn exit_cause(&self, container: &ObservedContainer) -> Result<ExitCause, BackendError> {
         self.machine.exit_cause(container).await
+    }
+
+    async fn last_exit(&self, container: &ObservedContainer) -> Result<Option<LastExit>, BackendError> {
+        self.machine.last_exit(container).await
     }
 }
 

@@ -23,6 +23,7 @@ const VOLATILE_OBJECT_FIELDS: &[&str] = &[
     "since",
     "restarts",
     "exitCode",
+    "lastExit",
     "recentDeaths",
     "downtimeSeconds",
     // A failed search for updates is repeated after an hour, or after a restart.
@@ -44,6 +45,7 @@ const VOLATILE_MACHINE_FIELDS: &[&str] = &[
     "restarts",
     "exit_code",
     "exit_cause",
+    "last_exit",
     "backoff",
     "next_health_check",
     "writes_at",

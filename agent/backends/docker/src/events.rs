@@ -16,14 +16,17 @@ use futures::stream::{self, BoxStream};
 use futures::{StreamExt, TryStreamExt};
 use hearth_backends::containers::ObservedContainer;
 use hearth_backends::{BackendError, BackendEvent, Events};
-use hearth_kinds::container::ExitCause;
-use hearth_meta::{SignedDuration, Timestamp, labels};
+use hearth_kinds::container::{ExitCause, LastExit};
+use hearth_meta::{SignedDuration, Time, Timestamp, labels};
 
 use crate::client::Docker;
 use crate::error::Call;
 
 /// Covers the delay before a subscription becomes active, and a clock that was set back slightly.
 const LOOKBACK: Duration = Duration::from_secs(1);
+
+/// How long a container may take to exit after the kernel has killed one of its processes.
+const TIME_TO_DIE: SignedDuration = SignedDuration::from_mins(5);
 
 /// The relevant actions. Without this filter most events would be `exec_...`, three for each health check.
 const ACTIONS: &[&str] = &[
@@ -69,15 +72,7 @@ impl Events for Docker {
         // Docker may record the end of a very short run before its start.
         let start = state.started_at.map_or(ended, |started| started.min(ended));
         let start = start.saturating_sub(SignedDuration::from_secs(1)).unwrap_or(start);
-        let filters =
-            HashMap::from([("container", vec![container.id.as_str()]), ("event", vec!["die", "kill"])]);
-        let options = EventsOptionsBuilder::default()
-            .since(&unix_time(start))
-            // Without an end, Docker would wait for further events.
-            .until(&unix_time(Timestamp::now()))
-            .filters(&filters)
-            .build();
-        let events: Vec<EventMessage> = self.read(self.api.events(Some(options)).try_collect()).await?;
+        let events = self.list_events(container, &["die", "kill"], start).await?;
         let has = |action: &str| events.iter().any(|event| event.action.as_deref() == Some(action));
         Ok(match (has("kill"), has("die")) {
             (true, _) => ExitCause::Stopped,
@@ -85,6 +80,25 @@ impl Events for Docker {
             (false, false) => ExitCause::Unknown,
         })
     }
+
+    async fn last_exit(&self, container: &ObservedContainer) -> Result<Option<LastExit>, BackendError> {
+        let Some(ended) = container.state.finished_at else { return Ok(None) };
+        let since = ended.saturating_sub(TIME_TO_DIE).unwrap_or(ended);
+        Ok(find_last_exit(&self.list_events(container, &["die", "oom", "start"], since).await?, ended))
+    }
+}
+
+/// `oom` comes before `die`, but with cgroup v2 it may also follow it.
+fn find_last_exit(events: &[EventMessage], at: Timestamp) -> Option<LastExit> {
+    let is = |event: &EventMessage, action| event.action.as_deref() == Some(action);
+    let run =
+        events.rsplit(|event| is(event, "start")).find(|run| run.iter().any(|event| is(event, "die")))?;
+    let attributes = run.iter().rfind(|event| is(event, "die"))?.actor.as_ref()?.attributes.as_ref();
+    Some(LastExit {
+        at: Time(at),
+        exit_code: attributes.and_then(|all| all.get("exitCode")?.parse().ok()),
+        out_of_memory: run.iter().any(|event| is(event, "oom")),
+    })
 }
 
 /// A time in the format of Docker's event filters.
@@ -93,6 +107,24 @@ fn unix_time(at: Timestamp) -> String {
 }
 
 impl Docker {
+    /// The events that Docker remembers, oldest first.
+    async fn list_events(
+        &self,
+        container: &ObservedContainer,
+        actions: &[&str],
+        since: Timestamp,
+    ) -> Result<Vec<EventMessage>, BackendError> {
+        let filters =
+            HashMap::from([("container", vec![container.id.as_str()]), ("event", actions.to_vec())]);
+        let options = EventsOptionsBuilder::default()
+            .since(&unix_time(since))
+            // Without an end, Docker would wait for further events.
+            .until(&unix_time(Timestamp::now()))
+            .filters(&filters)
+            .build();
+        self.read(self.api.events(Some(options)).try_collect()).await
+    }
+
     async fn open_event_stream(
         &self,
     ) -> Result<BoxStream<'static, Result<BackendEvent, BackendError>>, BackendError> {

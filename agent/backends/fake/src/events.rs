@@ -5,7 +5,7 @@ use futures::stream::{self, BoxStream, StreamExt as _};
 use hearth_backends::containers::ObservedContainer;
 use hearth_backends::events::{BackendEvent, Events};
 use hearth_backends::{Backend, BackendError, Op};
-use hearth_kinds::container::ExitCause;
+use hearth_kinds::container::{ExitCause, LastExit};
 use tokio::sync::mpsc::UnboundedReceiver;
 
 use crate::machine::Machine;
@@ -29,6 +29,11 @@ impl Events for Machine {
         self.check_reachable(Backend::Engine)?;
         let cause = self.read_state(|state| Some(state.container(&container.id)?.run.exit_cause));
         Ok(cause.unwrap_or_default())
+    }
+
+    async fn last_exit(&self, container: &ObservedContainer) -> Result<Option<LastExit>, BackendError> {
+        self.check_reachable(Backend::Engine)?;
+        Ok(self.read_state(|state| state.container(&container.id)?.run.last_exit.clone()))
     }
 }
 

@@ -92,7 +92,7 @@ impl Machine {
             for name in names {
                 lifecycle::exit(state, &name, 255);
                 if let Some(container) = state.containers.get_mut(&name) {
-                    container.run.exit_cause = ExitCause::Unknown;
+                    (container.run.exit_cause, container.run.last_exit) = (ExitCause::Unknown, None);
                 }
             }
         });

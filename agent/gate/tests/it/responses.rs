@@ -41,7 +41,7 @@ async fn streams_are_unbuffered_and_end_with_the_client() {
     let gate = Fixture::before(Path::new("docker.sock"));
     let listener = UnixListener::bind(gate.path("docker.sock")).unwrap();
     let exec = json!({ "Action": format!("exec_start: {SECRET}") });
-    let die = json!({ "Action": "die", "Actor": { "Attributes": { "a": SECRET, "name": "first" } } });
+    let die = json!({ "Action": "die", "Actor": { "Attributes": { "a": SECRET, "exitCode": "first" } } });
     let events = format!("{exec}\n{die}\n");
     for (line, text) in [("POST /images/create?fromImage=web&tag=1", "first"), ("GET /events", &events)] {
         let mut client = gate.open(request(line, "").as_bytes()).await;

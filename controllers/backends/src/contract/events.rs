@@ -64,6 +64,19 @@ pub(super) async fn exit_cause_distinguishes_stop_from_own_end(context: &TestCon
     }
 }
 
+pub(super) async fn last_exit_outlasts_the_next_start(context: &TestContext<'_>) {
+    let requested = context.container_config("one", TestCommand::IgnoreStopSignal).await;
+    let id = context.start_container(&requested).await;
+    let last_exit =
+        async || context.fixture.events().last_exit(&context.inspect(&requested.name).await).await;
+    assert_eq!(last_exit().await, Ok(None));
+    context.stop_container(&id, Duration::ZERO).await;
+    context.containers().start(&id).await.expect("start succeeds");
+    assert_eq!(context.inspect(&requested.name).await.state.exit_code, 0);
+    let exit = last_exit().await.expect("the events are read").expect("the exit is known");
+    assert_eq!((exit.exit_code, exit.out_of_memory), (Some(137), false));
+}
+
 pub(super) async fn container_event_includes_owner_uid(context: &TestContext<'_>) {
     let mut subscription = subscribed(context).await;
     let requested = context.container_config("one", TestCommand::Exit(1)).await;

@@ -9,6 +9,9 @@ use crate::baseline::Baseline;
 use crate::fields::Limits;
 use crate::image::ImageDatabase;
 
+/// The condition of a Container, and of its App, that does not work because it has used too much memory.
+pub const OUT_OF_MEMORY: &str = "OutOfMemory";
+
 /// Observed state of a Container.
 #[derive(Clone, Debug, Default, PartialEq, Serialize, Deserialize, JsonSchema)]
 #[serde(rename_all = "camelCase")]
@@ -43,6 +46,9 @@ pub struct ContainerStatus {
     /// Exit code of the last run.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub exit_code: Option<i64>,
+    /// How the container last exited. It stays while the container runs again.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub last_exit: Option<LastExit>,
     /// Number of restarts by Docker.
     #[serde(default, skip_serializing_if = "Option::is_none")]
     pub restarts: Option<i64>,
@@ -83,6 +89,21 @@ pub struct ContainerStatus {
     /// Settings that have no effect on this machine.
     #[serde(default, skip_serializing_if = "Vec::is_empty")]
     pub warnings: Vec<String>,
+}
+
+/// How a container exited.
+#[derive(Clone, Debug, PartialEq, Eq, Serialize, Deserialize, JsonSchema)]
+#[serde(rename_all = "camelCase")]
+pub struct LastExit {
+    /// Time at which it exited.
+    #[schemars(with = "hearth_meta::schema_types::DateTime")]
+    pub at: Time,
+    /// Exit code, or 128 plus the number of the signal that killed it; absent if Docker had forgotten it.
+    #[serde(default, skip_serializing_if = "Option::is_none")]
+    pub exit_code: Option<i64>,
+    /// Whether it was killed because it used too much memory.
+    #[serde(default)]
+    pub out_of_memory: bool,
 }
 
 /// Details of a container that exits again and again.

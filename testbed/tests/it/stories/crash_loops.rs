@@ -66,6 +66,32 @@ async fn crash_loop_is_reported_with_last_log_lines(server: &TestServer) {
     assert!(server.get("Container", "trio-web")["status"]["crashLoop"].is_null());
 }
 
+#[test]
+fn real_lack_of_memory_is_named_while_it_runs_again() {
+    on_real(async |server| {
+        // Only the first run asks for too much, so Docker's inspection soon shows nothing of it.
+        let script = "[ -e /data/ran ] && exec sleep 1000; touch /data/ran; dd if=/dev/zero of=/dev/null bs=200M count=1; exit $$?";
+        let image = server.machine.image("web:1").await;
+        let hog = json!({
+            "image": image, "command": ["sh", "-c", script], "volumes": ["./data:/data"], "mem_limit": "32m",
+            "restart": "unless-stopped", "healthcheck": { "test": "false", "interval": "1h" }, "stop_grace_period": "1s",
+        });
+        server.apply(&app("hog", &json!({ "main": hog }))).await;
+        let runs_again = async || {
+            let status = server.find("Container", "hog-main")?.status().clone();
+            (status["state"] == "running" && status["restarts"] == 1).then_some(status)
+        };
+        let status = server.wait_for("it runs again", runs_again).await;
+        assert_eq!(
+            (&status["exitCode"], &status["lastExit"]["outOfMemory"]),
+            (&json!(137), &json!(true)),
+            "{status}"
+        );
+        let why = server.wait_for_why("app/hog", "too much memory").await;
+        assert!(why.contains("memory limit of 32Mi with `hearth set app/hog"), "{why}");
+    });
+}
+
 fn with_secret(services: &Value) -> Value {
     let mut app = app("trio", services);
     app["spec"]["values"] =

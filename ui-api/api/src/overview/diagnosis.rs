@@ -15,6 +15,8 @@ pub enum Diagnosis {
     ProxyDown,
     NamesUnavailable,
     SambaUnavailable,
+    /// Samba is installed, but is stopped or has timed out.
+    SambaNotAnswering,
     ServerPaused,
     NamespacePaused,
     /// Hearth answers everybody, as before an upgrade, and no admin has decided about it.
@@ -50,6 +52,7 @@ impl Diagnosis {
             | Self::ProxyDown
             | Self::NamesUnavailable
             | Self::SambaUnavailable
+            | Self::SambaNotAnswering
             | Self::ServerPaused
             | Self::NamespacePaused
             | Self::ReachUndecided

@@ -9,6 +9,7 @@ use clap::Args;
 use hearth_engine::{Key, Object};
 use hearth_meta::node::MAIN;
 use hearth_meta::{ObjectRef, Reason, ReasonClass, Timestamp};
+use hearth_server::diagnose::overview::advise_on_memory;
 use hearth_server::diagnose::overview::causes::{Objects, Step};
 use hearth_server::duration;
 use hearth_server::resource::namespace_flag;
@@ -226,7 +227,10 @@ fn fix_of(root: &Step<'_>, reason: Option<Reason>) -> String {
         (Some(Reason::BackendUnavailable | Reason::AgentUnavailable), Some(node)) => {
             format!("See what is wrong with the machine {node} in `hearth doctor`")
         }
-        _ => reason.map(Reason::fix).unwrap_or_default().to_owned(),
+        _ => root
+            .object
+            .and_then(advise_on_memory)
+            .unwrap_or_else(|| reason.map(Reason::fix).unwrap_or_default().to_owned()),
     }
 }
 

@@ -21,7 +21,7 @@ use hearth_wire::Caller;
 use serde_json::Value;
 
 use self::causes::{Objects, needs_person, reason_of, summary_of};
-pub use self::diagnosis::diagnose;
+pub use self::diagnosis::{advise_on_memory, diagnose};
 pub(crate) use self::live::read;
 use crate::resource::Target;
 
@@ -294,7 +294,7 @@ fn issue_of_chain(chain: &[&Object], objects: &Objects, caller: &Caller) -> Issu
         id: if reason.is_machine_wide() { reason.to_string() } else { reference.to_string() },
         severity: diagnosis::severity(reason, subject, cause),
         params: diagnosis::params(cause),
-        advice: diagnosis::advice(reason, Some(&reference)),
+        advice: advise_on_memory(cause).unwrap_or_else(|| diagnosis::advice(reason, Some(&reference))),
         cause: Some(link_of(cause)),
         affected: is_known_to_people.then(|| subject_of(chain)).into_iter().collect(),
         fixes: fixes::Situation { subject, cause, objects, caller }.fixes(reason),

@@ -57,6 +57,15 @@ fn container(summary: &str, reason: &str) -> Value {
 }
 
 #[test]
+fn advises_to_install_samba_only_if_it_is_missing() {
+    let mut share = object("Share", "films", "Degraded", "BackendUnavailable");
+    let advice = |share: &Value| overview(std::slice::from_ref(share)).issues.remove(0).advice;
+    assert!(advice(&share).contains("busy") && !advice(&share).contains("install"), "{}", advice(&share));
+    share["status"]["missingPackage"] = "samba".into();
+    assert!(advice(&share).contains("apt-get install"));
+}
+
+#[test]
 fn shared_cause_is_one_issue_and_worst_is_first() {
     let folder = object("Folder", "media", "Failed", "FolderMissing");
     let broken = object("App", "notes", "Failed", "InvalidSpec");
@@ -170,13 +179,13 @@ fn examples() -> Vec<Overview> {
         ["Volume", "Route", "MdnsName", "Share"]
             .map(|kind| object(kind, "part", "Degraded", "BackendUnavailable")),
     );
-    for (reason, message) in
-        [("Restarting", "It used too much memory"), ("ImagePullFailed", "manifest unknown")]
-    {
-        let mut cause = container("Failed", reason);
-        cause["status"]["message"] = message.into();
-        causes.push(cause);
-    }
+    let mut incomplete = object("Share", "part", "Degraded", "BackendUnavailable");
+    incomplete["status"]["missingPackage"] = "samba".into();
+    let mut killed = container("Failed", "Restarting");
+    killed["status"]["conditions"] = json!([{ "type": "OutOfMemory", "status": "True" }]);
+    let mut unknown = container("Failed", "ImagePullFailed");
+    unknown["status"]["message"] = "manifest unknown".into();
+    causes.extend([incomplete, killed, unknown]);
     let pauses = [("system", true), ("household", false)].map(|(name, is_global)| {
         let pause =
             Pause { namespace: name.into(), is_global, until: "2030-01-01T18:00:00Z".parse().unwrap() };

@@ -3,7 +3,7 @@
 use bollard::models::EventMessage;
 use hearth_backends::BackendEvent;
 
-use super::{ACTIONS, event_from};
+use super::{ACTIONS, Timestamp, event_from, find_last_exit};
 
 fn captured() -> Vec<BackendEvent> {
     let lines = include_str!("captured/events.jsonl").lines();
@@ -42,4 +42,25 @@ fn ignores_unknown_events() {
 #[test]
 fn requested_actions_are_sorted() {
     assert!(ACTIONS.is_sorted());
+}
+
+#[test]
+fn lack_of_memory_belongs_to_the_run_that_had_it() {
+    let event = |word: &str| {
+        let (action, code) = word.split_once('=').unwrap_or((word, ""));
+        let event = serde_json::json!({ "Action": action, "Actor": { "Attributes": { "exitCode": code } } });
+        serde_json::from_value::<EventMessage>(event).unwrap()
+    };
+    for (events, expected) in [
+        ("start oom die=137 start", Some((Some(137), true))),
+        ("start die=137 oom start", Some((Some(137), true))),
+        ("oom die=137 start die=3 start", Some((Some(3), false))),
+        ("die=3 start oom", Some((Some(3), false))),
+        // The gate of an earlier version passes on no exit code.
+        ("oom die start", Some((None, true))),
+        ("start", None),
+    ] {
+        let exit = find_last_exit(&Vec::from_iter(events.split(' ').map(event)), Timestamp::UNIX_EPOCH);
+        assert_eq!(exit.map(|exit| (exit.exit_code, exit.out_of_memory)), expected, "{events}");
+    }
 }

@@ -5,7 +5,7 @@
 use std::time::Duration;
 
 use hearth_backends::{BackendError, BackendEvent};
-use hearth_kinds::container::{ExitCause, HealthCheck, Restart};
+use hearth_kinds::container::{ExitCause, HealthCheck, LastExit, Restart};
 use hearth_meta::{Time, labels};
 
 use crate::containers::program::{Program, parse_program, run_health_test};
@@ -250,6 +250,8 @@ pub(crate) fn exit(state: &mut State, name: &str, code: i64) {
     run.exit_code = code;
     run.exit_cause = if run.is_stopped_manually { ExitCause::Stopped } else { ExitCause::Program };
     run.finished_at = Some(now.wall.clone());
+    run.last_exit =
+        Some(LastExit { at: now.wall.clone(), exit_code: Some(code), out_of_memory: run.out_of_memory });
     run.health = HealthStatus::None;
     (run.exits_at, run.next_health_check, run.writes_at) = (None, None, None);
     let restarts = !run.is_stopped_manually

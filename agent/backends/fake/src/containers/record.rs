@@ -8,7 +8,7 @@ use hearth_backends::containers::{
     BindMount, ContainerState, Health, ImageDefaults, ListedContainer, NetworkEndpoint, NewContainer,
     ObservedContainer, TmpfsMount, Usage,
 };
-use hearth_kinds::container::{ExitCause, HealthCheck, PublishedPort, Restart, RuntimeOptions};
+use hearth_kinds::container::{ExitCause, HealthCheck, LastExit, PublishedPort, Restart, RuntimeOptions};
 use hearth_meta::Time;
 use serde::{Deserialize, Serialize};
 
@@ -90,6 +90,9 @@ pub(crate) struct Run {
     /// What ended the last run.
     #[serde(default)]
     pub(crate) exit_cause: ExitCause,
+    /// What the engine's events show.
+    #[serde(default)]
+    pub(crate) last_exit: Option<LastExit>,
     /// The ids of the mounted data directories by path in the container, as of the last start.
     #[serde(default)]
     pub(crate) mounted: BTreeMap<String, String>,

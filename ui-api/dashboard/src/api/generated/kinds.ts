@@ -2325,6 +2325,24 @@ export interface components {
                 health?: string | null;
                 /** @description Docker's ID of the image. */
                 imageId?: string | null;
+                /** @description How the container last exited. It stays while the container runs again. */
+                lastExit?: {
+                    /**
+                     * Format: date-time
+                     * @description Time at which it exited.
+                     */
+                    at: string;
+                    /**
+                     * Format: int64
+                     * @description Exit code, or 128 plus the number of the signal that killed it; absent if Docker had forgotten it.
+                     */
+                    exitCode?: number | null;
+                    /**
+                     * @description Whether it was killed because it used too much memory.
+                     * @default false
+                     */
+                    outOfMemory?: boolean;
+                } | null;
                 /** @description How the last run ended. Only for containers that may complete. */
                 lastRun?: {
                     /**
@@ -7513,6 +7531,8 @@ export interface components {
                 } | null;
                 /** @description Explanation of the summary for people. */
                 message?: string | null;
+                /** @description Package that has to be installed on the machine before the share works. */
+                missingPackage?: string | null;
                 /**
                  * Format: date-time
                  * @description Time of the next attempt after a failure.

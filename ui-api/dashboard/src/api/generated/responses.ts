@@ -241,7 +241,7 @@ export interface components {
              */
             service?: string;
         };
-        Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "ReachUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | components["schemas"]["Reason"];
+        Diagnosis: ("OutOfMemory" | "DockerUnavailable" | "ProxyDown" | "NamesUnavailable" | "SambaUnavailable" | "ServerPaused" | "NamespacePaused") | "ImageUnknown" | "SambaNotAnswering" | "ReachUndecided" | "PortsUnguarded" | "UpgradeFailed" | "UpdateRolledBack" | "UpdateBlocked" | "CheckFailed" | "MachineUnreachable" | "ApprovalOnMachine" | components["schemas"]["Reason"];
         /** @description What happens to a difference. */
         DiffState: "Pending" | "Applying" | "Drifted" | "Blocked";
         DiskLevel: {

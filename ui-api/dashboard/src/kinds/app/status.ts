@@ -67,7 +67,7 @@ export function pausedUntil(app: Pick<App, 'metadata'>, now: Date): Date | undef
 
 /** The reason that people care about: an out-of-memory kill explains a crash. */
 export function reasonOf(status: App['status'] | Container['status']): string {
-  return status?.message?.includes('too much memory') ? 'OutOfMemory' : (status?.reason ?? '');
+  return status?.conditions?.some(({ type }) => type === 'OutOfMemory') ? 'OutOfMemory' : (status?.reason ?? '');
 }
 
 export function appState(app: App, now: Date): AppState {

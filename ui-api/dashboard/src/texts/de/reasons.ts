@@ -123,7 +123,7 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Ein Schritt von ${name} hatte keine Wirkung`,
     advice: 'Hearth versucht es von selbst wieder. Wenn das nicht hilft, starte den Server neu.',
   },
-  Stalled: { state: 'kommt nicht voran', advice: 'Prüfe die Internetverbindung des Servers.' },
+  Stalled: { state: 'kommt nicht voran', advice: 'Prüfe die Festplatten und die Internetverbindung des Servers.' },
   BackendUnavailable: {
     state: 'kann gerade nicht geprüft werden',
     title: (name) => `Hearth kann ${name} gerade nicht prüfen`,
@@ -340,6 +340,12 @@ export const reasons: Translation['reasons'] = {
     title: () => 'Zum Freigeben von Ordnern wird Samba gebraucht',
     advice:
       'Deine Dateien sind sicher. Installiere samba und samba-vfs-modules auf dem Server und starte smbd. Hearth macht dann weiter.',
+  },
+  SambaNotAnswering: {
+    state: 'lässt sich von anderen Geräten nicht öffnen',
+    title: () => 'Samba, das deine Ordner freigibt, antwortet nicht',
+    advice:
+      'Deine Dateien sind sicher. Der Server ist vielleicht stark ausgelastet, und Hearth versucht es weiter. Wenn das so bleibt, starte den Server neu.',
   },
   ServerPaused: {
     state: 'ist pausiert',

@@ -122,7 +122,7 @@ export const reasons: Record<string, ReasonWords> = {
     title: (name) => `A step of ${name} had no effect`,
     advice: 'Hearth tries again by itself. If that does not help, restart the server.',
   },
-  Stalled: { state: 'makes no progress', advice: 'Check the internet connection of the server.' },
+  Stalled: { state: 'makes no progress', advice: 'Check the disks and the internet connection of the server.' },
   BackendUnavailable: {
     state: 'cannot be checked right now',
     title: (name) => `Hearth cannot check ${name} right now`,
@@ -320,6 +320,12 @@ export const reasons: Record<string, ReasonWords> = {
     title: () => 'Folder sharing needs Samba',
     advice:
       'Your files are safe. Install samba and samba-vfs-modules on the server and start smbd. Hearth then continues.',
+  },
+  SambaNotAnswering: {
+    state: 'cannot be opened from other devices',
+    title: () => 'Samba, which shares your folders, does not answer',
+    advice:
+      'Your files are safe. The server may be very busy, and Hearth keeps trying. If this lasts, restart the server.',
   },
   ServerPaused: {
     state: 'is paused',

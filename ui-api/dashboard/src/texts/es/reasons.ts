@@ -123,7 +123,7 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Un paso de ${name} no tuvo efecto`,
     advice: 'Hearth lo reintenta por su cuenta. Si no sirve, reinicia el servidor.',
   },
-  Stalled: { state: 'no avanza', advice: 'Revisa la conexión a internet del servidor.' },
+  Stalled: { state: 'no avanza', advice: 'Revisa los discos y la conexión a internet del servidor.' },
   BackendUnavailable: {
     state: 'no se puede comprobar ahora',
     title: (name) => `Hearth no puede comprobar ${name} ahora`,
@@ -329,6 +329,12 @@ export const reasons: Translation['reasons'] = {
     title: () => 'Para compartir carpetas hace falta Samba',
     advice:
       'Tus archivos están a salvo. Instala samba y samba-vfs-modules en el servidor e inicia smbd. Después, Hearth continúa.',
+  },
+  SambaNotAnswering: {
+    state: 'no se puede abrir desde otros dispositivos',
+    title: () => 'Samba, que comparte tus carpetas, no responde',
+    advice:
+      'Tus archivos están a salvo. Puede que el servidor esté muy ocupado, y Hearth sigue intentándolo. Si sigue así, reinicia el servidor.',
   },
   ServerPaused: {
     state: 'está en pausa',

@@ -120,7 +120,7 @@ export const reasons: Translation['reasons'] = {
     title: (name) => `Une étape ${de(name)} est restée sans effet`,
     advice: 'Hearth réessaie tout seul. Si cela ne suffit pas, redémarrez le serveur.',
   },
-  Stalled: { state: 'n’avance plus', advice: 'Vérifiez la connexion Internet du serveur.' },
+  Stalled: { state: 'n’avance plus', advice: 'Vérifiez les disques et la connexion Internet du serveur.' },
   BackendUnavailable: {
     state: 'est impossible à vérifier pour le moment',
     title: (name) => `Hearth ne peut pas vérifier ${name} pour le moment`,
@@ -333,6 +333,12 @@ export const reasons: Translation['reasons'] = {
     title: () => 'Le partage de dossiers a besoin de Samba',
     advice:
       'Vos fichiers sont en sécurité. Installez samba et samba-vfs-modules sur le serveur et démarrez smbd. Hearth continue ensuite.',
+  },
+  SambaNotAnswering: {
+    state: 'ne s’ouvre pas depuis d’autres appareils',
+    title: () => 'Samba, qui partage vos dossiers, ne répond pas',
+    advice:
+      'Vos fichiers sont en sécurité. Le serveur est peut-être très occupé, et Hearth continue d’essayer. Si cela dure, redémarrez le serveur.',
   },
   ServerPaused: {
     state: 'est en pause',

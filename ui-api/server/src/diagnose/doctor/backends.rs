@@ -31,6 +31,11 @@ pub(super) async fn check_docker(
     let answer = with_timeout(containers.engine_info()).await;
     let duration = clock.elapsed().saturating_sub(started_at);
     match answer {
+        Err(error) if duration >= TIMEOUT => {
+            let next =
+                "see what keeps the machine busy with `top`; if nothing does, run `systemctl restart docker`";
+            (Check::failure("docker", format!("Docker does not answer: {error}"), next), None)
+        }
         Err(error) => {
             (Check::failure("docker", format!("Docker does not answer: {error}"), DOCKER_ADVICE), None)
         }
@@ -114,7 +119,8 @@ pub(super) async fn check_names(names: &dyn Names) -> Check {
 pub(super) async fn with_timeout<T>(
     call: impl Future<Output = Result<T, BackendError>>,
 ) -> Result<T, BackendError> {
-    let timeout_error =
-        || BackendError::Unavailable(format!("no answer within {} seconds", TIMEOUT.as_secs()));
+    let timeout_error = || {
+        BackendError::Unavailable(format!("timed out with no answer within {} seconds", TIMEOUT.as_secs()))
+    };
     tokio::time::timeout(TIMEOUT, call).await.unwrap_or_else(|_| Err(timeout_error()))
 }

@@ -7,14 +7,16 @@ use hearth_engine::diagnostics::Diagnostics;
 use hearth_engine::{Engine, Key, Object, Query, Store, pause};
 use hearth_kinds::core::Namespace;
 use hearth_kinds::home_network::Reach;
-use hearth_kinds::{Container, HOUSEHOLD, SYSTEM, User, UserRole};
-use hearth_meta::Summary;
+use hearth_kinds::{Container, ContainerStatus, HOUSEHOLD, SYSTEM, User, UserRole};
+use hearth_meta::{Reason, ReasonClass, SignedDuration, Summary, Timestamp};
+use serde::Deserialize;
 
 use crate::manifests::ManifestsStatus;
 use crate::resource;
 
 /// Further objects are only counted.
 pub(super) const MAX_NAMED: usize = 5;
+const RECENT_CRASH: SignedDuration = SignedDuration::from_mins(10);
 
 /// Checks that the proxy is ready, and names the port of the apps.
 pub(super) fn check_app_port(store: &Store, addresses: &[IpAddr], port: u16) -> Check {
@@ -78,15 +80,12 @@ pub(super) fn check_admins(store: &Store) -> Option<Check> {
 }
 
 pub(super) fn check_objects(store: &Store) -> Check {
-    let objects = store.all();
-    let failing: Vec<(String, String)> = objects
-        .iter()
-        .filter(|object| {
-            let summary = text(&object.status()["summary"]);
-            [Summary::Failed, Summary::NeedsYou].iter().any(|bad| bad.as_str() == summary)
-        })
-        .map(|object| (format!("{}/{}", object.kind.to_lowercase(), object.name()), namespace_flag(object)))
-        .collect();
+    let (objects, now) = (store.all(), store.clock().now());
+    let mut failing = Vec::from_iter(objects.iter().filter(|object| has_problem(object, now)));
+    // People know an app, and not its parts.
+    failing.sort_by_key(|object| object.owners().next().is_some());
+    let name = |object: &Object| format!("{}/{}", object.kind.to_lowercase(), object.name());
+    let failing = Vec::from_iter(failing.into_iter().map(|object| (name(object), namespace_flag(object))));
     if failing.is_empty() {
         return Check::ok("objects", format!("none of the {} objects has a problem", objects.len()));
     }
@@ -96,9 +95,31 @@ pub(super) fn check_objects(store: &Store) -> Check {
     } else {
         String::new()
     };
-    let message = format!("failed or needs you: {named}{more}");
+    let message = format!("with a problem: {named}{more}");
     let (name, namespace_flag) = &failing[0];
     Check::warning("objects", message, format!("see why with `hearth why {name}{namespace_flag}`"))
+}
+
+/// Only a wait that ends by itself is no problem.
+fn has_problem(object: &Object, now: Timestamp) -> bool {
+    // One by one, since a newer agent may report a reason that this server does not know.
+    let summary = Summary::deserialize(&object.status()["summary"]);
+    let reason = Reason::deserialize(&object.status()["reason"]);
+    let is_stuck = |reason: Reason| {
+        reason.class() == ReasonClass::Retrying
+            || matches!(reason, Reason::DeviceMissing | Reason::FolderMissing | Reason::DiskMissing)
+    };
+    matches!(summary, Ok(Summary::Failed | Summary::NeedsYou | Summary::Degraded))
+        || reason.is_ok_and(is_stuck)
+        || object.is::<Container>()
+            && ContainerStatus::deserialize(object.status()).is_ok_and(|it| keeps_crashing(&it, now))
+}
+
+/// Between two crashes it may well be ready.
+fn keeps_crashing(status: &ContainerStatus, now: Timestamp) -> bool {
+    let is_recent =
+        status.last_exit.as_ref().is_some_and(|exit| now.duration_since(exit.at.0) < RECENT_CRASH);
+    is_recent && status.restarts > Some(1) && status.state.as_deref() == Some("running")
 }
 
 pub(super) fn check_controllers(engine: &Engine) -> Check {
@@ -187,8 +208,29 @@ fn text(value: &serde_json::Value) -> &str {
 
 #[cfg(test)]
 mod tests {
-    use super::check_address;
     use hearth_api::doctor::CheckStatus;
+    use serde_json::json;
+
+    use super::{Object, check_address, has_problem};
+
+    #[test]
+    fn degraded_or_crashing_object_has_a_problem() {
+        let crashed = |restarts, at| json!({ "summary": "Ready", "state": "running", "restarts": restarts, "lastExit": { "at": at } });
+        for (status, expected) in [
+            (json!({ "summary": "Degraded" }), true),
+            (json!({ "summary": "Progressing", "reason": "StepFailed" }), true),
+            (json!({ "summary": "Waiting", "reason": "DiskMissing" }), true),
+            (crashed(4, "2030-01-01T11:59:00Z"), true),
+            (crashed(4, "2030-01-01T11:00:00Z"), false),
+            (crashed(1, "2030-01-01T11:59:00Z"), false),
+            (json!({ "summary": "Progressing", "reason": "Pulling" }), false),
+            (json!(null), false),
+        ] {
+            let object = json!({ "apiVersion": "hearth.dev/v1", "kind": "Container", "metadata": { "name": "web" }, "status": status });
+            let now = "2030-01-01T12:00:00Z".parse().unwrap();
+            assert_eq!(has_problem(&Object::from_value(object).unwrap(), now), expected, "{status}");
+        }
+    }
 
     #[test]
     fn machine_without_address_is_not_reachable() {

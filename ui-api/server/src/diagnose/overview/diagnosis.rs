@@ -3,6 +3,7 @@
 use hearth_api::overview::{Diagnosis, Params, Severity};
 use hearth_engine::Object;
 use hearth_kinds::HOUSEHOLD;
+use hearth_kinds::container::OUT_OF_MEMORY;
 use hearth_meta::quantity::parse_bytes;
 use hearth_meta::{ObjectRef, Reason, Summary};
 
@@ -17,7 +18,10 @@ pub fn diagnose(object: &Object) -> Option<Diagnosis> {
         (Reason::BackendUnavailable, "Container" | "Image" | "Network") => Diagnosis::DockerUnavailable,
         (Reason::BackendUnavailable, "Route") => Diagnosis::ProxyDown,
         (Reason::BackendUnavailable, "MdnsName") => Diagnosis::NamesUnavailable,
-        (Reason::BackendUnavailable, "Share") => Diagnosis::SambaUnavailable,
+        (Reason::BackendUnavailable, "Share") if object.status()["missingPackage"].is_string() => {
+            Diagnosis::SambaUnavailable
+        }
+        (Reason::BackendUnavailable, "Share") => Diagnosis::SambaNotAnswering,
         (reason @ (Reason::ObserveOnly | Reason::Paused), _) => Diagnosis::Status(reason),
         (Reason::ApprovalRequired, _) if approving_machine(object).is_some() => Diagnosis::ApprovalOnMachine,
         (_, "HomeNetwork")
@@ -28,7 +32,7 @@ pub fn diagnose(object: &Object) -> Option<Diagnosis> {
         (_, "Container") if is_system(object) && needs_person(object) && !is_on_joined_machine(object) => {
             Diagnosis::ProxyDown
         }
-        _ if message.ends_with("used too much memory") => Diagnosis::OutOfMemory,
+        (_, "Container") if is_out_of_memory(object) => Diagnosis::OutOfMemory,
         (Reason::ImagePullFailed, _)
             if message.contains("manifest unknown") || message.contains("not found") =>
         {
@@ -38,16 +42,45 @@ pub fn diagnose(object: &Object) -> Option<Diagnosis> {
     })
 }
 
+fn is_out_of_memory(container: &Object) -> bool {
+    let mut conditions = container.status()["conditions"].as_array().into_iter().flatten();
+    conditions.any(|condition| condition["type"] == OUT_OF_MEMORY)
+}
+
+/// The advice for a Container that has too little memory. The limit is a setting of its owner.
+pub fn advise_on_memory(container: &Object) -> Option<String> {
+    diagnose(container).filter(|diagnosis| *diagnosis == Diagnosis::OutOfMemory)?;
+    let limit = container.status()["limits"]["memoryLimit"].as_str()?;
+    let mut reference = container.key().reference();
+    if let Some(owner) = container.metadata.owner_references.iter().flatten().next() {
+        (reference.kind, reference.name) = (owner.kind.clone(), owner.name.clone());
+    }
+    let target = Target::from_reference(&reference)?;
+    let advice = "Raise the memory limit of LIMIT with `hearth set KIND/NAME resources.memoryLimit=SIZE`";
+    Some(name_target(advice, &target).replace("LIMIT", limit))
+}
+
+fn name_target(advice: &str, target: &Target) -> String {
+    advice.replace("KIND/NAME", &format!("{target}{}", target.namespace_flag(HOUSEHOLD)))
+}
+
 /// What to do on the command line.
 pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String {
     let advice = match diagnosis {
         Diagnosis::OutOfMemory => "Raise spec.resources.memoryLimit of the app",
         Diagnosis::ImageUnknown => "Correct the name or the tag of the image",
-        Diagnosis::DockerUnavailable => "Start Docker with `systemctl start docker`",
+        Diagnosis::DockerUnavailable => {
+            "Start Docker with `systemctl start docker`; if it runs and has timed out, see what keeps the machine busy"
+        }
         Diagnosis::ProxyDown => "See why with `hearth why container/caddy -n system`",
-        Diagnosis::NamesUnavailable => "Start Avahi with `systemctl start avahi-daemon`",
+        Diagnosis::NamesUnavailable => {
+            "Start Avahi with `systemctl start avahi-daemon`; if it runs and has timed out, see what keeps the machine busy"
+        }
         Diagnosis::SambaUnavailable => {
             "Run `apt-get install samba samba-vfs-modules` and `systemctl start smbd`"
+        }
+        Diagnosis::SambaNotAnswering => {
+            "Start Samba with `systemctl start smbd`; if it runs and has timed out, see what keeps the machine busy"
         }
         Diagnosis::ReachUndecided => {
             "Decide with `hearth set homenetwork/home reach=Home`, or with `reach=Everybody`"
@@ -72,7 +105,7 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
         Diagnosis::Status(reason) => reason.fix(),
     };
     match cause.and_then(Target::from_reference) {
-        Some(target) => advice.replace("KIND/NAME", &format!("{target}{}", target.namespace_flag(HOUSEHOLD))),
+        Some(target) => name_target(advice, &target),
         None => advice.to_owned(),
     }
 }
@@ -80,7 +113,9 @@ pub(super) fn advice(diagnosis: Diagnosis, cause: Option<&ObjectRef>) -> String 
 /// How bad the cause is for the object that people use.
 pub(super) fn severity(diagnosis: Diagnosis, subject: &Object, cause: &Object) -> Severity {
     match (diagnosis, summary_of(subject)) {
-        (Diagnosis::NamesUnavailable | Diagnosis::SambaUnavailable, _) => Severity::Degraded,
+        (Diagnosis::NamesUnavailable | Diagnosis::SambaUnavailable | Diagnosis::SambaNotAnswering, _) => {
+            Severity::Degraded
+        }
         (
             Diagnosis::DockerUnavailable | Diagnosis::ProxyDown | Diagnosis::Status(Reason::AgentUnavailable),
             _,

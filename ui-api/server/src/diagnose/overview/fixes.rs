@@ -45,6 +45,7 @@ impl Situation<'_> {
             Diagnosis::DockerUnavailable
             | Diagnosis::NamesUnavailable
             | Diagnosis::SambaUnavailable
+            | Diagnosis::SambaNotAnswering
             | Diagnosis::ServerPaused
             | Diagnosis::NamespacePaused
             | Diagnosis::CheckFailed

@@ -19,7 +19,7 @@ pub(super) fn of(issue: &Issue) -> String {
         D::DockerUnavailable => "Docker does not answer",
         D::ProxyDown => "Apps cannot be opened",
         D::NamesUnavailable => "Apps cannot be found by their names",
-        D::SambaUnavailable => "Shared folders cannot be opened",
+        D::SambaUnavailable | D::SambaNotAnswering => "Shared folders cannot be opened",
         D::ServerPaused | D::NamespacePaused | D::Status(Reason::Paused) => "Repairs are paused",
         D::ReachUndecided | D::PortsUnguarded => "The server may be open to the internet",
         D::UpgradeFailed => "The new version of Hearth has failed",

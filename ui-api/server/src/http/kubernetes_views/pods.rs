@@ -209,13 +209,17 @@ impl State {
             json!({ "terminated": value })
         };
         let (word, code) = match status.exit_code {
+            Some(code) if code != 0 && status.last_exit.as_ref().is_some_and(|exit| exit.out_of_memory) => {
+                ("OOMKilled", code)
+            }
             Some(0) => ("Completed", 0),
             Some(code) => ("Error", code),
             None => UNKNOWN_EXIT,
         };
         let has_died = status.restarts.unwrap_or(0) > 0 || !status.recent_deaths.is_empty();
-        // The exit code is 0 after a restart, so the last one is unknown.
-        let (last_word, last_code) = if code == 0 { UNKNOWN_EXIT } else { (word, code) };
+        // Earlier versions stored the exit code 0 after a restart.
+        let (last_word, last_code) =
+            if code == 0 && status.last_exit.is_none() { UNKNOWN_EXIT } else { (word, code) };
         let last = if has_died { terminated(last_word, last_code) } else { json!({}) };
         let known = |phase, state| Self { phase, state, last: last.clone() };
         match status.state.as_deref() {

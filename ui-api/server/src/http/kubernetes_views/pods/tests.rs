@@ -121,6 +121,9 @@ fn unknown_exit_code_is_not_success() {
     let (before, now) = last(restarted);
     assert_eq!((&before["exitCode"], &before["reason"]), (&json!(137), &json!("ContainerStatusUnknown")));
     assert!(now.is_null());
+    let exit = json!({ "at": "2030-01-01T00:00:00Z", "exitCode": 137, "outOfMemory": true });
+    let (before, _) = last(json!({ "state": "running", "exitCode": 137, "restarts": 1, "lastExit": exit }));
+    assert_eq!(before["reason"], "OOMKilled");
     let (_, now) = last(json!({ "state": "exited" }));
     assert_eq!((&now["exitCode"], &now["reason"]), (&json!(137), &json!("ContainerStatusUnknown")));
     let (_, now) = last(json!({ "state": "exited", "exitCode": 0 }));

@@ -1,0 +1,116 @@
+//! Remembers how a container last exited, and puts that into words.
+//!
+//! Once Docker has restarted a container, its inspection shows the exit code 0 and, in newer versions, no lack of memory.
+//! Only Docker's last 256 events still have both, so the status keeps them.
+
+use hearth_backends::containers::{ContainerState, ObservedContainer};
+use hearth_engine::controller::{Desired, StatusEvent};
+use hearth_engine::store::EventKind;
+use hearth_kinds::container::{LastExit, OUT_OF_MEMORY};
+use hearth_kinds::{Container, ContainerStatus};
+use hearth_meta::{Reason, SignedDuration, Summary, Time};
+
+use super::ContainerController;
+
+/// The exit code after SIGKILL, which the kernel sends for a lack of memory.
+const KILLED: i64 = 137;
+/// The exit codes after an ordinary stop.
+const STOPPED: [i64; 2] = [0, 143];
+/// With cgroup v2, Docker may learn of the lack of memory only after the exit.
+const LATE_REPORT: SignedDuration = SignedDuration::from_secs(10);
+
+impl ContainerController {
+    pub(super) async fn last_exit(
+        &self,
+        desired: &Desired<Container>,
+        container: Option<&ObservedContainer>,
+    ) -> Option<LastExit> {
+        let container = container?;
+        let (state, at) = (&container.state, container.state.finished_at?);
+        if !state.running && state.status != "paused" {
+            // The flag also stays when only a child was killed, and the container was stopped much later.
+            let has_crashed = state.status == "restarting" || !STOPPED.contains(&state.exit_code);
+            let out_of_memory = state.out_of_memory && has_crashed;
+            return Some(LastExit { at: Time(at), exit_code: Some(state.exit_code), out_of_memory });
+        }
+        let known = find_known(desired, container);
+        let is_open = |exit: &LastExit| {
+            exit.exit_code == Some(KILLED)
+                && !exit.out_of_memory
+                && desired.now.duration_since(at) < LATE_REPORT
+        };
+        // Without a restart by Docker, a command has started it, and the run before says nothing about this one.
+        if state.restarts == 0 || known.as_ref().is_some_and(|exit| !is_open(exit)) {
+            return known;
+        }
+        // It only explains a status, so a failure must not hide the rest. The next reconcile asks again.
+        match self.backends.events.last_exit(container).await {
+            Ok(Some(exit)) => Some(LastExit { at: Time(at), ..exit }),
+            Ok(None) => known.or(Some(LastExit { at: Time(at), exit_code: None, out_of_memory: false })),
+            Err(_) => known,
+        }
+    }
+}
+
+/// The exit in the status, if none has followed. Statuses contain whole seconds, in which a container can exit twice.
+fn find_known(desired: &Desired<Container>, container: &ObservedContainer) -> Option<LastExit> {
+    let (status, state) = (desired.object.status.as_ref()?, &container.state);
+    let exit = status.last_exit.clone()?;
+    let is_last = status.container_id.as_ref() == Some(&container.id)
+        && status.restarts == Some(state.restarts)
+        && state.finished_at.is_some_and(|at| at.as_second() == exit.at.0.as_second());
+    is_last.then_some(exit)
+}
+
+/// Such as "code 3". `None` if it is unknown, or if [`explain_memory`] names the cause.
+pub(super) fn describe(exit: Option<&LastExit>) -> Option<String> {
+    let code = exit.filter(|exit| !exit.out_of_memory)?.exit_code?;
+    let signal = match code - 128 {
+        4 => "SIGILL",
+        6 => "SIGABRT",
+        7 => "SIGBUS",
+        8 => "SIGFPE",
+        9 => "SIGKILL",
+        11 => "SIGSEGV",
+        15 => "SIGTERM",
+        _ => return Some(format!("code {code}")),
+    };
+    Some(format!("code {code} (killed by {signal})"))
+}
+
+/// The sentence for a container whose present problem is a lack of memory.
+pub(super) fn explain_memory(status: &ContainerStatus, state: &ContainerState) -> Option<String> {
+    let is_about_exit = !state.running
+        || matches!(
+            status.common.reason,
+            Some(
+                Reason::Restarting
+                    | Reason::CrashLoopBackOff
+                    | Reason::Starting
+                    | Reason::HealthDeadlineExceeded
+            )
+        );
+    let was_killed = is_about_exit && status.last_exit.as_ref().is_some_and(|exit| exit.out_of_memory);
+    // The flag of a running container means that one of its processes was killed.
+    let is_cause = status.common.summary != Some(Summary::Ready)
+        && status.common.reason != Some(Reason::BackendUnavailable)
+        && (was_killed || state.out_of_memory);
+    is_cause.then(|| format!("It was killed because it used too much memory{}", name_limit(status)))
+}
+
+/// The event outlasts the container, and tells of a kill from which it has recovered.
+pub(super) fn status_event(before: Option<&ContainerStatus>, after: &ContainerStatus) -> Option<StatusEvent> {
+    let killed_at = |status: &ContainerStatus| {
+        status.last_exit.as_ref().filter(|exit| exit.out_of_memory).map(|exit| exit.at.0.as_second())
+    };
+    let is_new = killed_at(after).is_some() && killed_at(after) != before.and_then(killed_at);
+    is_new.then(|| StatusEvent {
+        kind: EventKind::Warning,
+        reason: OUT_OF_MEMORY,
+        message: format!("Killed because it used too much memory{}", name_limit(after)),
+    })
+}
+
+fn name_limit(status: &ContainerStatus) -> String {
+    status.limits.memory_limit.as_ref().map(|limit| format!("; its limit is {limit}")).unwrap_or_default()
+}
