@@ -136,3 +136,24 @@ fn links_lead_to_existing_files_and_headings() {
     }
     assert_none("Links of the documents work", violations, &[]);
 }
+
+#[test]
+fn catalogue_says_which_real_programs_are_in_the_tests() {
+    let text = |path: &str| files().iter().find(|file| file.path == path).unwrap().text.as_str();
+    let stories = text("testbed/installed/programs.e2e.ts");
+    let section = text("docs/catalogue.md").split_once("## Which programs are in the tests").unwrap().1;
+    let rows = section.split("\n## ").next().unwrap().lines();
+    let rows: Vec<Vec<&str>> = rows.map(|row| row.split(" | ").collect()).collect();
+    let mut violations = Vec::new();
+    for package in hearth_charts::package::embedded_packages() {
+        let name = package.name;
+        let expected = if stories.contains(&format!("{{ name: '{name}',")) { "yes" } else { "no" };
+        let own_rows = rows.iter().filter(|cells| cells[0].contains(&format!("`{name}`")));
+        let answers: Vec<&str> = own_rows.map(|cells| cells[1]).collect();
+        if answers != [expected] {
+            violations
+                .push((name.to_owned(), format!("needs one row with {expected:?}, but has {answers:?}")));
+        }
+    }
+    assert_none("The catalogue's page agrees with the stories of programs", violations, &[]);
+}
