@@ -45,6 +45,11 @@ pub(crate) fn find_newer(catalog: &Entries, app: &App, tags: &[String]) -> Optio
     let (name, entry) = find_entry(catalog, app)?;
     let mut source = Source::of_entry(name, entry);
     let is_newer = match app.annotations().get(PACKAGE_VERSION) {
+        Some(installed) if *installed == entry.package.file.spec.version => {
+            // The app has these changes already.
+            source.package.file.spec.release_notes = None;
+            pins_other_build(&entry.package, app)
+        }
         Some(installed) => version_order(&entry.package.file.spec.version) > version_order(installed),
         None => app.spec.compose.as_ref() != Some(&entry.package.compose),
     };
@@ -69,6 +74,17 @@ pub(crate) fn find_newer(catalog: &Entries, app: &App, tags: &[String]) -> Optio
         None => return None,
     }
     Some(source)
+}
+
+/// An app with a pinned image does not follow its tag, so a new build can reach it only through its package.
+fn pins_other_build(package: &Package, app: &App) -> bool {
+    let installed = images::references(app.spec.compose.as_deref().unwrap_or_default());
+    images::references(&package.compose).iter().any(|(service, new)| {
+        installed.get(service).is_some_and(|old| {
+            let are_pinned = old.contains('@') && new.contains('@');
+            are_pinned && old != new && images::tagged(old) == images::tagged(new)
+        })
+    })
 }
 
 fn choose<'a>(running: &Release<'_>, mut known: Vec<Release<'a>>, is_stepwise: bool) -> Option<&'a str> {

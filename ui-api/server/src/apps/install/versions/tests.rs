@@ -78,3 +78,44 @@ fn older_package_never_brings_back_its_image() {
     let corrected = find_newer(&catalog("34.0.3-2", None), &app("34.0.3"), &[]).unwrap();
     assert_eq!(corrected.package.file.spec.version, "34.0.3-2");
 }
+
+#[test]
+fn pinned_package_follows_tags_and_offers_its_new_builds() {
+    // "a b" pins the app's image to a and that of its database to b; "-" pins nothing.
+    let pinned = |tag: &str, pins: &str| {
+        let pin = |text: String, (image, pin): (String, &str)| match pin {
+            "-" => text,
+            _ => text.replace(&image, &format!("{image}@sha256:{}", pin.repeat(64))),
+        };
+        [format!("cloud:{tag}"), "postgres:17".into()]
+            .into_iter()
+            .zip(pins.split(' '))
+            .fold(compose(tag), pin)
+    };
+    for (case, (tag, pins), version, tags, expected) in [
+        ("nothing is new", ("1.0.0", "a a"), "1.0.0", vec![], None),
+        ("a release has a new build", ("1.0.0", "b a"), "1.0.0", vec![], Some(("1.0.0", "a a"))),
+        ("also of the database", ("1.0.0", "a b"), "1.0.0", vec![], Some(("1.0.0", "a a"))),
+        ("an app of an earlier release follows its tags", ("1.0.0", "- -"), "1.0.0", vec![], None),
+        ("until a new version pins them", ("0.9.0", "- -"), "1.0.0", vec![], Some(("1.0.0", "a a"))),
+        ("or a corrected package", ("1.0.0", "- -"), "1.0.0-2", vec![], Some(("1.0.0", "a a"))),
+        (
+            "a newer tag loses the old digest",
+            ("1.0.0", "a a"),
+            "1.0.0",
+            vec!["1.0.1"],
+            Some(("1.0.1", "- a")),
+        ),
+        ("and no pin leads back from it", ("1.0.1", "- b"), "1.0.0", vec!["1.0.1"], None),
+    ] {
+        let (mut catalog, mut installed) = (catalog(version, None), app(tag));
+        catalog.get_mut("cloud").unwrap().package.compose = pinned("1.0.0", "a a");
+        installed.spec.compose = Some(pinned(tag, pins));
+        let offered = find_newer(&catalog, &installed, &Vec::from_iter(tags.into_iter().map(str::to_owned)));
+        assert_eq!(
+            offered.map(|it| it.package.compose),
+            expected.map(|(tag, pins)| pinned(tag, pins)),
+            "{case}"
+        );
+    }
+}
