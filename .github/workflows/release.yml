@@ -14,8 +14,13 @@ jobs:
   advisories:
     uses: ./.github/workflows/advisories.yml
 
+  images:
+    uses: ./.github/workflows/images.yml
+
   release:
-    needs: advisories
+    needs: [advisories, images]
+    # Whether a package that has failed stops the release is decided by agent/package/release.
+    if: ${{ !cancelled() && needs.advisories.result == 'success' }}
     runs-on: ubuntu-24.04
     environment: release
     timeout-minutes: 180
@@ -58,7 +63,8 @@ jobs:
       - name: Install the tools
         run: |
           apt-get update
-          apt-get install --yes --no-install-recommends apt-utils gnupg mkosi openssh-client python3 rsync udev
+          apt-get install --yes --no-install-recommends \
+            apt-utils docker-cli gnupg mkosi mmdebstrap openssh-client python3 rsync udev
           rustup target add aarch64-unknown-linux-gnu
 
       - name: Fetch the manifest and the packages of earlier releases
@@ -67,8 +73,17 @@ jobs:
             "$DESTINATION/" "$HEARTH_RELEASE_OUT/"
           rsync --recursive --include /releases.json --exclude '*' "$HEARTH_RELEASE_OUT/" target/before/
 
-      - name: Build and sign
-        run: agent/package/release add --version "${GITHUB_REF_NAME#v}"
+      - uses: actions/download-artifact@v5
+        with:
+          name: images
+          path: target/images
+
+      - name: Build, measure and sign
+        env:
+          UNPINNED: ${{ vars.RELEASE_UNPINNED }}
+        run: |
+          agent/package/release add --version "${GITHUB_REF_NAME#v}" \
+            --images target/images/results.json --allow-unpinned "$UNPINNED"
 
       - name: Publish
         run: |

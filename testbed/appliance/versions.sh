@@ -54,7 +54,7 @@ publish() {
     rm -rf "$WORK/shared/releases"
     [ -d "$WORK/keys" ] || quietly appliance-release "$release" keys "$WORK/keys"
     quietly appliance-release "$release" add --out "$WORK/shared/releases" --keys "$WORK/keys" --url $url --version "$1" \
-        --notes 'A test.' --architecture amd64 --binary "$WORK/hearth" --appliance "$WORK/shared/$1"
+        --notes 'A test.' --architecture amd64 --binary "$WORK/hearth" --appliance "$WORK/shared/$1" --allow-unpinned all
     cp --update "$(command -v busybox)" "$WORK/shared"
     guest systemd-run --quiet /mnt/busybox httpd -f -p 127.0.0.1:8999 -h /mnt/releases
     openssl pkey -in "$WORK/keys/manifest.pem" -pubout | sed -n 2p |

@@ -6,7 +6,7 @@ import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { Program } from '../../ui-api/dashboard/e2e/host';
 import { eventually } from '../../ui-api/dashboard/e2e/household';
 import { reserveSlot, run } from '../../ui-api/dashboard/e2e/server';
-import { Releases } from './releases';
+import { Releases, UNPINNED } from './releases';
 
 const LONG = { tag: ['@long'] };
 const ARM64_BINARY = process.env.HEARTH_TEST_ARM64_BINARY ?? '';
@@ -28,7 +28,7 @@ test.beforeAll(async () => {
   test.setTimeout(TIMEOUT);
   directory = mkdtempSync(join(tmpdir(), 'hearth-arm64-'));
   const releases = new Releases(directory);
-  const contents = ['--architecture', 'arm64', '--binary', ARM64_BINARY, '--no-image'];
+  const contents = ['--architecture', 'arm64', '--binary', ARM64_BINARY, '--no-image', ...UNPINNED];
   await releases.command('add', '--version', '1.0.0', '--notes', 'For arm64', ...contents);
   await run('dpkg-deb', ['--extract', join(releases.out, '1.0.0/hearth_1.0.0_arm64.deb'), join(directory, 'root')]);
 });

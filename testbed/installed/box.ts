@@ -8,8 +8,13 @@ const PACK = join(TESTBED, '../agent/package/build');
 const BOX = join(TESTBED, 'box');
 
 /** Packs the binary as a Debian package in the directory, and returns its path. */
-export async function buildPackage(directory: string, version: string, binary = BINARY): Promise<string> {
-  await run(PACK, ['--only', 'deb', '--binary', binary, '--version', version, '--out', directory]);
+export async function buildPackage(
+  directory: string,
+  version: string,
+  binary = BINARY,
+  ...options: string[]
+): Promise<string> {
+  await run(PACK, ['--only', 'deb', '--binary', binary, '--version', version, '--out', directory, ...options]);
   return join(directory, `hearth_${version}_${await run('dpkg', ['--print-architecture'])}.deb`);
 }
 

@@ -9,6 +9,8 @@ const RELEASE = join(import.meta.dirname, '../../agent/package/release');
 const PORT = 8700;
 
 export const ARCHITECTURE = process.arch === 'x64' ? 'amd64' : process.arch;
+/** For a release without results of `agent/package/try-images`. */
+export const UNPINNED = ['--allow-unpinned', 'all'];
 
 export class Releases {
   /** On the loopback of the box that `serve` is given. */
@@ -23,7 +25,7 @@ export class Releases {
 
   /** Releases a ready binary, without the appliance. */
   add(version: string, binary = BINARY, ...options: string[]): Promise<string> {
-    const contents = ['--architecture', ARCHITECTURE, '--binary', binary, '--no-image'];
+    const contents = ['--architecture', ARCHITECTURE, '--binary', binary, '--no-image', ...UNPINNED];
     return this.command('add', '--version', version, '--notes', `News of ${version}`, ...contents, ...options);
   }
 

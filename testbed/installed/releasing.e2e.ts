@@ -1,12 +1,21 @@
 /** What `agent/package/release` writes, and what it refuses. */
 import { createHash, createPublicKey, generateKeyPairSync, verify } from 'node:crypto';
-import { appendFileSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync, writeFileSync } from 'node:fs';
+import {
+  appendFileSync,
+  existsSync,
+  mkdirSync,
+  mkdtempSync,
+  readFileSync,
+  renameSync,
+  rmSync,
+  writeFileSync,
+} from 'node:fs';
 import { tmpdir } from 'node:os';
 import { join } from 'node:path';
 import { expect, test } from '../../ui-api/dashboard/e2e/browser';
 import { HAS_REAL_MACHINE } from '../../ui-api/dashboard/e2e/real-machine';
 import { run } from '../../ui-api/dashboard/e2e/server';
-import { ARCHITECTURE, Releases } from './releases';
+import { ARCHITECTURE, Releases, UNPINNED } from './releases';
 
 const LONG = { tag: ['@real', '@long'] };
 /** A script fits every architecture. */
@@ -46,7 +55,7 @@ test('a release has both architectures, the appliance, notes and licences, all s
     writeFileSync(join(directory, kind, 'hearth.raw'), kind);
   }
   writeFileSync(join(directory, 'changelog'), CHANGELOG);
-  const contents = ['--binary', SCRIPT, '--binary', SCRIPT, '--appliance', directory];
+  const contents = ['--binary', SCRIPT, '--binary', SCRIPT, '--appliance', directory, ...UNPINNED];
   await releases.command('add', '--version', '1.0.0', '--changelog', join(directory, 'changelog'), ...contents);
 
   const [release] = manifest().releases;
@@ -142,4 +151,32 @@ test('mistakes are named, and leave no release', LONG, async () => {
   }
   await expect(releases.command('add', '--version', '999.0.0')).rejects.toThrow('Cargo.toml has the version');
   expect(await shell('ls -A')).toBe('');
+});
+
+test('only results for this very package let a release go on', LONG, async () => {
+  const source = await run(join(import.meta.dirname, '../../agent/package/source-id'), []);
+  const version = readFileSync(join(import.meta.dirname, '../../Cargo.toml'), 'utf8').match(/^version = "(.*)"/m)?.[1];
+  const file = join(directory, 'results.json');
+  const results = (hearth: object, change: object = {}) => {
+    const passed = { package: 'ntfy', verdict: 'passed', finishedAt: '', steps: [], images: [], notTried: [] };
+    const result = { ...passed, hearth: { version, source, isForTests: false, ...hearth }, ...change };
+    return JSON.stringify({ format: 1, results: [result] });
+  };
+  // Without a ready binary, as a real release.
+  const add = (...options: string[]) =>
+    releases.command('add', '--notes', 'News', '--no-image', '--no-benchmark', ...options);
+  await expect(add()).rejects.toThrow(/adguard-home, .*, zigbee2mqtt: it was not tried\n.*--allow-unpinned/);
+  await expect(add('--allow-unpinned', 'nfty')).rejects.toThrow('the catalogue has no nfty');
+  for (const [content, message] of [
+    [results({}), /node-red, paperless-ngx, .*: it was not tried/],
+    [results({ source: `${source}+changed` }), 'ntfy: the result is for the commit'],
+    [results({ version: '0.0.1' }), 'ntfy: the result is for the version 0.0.1'],
+    [results({ isForTests: true }), 'ntfy: the result is only for tests'],
+    [results({}, { verdict: 'incomplete', notTried: ['a stick'] }), 'ntfy: not tried: a stick'],
+    [results({}).slice(0, -9), 'has no results of this version'],
+  ] as const) {
+    writeFileSync(file, content);
+    await expect(add('--images', file)).rejects.toThrow(message);
+  }
+  expect(existsSync(releases.out)).toBe(false);
 });

@@ -2,13 +2,14 @@
 
 import json
 import shutil
-from dataclasses import dataclass
+from dataclasses import asdict, dataclass
 from datetime import UTC, datetime
 from pathlib import Path
 
 from . import components
 from .keys import Keys
 from .manifest import File, Release, describe_file, timestamp
+from .pins import Pins, describe
 from .system import PACKAGE, REPOSITORY, ReleaseError, run, save, sha256_of
 
 APPLIANCE_ARCHITECTURE = "amd64"
@@ -25,6 +26,9 @@ class Recipe:
     has_image: bool
     ready_appliance: Path | None
     allows_stand_ins: bool
+    pins: Pins
+    # The architecture whose package the benchmark runs, if any.
+    measured_architecture: str | None
 
 
 def build_release(recipe: Recipe, keys: Keys, stage: Path) -> Release:
@@ -36,7 +40,11 @@ def build_release(recipe: Recipe, keys: Keys, stage: Path) -> Release:
     # What can be refused comes before the first compilation.
     for architecture in recipe.binaries:
         prepare(recipe, architecture, keys, stage)
+    save_pins(recipe, stage)
     files = [file for architecture in recipe.binaries for file in pack(recipe, architecture, stage)]
+    if recipe.measured_architecture:
+        deb = next(folder.glob(f"*_{recipe.measured_architecture}.deb"))
+        run(REPOSITORY / "testbed/benches/agent-memory", deb, shows_output=True)
     if recipe.has_image:
         deb = next(folder.glob(f"*_{APPLIANCE_ARCHITECTURE}.deb"))
         files += build_appliance(recipe, deb, stage)
@@ -66,12 +74,22 @@ def prepare(recipe: Recipe, architecture: str, keys: Keys, stage: Path) -> None:
     save(work / "usr/lib/hearth/release-source.json", f"{json.dumps(source)}\n".encode())
 
 
+def save_pins(recipe: Recipe, stage: Path) -> None:
+    pins = recipe.pins
+    print(f"    packages with pinned images: {len(pins.digests)}; without: {len(pins.unpinned)}", flush=True)
+    if pins.unpinned:
+        print(describe(pins.unpinned), flush=True)
+    save(stage / "digests.json", json.dumps(pins.digests).encode())
+    save(stage / recipe.version / "images.json", f"{json.dumps(asdict(pins), indent=1)}\n".encode())
+
+
 def pack(recipe: Recipe, architecture: str, stage: Path) -> list[File]:
     out = stage / architecture / "packages"
     options = {
         "--architecture": architecture,
         "--version": recipe.version.replace("-", "~"),
         "--files": stage / architecture,
+        "--digests": stage / "digests.json" if recipe.pins.digests else None,
         "--out": out,
         "--binary": recipe.binaries[architecture],
         "--caddy": recipe.caddy,

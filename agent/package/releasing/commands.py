@@ -4,7 +4,8 @@ import os
 import re
 import signal
 import sys
-from argparse import ArgumentParser, Namespace
+from argparse import ArgumentParser, BooleanOptionalAction, Namespace
+from collections.abc import Sequence
 from pathlib import Path
 
 from .apt import ARCHITECTURES
@@ -12,7 +13,8 @@ from .artifacts import APPLIANCE_ARCHITECTURE, Recipe
 from .directory import ReleaseDirectory
 from .keys import Keys, create_keys, gnupg_home
 from .manifest import MAX_NOTES_BYTES
-from .system import REPOSITORY, ReleaseError
+from .pins import choose_pins
+from .system import REPOSITORY, ReleaseError, run
 from .versions import find_notes, load_source_version, parse_version
 
 
@@ -54,6 +56,18 @@ def make_parser() -> ArgumentParser:
     add.add_argument("--architecture", action="append", choices=ARCHITECTURES, help="instead of both")
     add.add_argument("--changelog", type=Path, default=REPOSITORY / "CHANGELOG.md", metavar="FILE")
     add.add_argument("--notes", metavar="TEXT", help="instead of the version's section of the changelog")
+    add.add_argument("--images", type=absolute_path, metavar="FILE", help="results.json of agent/package/try-images")
+    add.add_argument(
+        "--allow-unpinned",
+        action="extend",
+        type=lambda text: text.replace(",", " ").split(),
+        default=[],
+        metavar="NAME,NAME|all",
+        help="releases these packages by their tags if their images have not passed",
+    )
+    add.add_argument(
+        "--benchmark", action=BooleanOptionalAction, help="checks the agent's memory (default without --binary)"
+    )
     image = add.add_mutually_exclusive_group()
     image.add_argument("--no-image", action="store_true", help="leaves the appliance out")
     image.add_argument("--appliance", type=absolute_path, metavar="DIR", help="for tests: a ready appliance")
@@ -134,7 +148,25 @@ def make_recipe(arguments: Namespace, url: str) -> Recipe:
         has_image=not arguments.no_image,
         ready_appliance=arguments.appliance,
         allows_stand_ins=is_for_tests,
+        pins=choose_pins(arguments.images, arguments.allow_unpinned, version, is_for_tests),
+        measured_architecture=choose_measured_architecture(arguments, architectures),
     )
+
+
+def choose_measured_architecture(arguments: Namespace, architectures: Sequence[str]) -> str | None:
+    is_wanted = not arguments.binary if arguments.benchmark is None else arguments.benchmark
+    if not is_wanted:
+        return None
+    native = run("dpkg", "--print-architecture").decode().strip()
+    if native not in architectures:
+        raise ReleaseError(f"the benchmark runs the package for {native}; add that architecture, or --no-benchmark")
+    if os.geteuid() != 0:
+        raise ReleaseError("the benchmark needs root and Docker; run this with sudo, or add --no-benchmark")
+    try:
+        run("docker", "version")
+    except ReleaseError as error:
+        raise ReleaseError(f"the benchmark needs Docker; start it, or add --no-benchmark ({error})") from None
+    return native
 
 
 def load_notes(arguments: Namespace, version: str) -> str:

@@ -4,6 +4,7 @@
 //! Each copy is one file in `catalogs/` of the data directory.
 //!
 //! - [`source`] reads folders and indexes; `archive` and `foreign` read the catalogues of other products.
+//! - [`built_in`] adds the digests of a release to Hearth's own packages.
 //! - `listing` joins the copies, and `pictures` keeps icons and screenshots.
 
 use std::collections::BTreeMap;
@@ -25,6 +26,7 @@ use tokio::sync::Mutex;
 
 use crate::private_file;
 
+pub mod built_in;
 pub mod source;
 mod archive;
 mod foreign;

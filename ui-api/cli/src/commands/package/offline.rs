@@ -12,6 +12,7 @@ use hearth_charts::package::{COMPOSE_FILE, PACKAGE_FILE, embedded_packages, imag
 use hearth_charts::yaml;
 use hearth_docker::Docker;
 use hearth_engine::controller::join_problems;
+use hearth_server::apps::catalog::built_in;
 use hearth_server::apps::catalog::source::read_package_files;
 use hearth_server::apps::install::{Files, Package};
 use serde_json::json;
@@ -29,14 +30,16 @@ pub(super) fn connect() -> Result<Docker, Failure> {
 
 /// `package` is a folder, or the name of one that comes with Hearth.
 pub(super) async fn save(package: &Path, file: &Path, out: &Output) -> Result<(), Failure> {
-    let files = match embedded_packages().iter().find(|it| Path::new(it.name) == package) {
-        Some(it) => {
-            Files::from([(PACKAGE_FILE.into(), it.package.into()), (COMPOSE_FILE.into(), it.compose.into())])
+    let embedded = embedded_packages().iter().find(|it| Path::new(it.name) == package);
+    let Package { file: mut description, compose } = match embedded {
+        Some(embedded) => built_in::load(embedded),
+        None => {
+            let files =
+                read_package_files(package).map_err(|message| Failure::new(Exit::NotFound, message))?;
+            Package::parse(&files)
+                .map_err(|problems| Failure::new(Exit::Rejected, join_problems(&problems)))?
         }
-        None => read_package_files(package).map_err(|message| Failure::new(Exit::NotFound, message))?,
     };
-    let Package { file: mut description, compose } =
-        Package::parse(&files).map_err(|problems| Failure::new(Exit::Rejected, join_problems(&problems)))?;
     let databases = &description.spec.databases;
     let own = images::references(&compose)
         .into_iter()

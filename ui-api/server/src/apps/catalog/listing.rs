@@ -3,8 +3,9 @@
 use std::collections::BTreeMap;
 use std::sync::LazyLock;
 
-use hearth_charts::package::{PackageFile, embedded_packages};
+use hearth_charts::package::embedded_packages;
 
+use super::built_in;
 use super::source::{CheckedPackage, Packages};
 use crate::apps::install::Package;
 use crate::apps::install::versions::version_order;
@@ -38,8 +39,7 @@ pub(super) struct ListedSource {
 static BUILT_IN: LazyLock<Entries> = LazyLock::new(|| {
     let mut entries = Entries::new();
     for embedded in embedded_packages() {
-        let file = PackageFile::parse(embedded.package).expect("a test checks the embedded packages");
-        let package = Package::new(file, embedded.compose).expect("a test checks the embedded packages");
+        let package = built_in::load(embedded);
         entries.insert(embedded.name.to_owned(), entry(None, CheckedPackage::of(package)));
     }
     entries

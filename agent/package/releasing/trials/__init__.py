@@ -1,0 +1,1 @@
+"""The parts of agent/package/try-images. Start with `commands`."""
