@@ -14,6 +14,9 @@ defaults:
     shell: bash
 
 jobs:
+  images:
+    uses: ./.github/workflows/images.yml
+
   build:
     runs-on: ubuntu-24.04
     container:

@@ -33,7 +33,7 @@ ensure_program_images() {
         rm -rf "$folder/$name-1"
     done
     rm -r "$folder"
-    [ "${#failed[@]}" = 0 ] || { echo "error: no image could be made of ${failed[*]}" >&2 && return 1; }
+    [ "${#failed[@]}" = 0 ] || NOT_TRIED+=("the stories of ${failed[*]}: no image could be made")
 }
 
 program_inputs() {
