@@ -157,8 +157,9 @@ async function expectRepositoriesToMatchDatabase(server: Box): Promise<void> {
   const rows = await server.run(
     `docker exec ${containersOf('gitea-db')} psql -At -U gitea forge -c "SELECT name || '.git' FROM repository"`,
   );
-  const check =
-    'cd $(find /var/lib/gitea -path "*repositories/admin"); ls; for r in *; do git -C $r fsck 2>/dev/null; done';
+  // A push that the stop has cut off leaves a commit without a reference, which is no damage.
+  const fsck = 'git -C $r fsck --no-dangling 2>/dev/null';
+  const check = `cd $(find /var/lib/gitea -path "*repositories/admin"); ls; for r in *; do ${fsck}; done`;
   const directories = await server.run(`docker exec ${containersOf('gitea-server')} sh -ec '${check}'`);
   expect(directories.split('\n').sort()).toEqual(rows.split('\n').sort());
 }
