@@ -216,6 +216,8 @@ test('two disks are combined, and a mirror loses a drive', LONG, ({ launchOption
       await erase(server, 'erase right', right);
       await server.run('hearth disk combine both left right; hearth disk move app/album both --path library');
       for (const part of ['left', 'right']) expect(await checksums(server, `${ROOT}/${part}`)).toContain('photo');
+      // The move ends before the app has started again.
+      await expectPhotos();
       const container = await server.run(`echo ${containersOf('album')}; systemctl restart hearth-agent`);
       await expectPhotos();
       expect(await server.run(`echo ${containersOf('album')}`)).toBe(container);
