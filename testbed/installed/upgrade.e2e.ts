@@ -72,6 +72,8 @@ test('a version whose agent fails goes back by itself', LONG, ({ launchOptions }
 
 test('a version whose server fails goes back by itself', LONG, ({ launchOptions }) =>
   withInstalledHome(launchOptions, async (home) => {
+    // On an overloaded machine, each trial lasts up to 20 minutes.
+    test.setTimeout(50 * 60_000);
     const reason = 'its server did not become ready';
     // The agent starts the server with an invalid address.
     await expectReturn(home, '2.0.4', patched('0.0.0.0:'), reason);
