@@ -217,10 +217,10 @@ fn check_id(found: &str, known: Option<&str>) -> Result<(), Failure> {
 
 /// Restoring from such a disk still works.
 fn check_writable(restic: &Restic<'_>) -> Result<(), Failure> {
-    if restic.view.as_ref().is_some_and(|view| view.is_left_by_windows) {
+    if restic.view.as_ref().is_some_and(|view| view.needs_chkdsk) {
         return Err(Failure::Target(
-            "The disk can only be read, as when Windows has hibernated with it or has not ejected it; plug it into \
-             Windows, run `chkdsk /f` on it, and eject it there"
+            "The disk can only be read, as after a power cut, or when Windows has hibernated with it or has not ejected it; \
+             restores still work. For new backups, plug it into Windows, run `chkdsk /f` on it, and eject it there"
                 .into(),
         ));
     }

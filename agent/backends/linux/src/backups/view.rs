@@ -31,7 +31,7 @@ pub(super) struct View<'a> {
     views: &'a Views,
     name: String,
     /// Whether it is NTFS that can only be read.
-    pub(super) is_left_by_windows: bool,
+    pub(super) needs_chkdsk: bool,
 }
 
 #[derive(Clone, Copy)]
@@ -57,21 +57,24 @@ impl Views {
     pub(super) fn of_device(&self, device: &str, driver: &str) -> Result<View<'_>, BackendError> {
         let mut view = self.reserve(None)?;
         let attempts = if fuse::find_program(driver).is_some() { FUSE_ATTEMPTS } else { 1 };
-        (1..attempts).fold(self.mount_device(&view.name, device, driver), |result, _| {
+        let mounted = (1..attempts).fold(self.mount_device(&view.name, device, driver), |result, _| {
             result.or_else(|_| {
                 std::thread::sleep(FUSE_PAUSE);
                 self.mount_device(&view.name, device, driver)
             })
+        });
+        // After a power cut, neither driver may write to NTFS, and only that of the kernel still reads it.
+        mounted.or_else(|refusal| match driver {
+            "ntfs3" => self.mount_in_kernel(&view.name, device, driver, "ro").map_err(|_| refusal),
+            _ => Err(refusal),
         })?;
-        view.is_left_by_windows = driver == "ntfs3"
+        view.needs_chkdsk = driver == "ntfs3"
             && rustix::fs::statvfs(view.path()).is_ok_and(|it| it.f_flag.contains(StatVfsMountFlags::RDONLY));
         Ok(view)
     }
 
     fn mount_device(&self, name: &str, device: &str, driver: &str) -> Result<(), BackendError> {
-        let mount = || {
-            self.mounts.mount(name, &["--internal-only", "--types", driver, "--options", CONFINED, device])
-        };
+        let mount = || self.mount_in_kernel(name, device, driver, "defaults");
         let Some(program) = fuse::find_program(driver) else { return mount() };
         if let Some(top) = fuse::find_served(device)? {
             return self.bind(name, &top, Access::Write);
@@ -80,6 +83,17 @@ impl Views {
             program.mount(device, &self.mounts.path(name).to_string_lossy(), "nosuid,nodev", &refusal)?;
             self.mounts.remount(name, CONFINED)
         })
+    }
+
+    fn mount_in_kernel(
+        &self,
+        name: &str,
+        device: &str,
+        driver: &str,
+        option: &str,
+    ) -> Result<(), BackendError> {
+        let options = format!("{option},{CONFINED}");
+        self.mounts.mount(name, &["--internal-only", "--types", driver, "--options", &options, device])
     }
 
     /// An empty directory in memory. restic recognizes unchanged files only if an item has the same name each time.
@@ -96,7 +110,7 @@ impl Views {
             *is_clean = true;
         }
         let name = name.unwrap_or_else(|| self.created.fetch_add(1, Relaxed).to_string());
-        Ok(View { views: self, name, is_left_by_windows: false })
+        Ok(View { views: self, name, needs_chkdsk: false })
     }
 
     fn bind(&self, name: &str, directory: &Directory, access: Access) -> Result<(), BackendError> {
