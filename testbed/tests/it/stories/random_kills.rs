@@ -1,11 +1,11 @@
 //! `hearth serve` is killed at random moments while apps are changed: no acknowledged write is lost, nothing is created
 //! twice, and nothing is left over.
 
-use std::collections::{BTreeMap, VecDeque};
+use std::collections::{BTreeMap, BTreeSet, VecDeque};
 use std::sync::Mutex;
 use std::time::Duration;
 
-use hearth_backends::proxy::ObservedRoute;
+use hearth_backends::proxy::{ObservedRoute, RouteAction};
 use hearth_cli::exit::Exit;
 use hearth_engine::Query;
 use hearth_kinds::Container;
@@ -335,6 +335,7 @@ async fn apply_during_kills(server: &TestServer, plan: &ChangePlan, kills: usize
             random.duration_below(EARLY_KILL)
         } else {
             server.wait_until_accepting(&mut process).await;
+            writers.wait_for_updates(10).await;
             random.duration_below(MAX_LIFETIME)
         };
         let share = remaining.len().div_ceil(kills - kill);
@@ -396,7 +397,7 @@ impl ChangePlan {
         }
         for route in server.backends.proxy.read().await.unwrap().routes {
             lines.push(match route {
-                ObservedRoute::Managed(route) => format!("{:?}: {:?}", route.hosts, route.action),
+                ObservedRoute::Managed(route) => describe_route(&route.hosts, &route.action),
                 other => format!("{other:?}"),
             });
         }
@@ -414,5 +415,18 @@ impl ChangePlan {
         // Routes are ordered by random ids.
         lines.sort();
         lines
+    }
+}
+
+/// Without subnets, since an app gets another one if that of a deleted app is not free yet.
+fn describe_route(hosts: &[String], action: &RouteAction) -> String {
+    match action {
+        RouteAction::ReverseProxy { .. } => format!("{hosts:?}: an app"),
+        RouteAction::RefuseApps { allowed, .. } => {
+            format!("apps may call {:?}", BTreeSet::from_iter(allowed.iter().map(|app| &app.hosts)))
+        }
+        // Only `hearth serve` creates the HomeNetwork, which gives it further names.
+        RouteAction::Dashboard { .. } => "the dashboard".to_owned(),
+        other => format!("{hosts:?}: {other:?}"),
     }
 }

@@ -5,8 +5,8 @@
 
 use std::collections::{BTreeMap, BTreeSet};
 use std::sync::Arc;
-use std::sync::atomic::{AtomicBool, Ordering};
-use std::time::Duration;
+use std::sync::atomic::{AtomicBool, AtomicUsize, Ordering};
+use std::time::{Duration, Instant};
 
 use hearth_engine::Key;
 use http::Request;
@@ -37,6 +37,7 @@ struct WriterLog {
 /// Clients that write until [`BackgroundWriters::stop`].
 pub(crate) struct BackgroundWriters {
     stop: Arc<AtomicBool>,
+    updates: Arc<AtomicUsize>,
     writers: Vec<JoinHandle<WriterLog>>,
 }
 
@@ -44,12 +45,23 @@ impl BackgroundWriters {
     /// Starts the clients. The server must have written its admin kubeconfig.
     pub(crate) async fn start(server: &TestServer) -> Self {
         let stop = Arc::new(AtomicBool::new(false));
+        let updates = Arc::new(AtomicUsize::new(0));
         let mut writers = Vec::new();
         for writer in 0..WRITERS {
             let client = client(server).await;
-            writers.push(tokio::spawn(write(client, writer, Arc::clone(&stop))));
+            writers.push(tokio::spawn(write(client, writer, Arc::clone(&stop), Arc::clone(&updates))));
         }
-        Self { stop, writers }
+        Self { stop, updates, writers }
+    }
+
+    /// Waits until this many further updates are acknowledged, however busy the machine is.
+    pub(crate) async fn wait_for_updates(&self, count: usize) {
+        let goal = self.updates.load(Ordering::Relaxed) + count;
+        let began = Instant::now();
+        while self.updates.load(Ordering::Relaxed) < goal {
+            assert!(began.elapsed() < Duration::from_secs(100), "the server takes no writes");
+            tokio::time::sleep(Duration::from_millis(10)).await;
+        }
     }
 
     pub(crate) async fn stop(self) -> WriterLogs {
@@ -126,7 +138,12 @@ async fn client(server: &TestServer) -> kube::Client {
     kube::Client::try_from(config).unwrap()
 }
 
-async fn write(client: kube::Client, writer: usize, stop: Arc<AtomicBool>) -> WriterLog {
+async fn write(
+    client: kube::Client,
+    writer: usize,
+    stop: Arc<AtomicBool>,
+    updates: Arc<AtomicUsize>,
+) -> WriterLog {
     let mut log = WriterLog::default();
     for round in 0_u64.. {
         let name = format!("writer-{writer}-{round}");
@@ -152,6 +169,7 @@ async fn write(client: kube::Client, writer: usize, stop: Arc<AtomicBool>) -> Wr
                 log.counters.entry(name.clone()).or_default().0 = number;
                 let version = stored["metadata"]["resourceVersion"].as_str().unwrap();
                 log.versions.push(version.parse().unwrap());
+                updates.fetch_add(1, Ordering::Relaxed);
             }
         }
         if round % 2 == 1 {
