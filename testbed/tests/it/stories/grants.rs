@@ -105,6 +105,11 @@ fn fake_app_is_stopped_while_disk_is_missing() {
 fn long_fake_every_request_of_the_catalogue_works() {
     on_fake(async |server| {
         let machine = server.machine.fake().expect("runs on the fake machine");
+        // The package of Paperless tells people to create it.
+        let inbox = json!({ "name": "paperless-inbox", "namespace": "household" });
+        server
+            .apply(&json!({ "apiVersion": "hearth.dev/v1", "kind": "Folder", "metadata": inbox, "spec": {} }))
+            .await;
         for embedded in embedded_packages() {
             let package = PackageFile::parse(embedded.package).unwrap().spec;
             let mut requests = json!(package.permissions);
