@@ -191,13 +191,14 @@ async fn kubernetes_clients_can_use_saved_context() {
     let kubectl = std::env::var_os("PATH").and_then(|path| {
         std::env::split_paths(&path).map(|folder| folder.join("kubectl")).find(|program| program.is_file())
     });
-    // kubectl is optional on test machines.
     if let Some(kubectl) = kubectl {
         #[expect(clippy::disallowed_methods, reason = "another program is what is tested")]
         let mut command = Command::new(kubectl);
         command.env("KUBECONFIG", &file).env("NO_PROXY", "*").args(["get", "apps", "-o", "name"]);
         let output = tokio::task::spawn_blocking(move || command.output().unwrap()).await.unwrap();
         assert!(output.status.success(), "{}", String::from_utf8_lossy(&output.stderr));
+    } else {
+        eprintln!("skipped: kubectl is not on the PATH");
     }
 }
 
