@@ -57,5 +57,6 @@ expect_working() {
     eventually has_rows
     eventually guest 'hearth wait app/diary && hearth wait share/photos'
     expect_photos
-    prints '0 loaded units' guest systemctl --failed
+    # The unit of a mount that was refused is listed for a moment.
+    eventually prints '0 loaded units' guest systemctl --failed
 }
