@@ -102,7 +102,12 @@ fn read_head(reader: &mut impl BufRead) -> String {
 fn curl(scheme: &str, port: u16, arguments: &[&str]) -> String {
     let mut curl = Command::new("curl");
     curl.args(["-sS", "--insecure", "--noproxy", "*", "--connect-to", "::127.0.0.1:", "-H", "Expect:"]);
-    let output = curl.args(arguments).arg(format!("{scheme}://a.local:{port}/")).output().unwrap();
+    let mut output = curl.args(arguments).arg(format!("{scheme}://a.local:{port}/")).output().unwrap();
+    // Right after a reload, the previous server may close the connection without an answer. These are curl's codes for that.
+    if output.stdout.is_empty() && matches!(output.status.code(), Some(16 | 35 | 52 | 55 | 56)) {
+        std::thread::sleep(Duration::from_millis(500));
+        output = curl.output().unwrap();
+    }
     assert!(output.status.success(), "{output:?}");
     String::from_utf8(output.stdout).unwrap()
 }

@@ -64,16 +64,18 @@ async fn relayed_call_is_judged_by_the_address_of_its_app() {
     }
     for (source, status) in [("10.89.1.2", "200"), ("10.89.2.2", "403")] {
         let request = format!("PROXY TCP4 {source} 10.89.1.1 1 1\r\nGET / HTTP/1.0\r\nHost: a.local\r\n\r\n");
-        assert_eq!(
-            status_of(UnixStream::connect(folder.join(relay_socket_name(false))).unwrap(), &request),
-            status
-        );
-        assert_eq!(status_of(TcpStream::connect(("127.0.0.1", fixture.port)).unwrap(), &request), "400");
+        let socket = folder.join(relay_socket_name(false));
+        let relayed = fixture.retry(|| async { status_of(UnixStream::connect(&socket)?, &request) });
+        assert_eq!(relayed.await.unwrap(), status);
+        let direct =
+            fixture.retry(|| async { status_of(TcpStream::connect(("127.0.0.1", fixture.port))?, &request) });
+        assert_eq!(direct.await.unwrap(), "400");
     }
 }
 
-fn status_of(mut stream: impl Read + Write, request: &str) -> String {
+fn status_of(mut stream: impl Read + Write, request: &str) -> std::io::Result<String> {
     let mut start = [0; "HTTP/1.0 200".len()];
-    stream.write_all(request.as_bytes()).and_then(|()| stream.read_exact(&mut start)).unwrap();
-    String::from_utf8_lossy(&start["HTTP/1.0 ".len()..]).into()
+    stream.write_all(request.as_bytes())?;
+    stream.read_exact(&mut start)?;
+    Ok(String::from_utf8_lossy(&start["HTTP/1.0 ".len()..]).into())
 }
