@@ -126,7 +126,7 @@ fn fake_silent_source_of_releases_is_an_issue_after_days() {
         machine.publish_release("2.0.0");
         server.advance_clock(Duration::from_hours(6));
         until(server, "the version is found", || open_issue(server, "new-version").is_some()).await;
-        assert_eq!(open_issue(server, "update-source"), None);
+        until(server, "the issue is over", || open_issue(server, "update-source").is_none()).await;
         assert!(server.cli(&["machine", "update", "--yes"]).await.contains("Installed Hearth 2.0.0"));
     });
 }
@@ -151,6 +151,8 @@ fn fake_absent_channel_is_an_issue_and_catches_up() {
             other.titles(),
             ["The machine needs a restart", "Notifications to absent are not delivered"]
         );
+        // Messages are sent from memory, so the store may have the issue only after the other channel.
+        until(server, "it is an issue", || open_issue(server, "DeliveryFailed").is_some()).await;
         let test = server.try_cli(&["notify", "test", "absent"]).await;
         assert!(test.stderr.contains("127.0.0.1 answered 503"), "{test:?}");
 
