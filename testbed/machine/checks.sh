@@ -6,7 +6,7 @@ FAILED=0
 FAILED_CHECKS=()
 # Lints come late: while cargo runs for them, the test runner could not begin.
 CHECKS=(format spelling scripts slots python parts conformance dashboard lints)
-LONG_CHECKS=(docs benchmarks fuzz_targets)
+LONG_CHECKS=(docs fuzz_targets)
 # These have no type annotations, and ruff and mypy leave them alone.
 UNCHECKED_PYTHON=(
     testbed/benches/{compose_files,docker_compose,docker_relay,gate,snapshots,update_downtime,watches}.py
@@ -59,11 +59,6 @@ check_docs() { RUSTDOCFLAGS="-D warnings" nice -n 19 cargo doc --quiet --locked 
 check_spelling() { typos --config .typos.toml; }
 check_parts() { python3 -B -m unittest discover --start-directory "$TESTBED/machine"; }
 check_slots() { "$TESTBED/appliance/decisions"; }
-
-check_benchmarks() {
-    CARGO_TARGET_DIR=$TARGET_DIR nice -n 19 cargo check --quiet --locked \
-        --manifest-path "$TESTBED/benches/comparisons/Cargo.toml"
-}
 
 check_fuzz_targets() {
     cp Cargo.lock "$TESTBED/fuzz/"

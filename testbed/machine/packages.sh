@@ -111,14 +111,6 @@ release_sources() {
     apt-get indextargets --format 'deb $(REPO_URI) '"$1 main" 'Label: Debian' 'Identifier: Packages' | sort -u
 }
 
-# The benchmarks generate their client of etcd from its protocol definition.
-ensure_protoc() {
-    local missing=()
-    has protoc || missing+=(protobuf-compiler)
-    [ -e /usr/include/google/protobuf/descriptor.proto ] || missing+=(libprotobuf-dev)
-    install_debian "${missing[@]}"
-}
-
 is_static() {
     local path
     path=$(command -v "$1") && ! ldd "$(readlink -f "$path")" >/dev/null 2>&1

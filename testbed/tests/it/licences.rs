@@ -2,7 +2,7 @@
 
 use cargo_metadata::{Dependency, DependencyKind, Package};
 
-use crate::repository::{assert_none, bench_metadata, files, folder, metadata};
+use crate::repository::{assert_none, files, folder, metadata};
 
 /// Allowed licences, as SPDX identifiers.
 const ALLOWED: &[&str] = &[
@@ -42,7 +42,7 @@ const USED_INDIRECTLY: &[(&str, &str)] =
 
 #[test]
 fn dependencies_have_allowed_licences() {
-    let violations = all_packages()
+    let violations = metadata().packages.iter()
         .filter(|package| !package.license.as_deref().is_some_and(is_allowed))
         .map(|package| {
             let licence = package.license.as_deref().unwrap_or("(none)");
@@ -50,11 +50,6 @@ fn dependencies_have_allowed_licences() {
         })
         .collect();
     assert_none("Dependencies have permissive licences", violations, &[]);
-}
-
-/// The dependencies of the product and of its benchmarks.
-fn all_packages() -> impl Iterator<Item = &'static Package> {
-    metadata().packages.iter().chain(&bench_metadata().packages)
 }
 
 /// Whether an SPDX expression permits use under allowed licences only. `/` is an old notation for `OR`.
@@ -119,7 +114,7 @@ fn evaluates_licence_expressions() {
 
 #[test]
 fn dependencies_come_from_crates_io() {
-    let violations = all_packages()
+    let violations = metadata().packages.iter()
         .filter_map(|package| {
             let source = package.source.as_ref()?.to_string();
             let is_public = source == "registry+https://github.com/rust-lang/crates.io-index";
@@ -132,7 +127,7 @@ fn dependencies_come_from_crates_io() {
 #[test]
 fn banned_crates_are_not_used() {
     let mut violations = Vec::new();
-    for package in all_packages() {
+    for package in metadata().packages.iter() {
         if let Some((name, why)) = BANNED.iter().find(|(name, _)| *name == package.name.as_str()) {
             violations.push((name.to_string(), why.to_string()));
         }

@@ -108,18 +108,6 @@ pub(crate) fn metadata() -> &'static Metadata {
     &METADATA
 }
 
-/// The separate workspace of the benchmarks and its dependencies.
-pub(crate) fn bench_metadata() -> &'static Metadata {
-    static METADATA: LazyLock<Metadata> = LazyLock::new(|| {
-        MetadataCommand::new()
-            .manifest_path(root().join("testbed/benches/comparisons/Cargo.toml"))
-            .other_options(vec!["--locked".into()])
-            .exec()
-            .expect("cargo metadata succeeds; if the lock file is outdated, run `cargo update --workspace` in testbed/benches/comparisons")
-    });
-    &METADATA
-}
-
 /// The directory of a crate, relative to the root of the repository.
 pub(crate) fn folder(member: &Package) -> String {
     let folder = member.manifest_path.parent().expect("a manifest has a parent directory");

@@ -25,3 +25,17 @@ test('somebody who cannot sign in can read the manual', async ({ browser, server
   await expect(heading(page)).toHaveText('Find out what is wrong');
   await page.context().close();
 });
+
+test('links to the pages of earlier releases lead to their content', async ({ page }) => {
+  const headings = {
+    'backup-and-recovery': 'Save and repair the configuration of Hearth',
+    readiness: 'When an app counts as ready',
+    sizes: 'The size of a home',
+    'time-zone': 'Show the right time in an app',
+    usage: 'See what is busy',
+  };
+  for (const [former, name] of Object.entries(headings)) {
+    await page.goto(`/manual/${former}.html`, { waitUntil: 'commit' });
+    await expect(page.getByRole('heading', { name })).toBeInViewport();
+  }
+});

@@ -5,6 +5,15 @@ import { Marked } from 'marked';
 const docs = new URL('../../../docs/', import.meta.url);
 const manual = new URL('../dist/manual/', import.meta.url);
 
+/** The pages that a release had, and where their content is. People keep links to them. */
+const MOVED = {
+  'backup-and-recovery.html': 'configuration.html',
+  'readiness.html': 'own-apps.html#when-an-app-counts-as-ready',
+  'sizes.html': 'limits.html#the-size-of-a-home',
+  'time-zone.html': 'own-apps.html#show-the-right-time-in-an-app',
+  'usage.html': 'health.html#see-what-is-busy',
+};
+
 const htmlName = (path) => path.replace('README.md', 'index.md').replace(/\.md(?=#|$)/, '.html');
 /** As GitHub makes them, so that the same links work in both places. */
 const anchor = (heading) =>
@@ -44,5 +53,9 @@ for (const path of readdirSync(docs, { recursive: true }).filter((name) => name.
   const page = new URL(htmlName(path), manual);
   mkdirSync(new URL('.', page), { recursive: true });
   writeFileSync(page, render(path));
+}
+for (const [former, target] of Object.entries(MOVED)) {
+  const refresh = `<meta http-equiv="refresh" content="0; url=${target}">`;
+  writeFileSync(new URL(former, manual), `<!doctype html>\n${refresh}\n<a href="${target}">This page has moved.</a>\n`);
 }
 copyFileSync(new URL('../src/design/manual.css', import.meta.url), new URL('manual.css', manual));

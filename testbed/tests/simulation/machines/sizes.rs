@@ -1,4 +1,4 @@
-//! What a change and an idle machine cost, and a home of 20 machines. `docs/sizes.md` has the figures that these print.
+//! What a change and an idle machine cost, and a home of 20 machines. `testbed/benches/figures.md` has the results.
 
 use std::cell::RefCell;
 use std::collections::BTreeMap;
