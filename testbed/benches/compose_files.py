@@ -4,7 +4,7 @@
     testbed/benches/compose_files.py CORPUS --compose docker-compose [--hearth target/release/hearth] [--files 200]
 
 CORPUS is a directory with SOURCE/APP/compose.yml. The release build of the test
-`reads_published_files_within_a_millisecond` measures reading within one process (best of three). The two programs are
+`time_of_reading_published_files` measures reading within one process (best of three). The two programs are
 started for every file, alternately, so that other load affects both. Prints one table; nothing is asserted.
 """
 import argparse
@@ -46,7 +46,7 @@ def main():
 def measure_in_process(corpus):
     """Runs the release build of the test of `charts`."""
     environment = {**os.environ, "HEARTH_CORPUS": str(corpus)}
-    words = "cargo test --release --quiet -p hearth-charts --test it reads_published_files_within_a_millisecond -- --nocapture".split()
+    words = "cargo test --release --quiet -p hearth-charts --test it time_of_reading_published_files -- --ignored --nocapture".split()
     ran = subprocess.run(words, cwd=REPO, env=environment, capture_output=True, text=True)
     lines = [line for line in ran.stdout.splitlines() if "median" in line]
     print("within one process:   ", lines[0] if lines else f"did not run: {ran.stderr.strip()[-300:]}")
