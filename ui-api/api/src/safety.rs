@@ -41,6 +41,8 @@ pub enum Rating {
     SameHardware,
     /// A test could not restore it, and none has since.
     TestFailed,
+    /// The target of its backups is there, but does not open or takes no new ones.
+    Unusable,
     /// Its backups have disappeared, or their place has.
     Missing,
     /// Its backups are damaged.

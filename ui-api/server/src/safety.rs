@@ -159,12 +159,13 @@ impl Situation {
 
     fn assess_backup(&self, data: &Data, target: &Located<'_>) -> ItemBackup {
         let status = &target.status;
-        let is_there = target.presence != Presence::Missing && status.unusable.is_none();
+        let is_usable = target.presence != Presence::Missing && status.unusable.is_none();
         let latest = status.latest.iter().find(|latest| latest.item == data.item && latest.uid == data.uid);
         let separation = data.site.separation(&target.site);
         let rating = match latest {
             _ if target.excludes(&data.item) => Rating::Excluded,
-            Some(_) if !is_there => Rating::Missing,
+            Some(_) if target.presence == Presence::Missing => Rating::Missing,
+            Some(_) if status.unusable.is_some() => Rating::Unusable,
             Some(_) if target.has_failed_test(&data.item) => Rating::TestFailed,
             Some(_) if separation == Separation::Shared => Rating::SameHardware,
             Some(_) if target.has_mass_change(&data.item) => Rating::Changed,
@@ -177,7 +178,7 @@ impl Situation {
             None if status.vanished.as_ref().is_some_and(|gone| gone.items.contains(&data.item)) => {
                 Rating::Missing
             }
-            None if is_there
+            None if is_usable
                 && separation != Separation::Shared
                 && self.is_first_backup_ahead(data, status) =>
             {
@@ -185,7 +186,7 @@ impl Situation {
             }
             None => Rating::NoBackup,
         };
-        let latest = latest.filter(|_| is_there);
+        let latest = latest.filter(|_| is_usable);
         let field = |read: fn(&LatestBackup) -> String| latest.map(read);
         ItemBackup {
             target: target.name.to_owned(),
@@ -272,6 +273,7 @@ pub(crate) fn describe(rating: Rating, items: &[&str]) -> String {
         Rating::Pending => format!("the first backup of {names} is still to come"),
         Rating::SameHardware => format!("the only backup of {names} is on the same drive as the data"),
         Rating::TestFailed => format!("a test could not restore {names}"),
+        Rating::Unusable => format!("the target with the backups of {names} does not work"),
         Rating::Missing => format!("the backups of {names} are missing"),
         Rating::Damaged => format!("the backups of {names} are damaged"),
         Rating::NoBackup => format!("there is no complete backup of {names}"),

@@ -15,6 +15,7 @@ export const RATING_MARKS: Record<Rating, MarkName> = {
   Pending: 'wait',
   SameHardware: 'flaw',
   TestFailed: 'fault',
+  Unusable: 'fault',
   Missing: 'fault',
   Damaged: 'fault',
   NoBackup: 'flaw',

@@ -79,7 +79,7 @@ fn green_needs_a_good_backup_that_is_not_overdue() {
         (json!({ "latest": [], "lastAttempt": null }), Pending),
         (json!({ "latest": [], "damage": finding }), Damaged),
         (json!({ "latest": [], "vanished": finding }), Missing),
-        (json!({ "unusable": "The key does not open it" }), Missing),
+        (json!({ "unusable": "The key does not open it" }), Unusable),
         (json!({ "massChanges": change }), Changed),
     ] {
         let home = home(|target| {
